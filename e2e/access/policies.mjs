@@ -35,6 +35,7 @@ export const RESTRICTIONS = {
   empty: () => ({ capabilities: [] }),
   mfa: (random) => ({ mfa: [random.chance(100) ? MISSING_METHOD : random.pick(METHODS)] }),
   approval: () => ({ approval: true }),
+  approvalOfWrites: () => ({ capabilities: ALL, approval: true, controlled: ['create', 'update'] }),
   cidr: (random) => ({ cidr: random.chance(800) ? 'outside' : 'inside' }),
   wrapping: (random) =>
     random.pick([
@@ -90,6 +91,7 @@ export function drawRule(random, path, operation, kind) {
 export const SECOND_ADDRESS = '127.0.0.2';
 const CIDRS = { inside: ['127.0.0.0/8'], second: [`${SECOND_ADDRESS}/32`], outside: ['192.0.2.0/24'] };
 const json = JSON.stringify;
+const controlledIn = ({ controlled }) => (controlled ? `controlled_capabilities = ${json(controlled)}` : '');
 const block = (map) => map && `{ ${Object.entries(map).map(([name, list]) => `"${name}" = ${json(list)}`)} }`;
 
 /** @param {{namespace: string, rules: Rule[]}} policy */
@@ -99,7 +101,8 @@ export function hclOf({ namespace, rules }) {
       capabilities: json(rule.capabilities),
       subscribe_event_types: rule.capabilities.includes('subscribe') && '["*"]',
       mfa_methods: json(rule.mfa),
-      control_group: rule.approval && '{ factor "f" { identity { group_names = ["managers"] } } }',
+      control_group:
+        rule.approval && `{ factor "f" { ${controlledIn(rule)} identity { group_names = ["managers"] } } }`,
       allowed_client_cidrs: json(CIDRS[rule.cidr]),
       min_wrapping_ttl: json(rule.minWrap),
       max_wrapping_ttl: json(rule.maxWrap),

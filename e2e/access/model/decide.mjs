@@ -1,5 +1,6 @@
 /** The reference model: what a caller may do. It is written from the manual, and shares no code with the server. */
 import { meetsParameters, meetsWrapping } from './constraints.mjs';
+import { otherRequestsOf, spelledOut } from './other-paths.mjs';
 import { forbids, has, isInForce, isUnusable, ranked, rulesFor, spellings } from './rules.mjs';
 
 /**
@@ -40,6 +41,9 @@ function all(decisions) {
   return decisions.find(({ effect }) => effect === 'deny') ?? joint;
 }
 
+const needsApproval = ({ approval, controlled }, { operation }) =>
+  approval && (controlled?.includes(operation) ?? true);
+
 /** The result of the rules that share one path. */
 function resultOf(merged, namespace, request, asVault) {
   if (has(merged, 'deny')) return deny('deny');
@@ -49,7 +53,7 @@ function resultOf(merged, namespace, request, asVault) {
   if (granting.every((rule) => rule.cidr === 'outside')) return deny('cidr');
   if (!meetsWrapping(merged, request, asVault)) return deny('wrapping');
   if (!meetsParameters(merged, request, asVault)) return deny('parameters');
-  return grant(mfaOf(merged), merged.some((rule) => rule.approval) ? [namespace] : []);
+  return grant(mfaOf(merged), merged.some((rule) => needsApproval(rule, request)) ? [namespace] : []);
 }
 
 /** The MFA of each rule down to the first that applies, and that rule's result. */
@@ -60,7 +64,7 @@ function restrictionsOf([merged, ...wider], resultFor) {
 }
 
 /** One namespace: the result of its most specific rule if that applies, and else its restrictions. */
-function byRules(namespace, rules, request, asVault) {
+function byOwnPath(namespace, rules, request, asVault) {
   const resultFor = (merged) => resultOf(merged, namespace, request, asVault);
   const [best] = ranked(rules, request, asVault);
   if (!best || resultFor(best) === NOT_APPLICABLE)
@@ -72,6 +76,59 @@ function byRules(namespace, rules, request, asVault) {
   const exact = rules.filter(({ path }) => spellings(request).includes(path));
   const mfa = mfaOf(exact.length > 0 ? exact : rulesFor(rules, request.path)[0]);
   return { applies: true, result: all([resultFor(best), grant(mfa)]) };
+}
+
+const withoutParameters = (merged) =>
+  merged.map((rule) => ({ ...rule, allowed: undefined, denied: undefined, required: [] }));
+const withoutInput = (merged) => withoutParameters(merged).map((rule) => ({ ...rule, minWrap: 0, maxWrap: 0 }));
+
+/** MFA, approval and CIDR blocks, down to the first rule that grants the request. A deny hides none of them. */
+function conditionsIn([merged, ...wider], namespace, request) {
+  if (!merged) return grant([]);
+  const result = resultOf(withoutInput(merged), namespace, request, {});
+  if (result.reason === 'cidr' || ['permit', 'conditional'].includes(result.effect)) return result;
+  const approvals = result.reason && merged.some((rule) => needsApproval(rule, request)) ? [namespace] : [];
+  return all([grant(mfaOf(merged), approvals), conditionsIn(wider, namespace, request)]);
+}
+
+/**
+ * What the rules for another path add to a request.
+ *
+ * @param {import('./other-paths.mjs').OtherRequest} other
+ * @returns {{result: Decision, isException?: boolean}} an exception from the granting rule lacks the capability
+ */
+function byOtherPath(namespace, rules, request, { request: there, obeys, hasOwnParameters, name }) {
+  if (obeys === 'restrictions') return { result: byOwnPath(namespace, rules, there, {}).result };
+  const matching = ranked(rules, request, {});
+  const grantingAt = matching.findIndex((merged) => has(merged, request.operation) && !has(merged, 'deny'));
+  const ownPatterns = grantingAt === -1 ? [] : matching.slice(grantingAt).map(([rule]) => rule.path);
+  const [granting] = ownPatterns;
+  const theirs = ranked(rules, there, {});
+  const firstShared = theirs.find(([rule]) => ownPatterns.includes(rule.path));
+  const coversBoth = granting !== undefined && firstShared?.[0].path === granting;
+  const isOverridden = ([{ path }]) => {
+    if (granting === undefined || coversBoth) return false;
+    if (obeys === 'conditions') return granting === request.path;
+    return spelledOut(granting, request.path, name) >= spelledOut(path, there.path, name);
+  };
+  const end = theirs.findIndex((merged) => merged === firstShared || isOverridden(merged));
+  const narrower = end === -1 ? theirs : theirs.slice(0, end);
+  const holding = coversBoth ? [...narrower, firstShared] : narrower;
+  if (obeys === 'conditions') return { result: conditionsIn(holding, namespace, there) };
+  const resultFor = (merged) =>
+    resultOf(hasOwnParameters || merged === firstShared ? withoutParameters(merged) : merged, namespace, there, {});
+  const isException = coversBoth && narrower.length > 0 && resultFor(narrower[0]) === NOT_APPLICABLE;
+  return { result: restrictionsOf(holding, resultFor), isException };
+}
+
+/** One namespace, with the rules for the other paths to the object. */
+function byRules(namespace, rules, request, asVault) {
+  const own = byOwnPath(namespace, rules, request, asVault);
+  if (asVault.otherPaths) return own;
+  const others = otherRequestsOf(request).map((other) => byOtherPath(namespace, rules, request, other));
+  const result = all([own.result, ...others.map((other) => other.result)]);
+  const isExcepted = result.effect !== 'deny' && others.some(({ isException }) => isException);
+  return { applies: own.applies && !isExcepted, result };
 }
 
 /** A request must be allowed without and with the rules whose template value is unusable. */
@@ -113,7 +170,7 @@ const limitsOf = (caller, asVault) => [
   ...limitingCreators(caller, asVault).map(({ policies }) => policies),
 ];
 
-const KEPT = ['path', 'template', 'expiration', 'capabilities', 'mfa', 'approval', 'cidr'];
+const KEPT = ['path', 'template', 'expiration', 'capabilities', 'mfa', 'approval', 'controlled', 'cidr'];
 
 /** Even a delegated token keeps the MFA, approval and CIDR conditions of a creator. */
 function conditionsOf(creator, request) {
@@ -135,9 +192,10 @@ export const mayBeStricter = (caller, request) =>
   creatorsOf(caller).some((creator) => {
     if (limitingCreators(caller).includes(creator)) return false;
     const { policies } = creator;
-    const matching = spellings(request).flatMap((path) =>
-      policies.flatMap(({ rules }) => rulesFor(rules, path).flat()),
-    );
+    const others = otherRequestsOf(request).map((other) => other.request);
+    const matching = [request, ...others]
+      .flatMap(spellings)
+      .flatMap((path) => policies.flatMap(({ rules }) => rulesFor(rules, path).flat()));
     const hasConditions = matching.some(({ mfa, approval, cidr }) => mfa || approval || cidr);
     const { applies, result } = acrossNamespaces(policies, request);
     return hasConditions && (matching.some(forbids) || !applies || ['wrapping', 'parameters'].includes(result.reason));
@@ -160,12 +218,12 @@ export function restrictions(caller, request, asVault = {}) {
 }
 
 /** @param {Caller} caller @param {Request} request @returns {Decision} */
-export const decide = (caller, request, asVault = {}) =>
-  [caller.policies, ...limitsOf(caller, asVault)].every(
-    (policies) => acrossNamespaces(policies, request, asVault).applies,
-  )
-    ? restrictions(caller, request, asVault)
-    : NOT_APPLICABLE;
+export function decide(caller, request, asVault = {}) {
+  const found = [caller.policies, ...limitsOf(caller, asVault)].map((one) => acrossNamespaces(one, request, asVault));
+  if (found.every(({ applies }) => applies)) return restrictions(caller, request, asVault);
+  const denial = found[0].applies && found.find(({ applies, result }) => applies && result.effect === 'deny');
+  return denial ? denial.result : NOT_APPLICABLE;
+}
 
 /** @param {Caller} caller @param {...Request} requests */
 export const permits = (caller, ...requests) =>

@@ -4,6 +4,7 @@
  */
 export const DIFFERENCES = {
   listUnderDeny: 'Vault lists `kv/team` despite a `deny` on `kv/team/*`',
+  otherPaths: 'a rule covers only the path that it names',
   numbers: 'a number matches that number',
   loneStar: '`"*"` matches any string',
   deniedSpellings: 'also in nested lists, and as another JSON type',

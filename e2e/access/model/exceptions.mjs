@@ -3,6 +3,6 @@ export const EXCEPTIONS = {
   ownRule: 'Routes with a rule of their own',
   sudoTransfer: 'Copying with `sudo`',
   wrappingToken: 'Wrapping tokens',
-  secondPath: 'Second paths',
+  secondPath: 'A rule for a second path',
   administration: 'Administration',
 };

@@ -6,6 +6,7 @@
  * @property {string[]} capabilities
  * @property {string[]} [mfa]
  * @property {boolean} [approval]
+ * @property {string[]} [controlled] the capabilities that need the approval, by default all
  * @property {'inside' | 'outside'} [cidr] where the test's client is, relative to `allowed_client_cidrs`
  * @property {number} [minWrap]
  * @property {number} [maxWrap]

@@ -1,8 +1,8 @@
 /** The ordinary routes of KV. */
 import { list, read, remove, update } from '../client.mjs';
-import { EXCEPTIONS } from '../model/exceptions.mjs';
 import { CONTENT, MARKERS, SECRET } from '../site.mjs';
-import { changes, regardlessOf, returns } from './observe.mjs';
+import { bySecondPath, changes, returns } from './observe.mjs';
+import { otherRequestsOf } from '../model/other-paths.mjs';
 
 /** @returns {import('./index.mjs').Probe[]} */
 export function kvProbes({ target }) {
@@ -29,11 +29,12 @@ export function kvProbes({ target }) {
   return [
     ...direct.map(([request, reaches]) => {
       const route = `${/kv-v1|kv-v2\/\w+/.exec(request.path)[0]}/:path* ${request.operation}`;
-      return { route, request, ordinary: [], reaches };
+      const others = otherRequestsOf(request).map((other) => other.request);
+      return { route, ...(others.length > 0 ? bySecondPath(request, ...others) : { request, ordinary: [] }), reaches };
     }),
     {
       route: 'kv-v2/subkeys/:path* read',
-      ...regardlessOf(read(v2('data', SECRET)), EXCEPTIONS.secondPath, read(v2('subkeys', SECRET))),
+      ...bySecondPath(read(v2('subkeys', SECRET)), read(v2('data', SECRET))),
       reaches: returns(MARKERS.key),
     },
   ];

@@ -40,6 +40,13 @@ export const byOwnRule = (request, ...ordinary) => ({
   ],
 });
 
+/** For a second path to an object. The model's decision obeys the ordinary path, unless a rule for this one overrides it. */
+export const bySecondPath = (request, ...ordinary) => ({
+  request,
+  ordinary,
+  exception: [EXCEPTIONS.secondPath, ({ caller }) => permits(caller, request)],
+});
+
 /** For a route that the rules of its ordinary path do not affect. */
 export const regardlessOf = (ordinary, exception, request) => ({
   request,

@@ -4,7 +4,7 @@ import { isUnrestricted, permits, via } from '../model/decide.mjs';
 import { EXCEPTIONS } from '../model/exceptions.mjs';
 import { matches } from '../model/rules.mjs';
 import { ENGINES, MARKERS } from '../site.mjs';
-import { byOwnRule, changes, regardlessOf, returns, runsHandler } from './observe.mjs';
+import { byOwnRule, bySecondPath, changes, regardlessOf, returns, runsHandler } from './observe.mjs';
 
 function policyProbes(target) {
   const path = (rest) => `${target}sys/policies/${rest}`;
@@ -16,7 +16,7 @@ function policyProbes(target) {
     { route: 'sys/policies/acl/:name+ read', request: text, ordinary: [], reaches },
     {
       route: 'sys/policy/:name+ read',
-      ...regardlessOf(text, EXCEPTIONS.secondPath, read(`${target}sys/policy/marked/one`)),
+      ...bySecondPath(read(`${target}sys/policy/marked/one`), text),
       reaches,
     },
     {

@@ -217,13 +217,13 @@ it.each(RESTRICTIONS)('indirect routes obey [%s] %s', async (capabilities, more)
   expect((await send('auth/token/revoke-batch', { entity_id: id })).status).toBe(403);
 });
 
-it.each([...RESTRICTIONS.map(([one = '', more = '']) => [one, more, 403] as const), ['create', '', 200] as const])(
-  'sudo replaces only a missing read in a copy: [%s] %s',
-  async (capabilities, more, status) => {
-    const { send } = await user(rule('sys/secrets/*', ALL) + rule(SECRET, capabilities, more));
-    expect((await send('sys/secrets/copy', { from: 'kv/prod/db', to: 'kv/copy', dry_run: true })).status).toBe(status);
-  },
-);
+it.each([
+  ...RESTRICTIONS.map(([one = '', more = '']) => [one, more, 403] as const),
+  ['create delete', '', 200] as const,
+])('sudo replaces only a missing read in a copy: [%s] %s', async (capabilities, more, status) => {
+  const { send } = await user(rule('sys/secrets/*', ALL) + rule(SECRET, capabilities, more));
+  expect((await send('sys/secrets/copy', { from: 'kv/prod/db', to: 'kv/copy', dry_run: true })).status).toBe(status);
+});
 
 it("wraps a response that no policy granted in the token's own namespace", async () => {
   const token = (await server.write('pay/auth/token/create', { policies: ['default'] })).auth.client_token;

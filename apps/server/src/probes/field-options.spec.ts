@@ -23,6 +23,7 @@ const fields = {
   plain_hash: field.string('Another form of it.', { newerName: 'plain', opaque: true }),
   inner: field.string('May lie in the map.', { alsoIn: 'config' }),
   config: field.map('A map.', { members: { member: field.commaStrings('Lies in the map.') } }),
+  batch: field.any('Stands for several requests.', { batchOf: ['plain'] }),
   kind: field.string('Has two names for one thing.', { sameValues: [['batch', 'default-batch']] }),
   folded: field.string('Has no case.', { spelling: 'folded' }),
   written: field.string('Has no case, and is shown as sent.', { spelling: 'folded', asWritten: true }),
@@ -151,6 +152,10 @@ const PROBES: Readonly<Record<keyof FieldOptions<unknown>, () => Promise<void>>>
   async members() {
     const bodies = [{ config: { member: 'x' } }, { config: { member: [], plain: 'x' } }];
     expect(await refusedBy('"member" = [], "plain" = []', ...bodies)).toEqual([true, false]);
+  },
+  async batchOf() {
+    const bodies = [{ batch: [{ plain: 'y' }, { plain: 'x' }] }, { batch: [{ plain: 'y', kind: 'x' }] }];
+    expect(await refusedBy('"plain" = ["x"], "kind" = ["x"]', ...bodies)).toEqual([true, false]);
   },
   async sameValues() {
     const denied = '"kind" = ["batch"], "plain" = ["batch"]';

@@ -1341,7 +1341,7 @@ type SysReadAccessOfResult = Envelope & {
         readonly description: string;
       }[];
       readonly grants: readonly {
-        readonly source: 'login' | 'token' | 'entity' | 'group';
+        readonly source: 'login' | 'token' | 'entity' | 'group' | 'creator' | 'ceiling';
         readonly group: string;
         readonly via: readonly string[];
         readonly policy: string;
@@ -1369,7 +1369,7 @@ type SysReadAccessOfResult = Envelope & {
         readonly description: string;
       }[];
       readonly grants: readonly {
-        readonly source: 'login' | 'token' | 'entity' | 'group';
+        readonly source: 'login' | 'token' | 'entity' | 'group' | 'creator' | 'ceiling';
         readonly group: string;
         readonly via: readonly string[];
         readonly policy: string;
@@ -1408,7 +1408,7 @@ type SysReadAccessWhoResult = Envelope & {
         readonly description: string;
       }[];
       readonly grants: readonly {
-        readonly source: 'login' | 'token' | 'entity' | 'group';
+        readonly source: 'login' | 'token' | 'entity' | 'group' | 'creator' | 'ceiling';
         readonly group: string;
         readonly via: readonly string[];
         readonly policy: string;
@@ -1436,7 +1436,7 @@ type SysReadAccessWhoResult = Envelope & {
         readonly description: string;
       }[];
       readonly grants: readonly {
-        readonly source: 'login' | 'token' | 'entity' | 'group';
+        readonly source: 'login' | 'token' | 'entity' | 'group' | 'creator' | 'ceiling';
         readonly group: string;
         readonly via: readonly string[];
         readonly policy: string;
@@ -3097,6 +3097,7 @@ type SysWriteInternalExplainResult = Envelope & {
     readonly message: string;
     readonly rules: readonly {
       readonly policy: string;
+      readonly namespace?: string;
       readonly line: number;
       readonly path: string;
       readonly capabilities: readonly string[];

@@ -1,5 +1,5 @@
 import type { MaybePromise } from '@coffer/kernel';
-import type { Connection, JsonObject, NamespaceRef, Operation, Request } from '@coffer/sdk';
+import type { Connection, JsonObject, NamespaceRef, Operation, OtherPath, Request } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { Authorization } from './approvals.ts';
 import type { Grant } from './decision.ts';
@@ -48,6 +48,8 @@ export interface Access extends Located {
   readonly only?: 'restrictions' | 'conditions' | undefined;
   /** The namespace that granted the request which stands for it. The policies of its descendants do not count. */
   readonly grantedIn?: Pick<NamespaceRef, 'path'> | undefined;
+  /** The result of `Authorizer.storedPathsOf`. Without it, rules for other names of the object do not apply. */
+  readonly storedPaths?: readonly OtherPath[] | undefined;
 }
 
 /** An authenticated client with its policies of one moment. Do not keep it across a wait: authorize again. */
@@ -83,6 +85,8 @@ export interface Authorizer {
    * @throws RequestError `sealed`, `no-route`, `locked`, `missing-token`, `invalid-token`, `permission-denied`
    */
   authorize(credentials: Credentials, access: Access, tx?: Transaction): Promise<Authorized>;
+  /** Looks up the other names of the object that a request reaches. Undefined if its route declares none. */
+  storedPathsOf(access: Access, tx?: Transaction): Promise<Access['storedPaths']>;
   /** As `requireOpen`, but a valid token from above a lock passes it on the paths that declare so. */
   requireOpenTo(credentials: Credentials, access: Access, tx?: Transaction): Promise<void>;
   /**

@@ -14,6 +14,7 @@ export * from './ordinary-access.ts';
 export * from './owner.ts';
 export * from './permit.ts';
 export * from './policy-summary.ts';
+export type { CorePathLookup } from './stored-paths.ts';
 export * from './token-likeness.ts';
 export * from './unknown-policies.ts';
 export * from './writer.ts';

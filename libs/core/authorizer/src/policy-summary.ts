@@ -1,5 +1,5 @@
 /* What a caller's policies mention. None of this authorizes a request. */
-import type { Access, Acl, Capability, Principal, RequiredMfa } from '@coffer/core-api';
+import type { Access, Acl, Capability, Decision, Principal, RequiredMfa } from '@coffer/core-api';
 import type { NamespaceRef } from '@coffer/sdk';
 import { isGrant } from './decision.ts';
 
@@ -13,17 +13,35 @@ export function hasCapability(principal: Principal | undefined, access: Access):
   return decision !== undefined && isGrant(decision);
 }
 
-export const capabilitiesOf = ({ acl }: Principal, namespace: NamespaceRef, path: string): readonly Capability[] =>
-  acl.capabilities(namespace, path);
+/** A path that is asked about, for any operation. */
+type AskedPath = Pick<Access, 'namespace' | 'path' | 'storedPaths'>;
 
 const OPERATIONS = ['create', 'delete', 'list', 'patch', 'read', 'scan', 'update'] as const;
 
+function decideAnyInput(acl: Acl, asked: AskedPath, operation: (typeof OPERATIONS)[number]): Decision {
+  const isFolder = operation === 'list' || operation === 'scan';
+  const path = (isFolder && !asked.path.endsWith('/') ? `${asked.path}/` : asked.path).replace(/^\//, '');
+  return acl.decide({ ...asked, path, operation, anyInput: true });
+}
+
+/** Whether a rule for another path to the same object takes away a capability that the path's own rule grants. */
+export function isDeniedByOtherPath(acl: Acl, asked: AskedPath, capability: Capability): boolean {
+  const operation = OPERATIONS.find((one) => one === capability);
+  return operation !== undefined && decideAnyInput(acl, asked, operation).otherPath !== undefined;
+}
+
+/** As `Acl.capabilities`, and under the rules for the other names of the object. */
+export function capabilitiesOf({ acl }: Principal, asked: AskedPath): readonly Capability[] {
+  const granted = acl.capabilities(asked.namespace, asked.path);
+  if (!asked.storedPaths) return granted;
+  const usable = granted.filter((capability) => !isDeniedByOtherPath(acl, asked, capability));
+  return usable.length > 0 ? usable : ['deny'];
+}
+
 /** The operations on a path that need an approval or MFA, such as `read:approval` and `update:mfa`. */
-export const conditionsOn = ({ acl }: Principal, namespace: NamespaceRef, path: string): readonly string[] =>
+export const conditionsOn = ({ acl }: Principal, asked: AskedPath): readonly string[] =>
   OPERATIONS.flatMap((operation) => {
-    const isFolder = operation === 'list' || operation === 'scan';
-    const asked = (isFolder && !path.endsWith('/') ? `${path}/` : path).replace(/^\//, '');
-    const decision = acl.decide({ namespace, path: asked, operation, anyInput: true });
+    const decision = decideAnyInput(acl, asked, operation);
     if (decision.effect !== 'conditional') return [];
     return [
       ...(decision.controlGroup ? [`${operation}:approval`] : []),

@@ -1,12 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
-import { badRequest, definePath, field, pageFields, pageOf, returns } from '@coffer/sdk';
+import { badRequest, definePath, field, pageFields, pageOf, returns, samePaths } from '@coffer/sdk';
 import type { FieldValues, Page, PathDeclaration, RequestContext, ResponseOf } from '@coffer/sdk';
 import type { KnownAlias } from './alias-lookup.ts';
 import { checkCustomMetadata, metadataAfter } from './check-metadata.ts';
 import { createOnlyField, refuseExisting } from './create-only.ts';
 import { aliasInfo, describeAlias } from './describe.ts';
 import { entityAliases, entityByAliasId, entityById, putEntity } from './entities.ts';
-import { entityFields, findEntity, saveEntity } from './entity.path.ts';
+import { entityFields, entityPathsOf, findEntity, saveEntity } from './entity.path.ts';
 import { accessorOf, isIssuerAccessor, issuerProfiles } from './agents/records.ts';
 import { ofNamespace, transactionOf } from './identity-paths.ts';
 import type { IdentityPathDeps } from './identity-paths.ts';
@@ -263,12 +263,16 @@ async function dependsOn(
   return sent.id ? (await findAlias(sent.id, context))?.entity.policies : undefined;
 }
 
+const aliasPaths = samePaths('entity-alias/id/:id', 'alias/id/:id');
+const aliasListPaths = samePaths('entity-alias/id/', 'alias/id/');
+
 /** `entity-alias`, and `alias`, its name in older clients. */
 export function entityAliasPaths(deps: IdentityPathDeps): readonly PathDeclaration<null>[] {
   return ['entity-alias', 'alias'].flatMap((base) => [
     definePath(base, {
       fields: { ...aliasFields, create_only: createOnlyField },
       help: { synopsis: 'Creates or updates an alias.' },
+      otherPaths: samePaths('entity-alias', 'alias'),
       dependsOn,
       target: (_: null, { id, name = '', mount_accessor: accessor = '' }, context) =>
         id
@@ -283,6 +287,7 @@ export function entityAliasPaths(deps: IdentityPathDeps): readonly PathDeclarati
     definePath(`${base}/id`, {
       fields: pageFields,
       help: { synopsis: 'Lists aliases.' },
+      otherPaths: aliasListPaths,
       list: {
         summary: 'List aliases by ID',
         response: aliasesResponse,
@@ -292,6 +297,7 @@ export function entityAliasPaths(deps: IdentityPathDeps): readonly PathDeclarati
     definePath(`${base}/id/:id`, {
       fields: { ...aliasFields, id: field.name('ID of the alias.') },
       help: { synopsis: 'Reads, updates or deletes an alias.' },
+      otherPaths: aliasPaths,
       dependsOn,
       read: {
         summary: 'Read an alias',
@@ -327,6 +333,8 @@ export function personaPaths(deps: IdentityPathDeps): readonly PathDeclaration<n
     definePath('persona', {
       fields,
       help: { synopsis: 'Creates or updates an entity (legacy path).' },
+      otherPaths: samePaths('entity'),
+      storedPaths: entityPathsOf,
       target: (_: null, sent, context) => findEntity(sent, context),
       update: {
         summary: 'Create or update an entity',
@@ -337,6 +345,7 @@ export function personaPaths(deps: IdentityPathDeps): readonly PathDeclaration<n
     definePath('persona/id', {
       fields: pageFields,
       help: { synopsis: 'Lists aliases (legacy path).' },
+      otherPaths: aliasListPaths,
       list: {
         summary: 'List aliases by ID',
         response: aliasesResponse,
@@ -346,6 +355,8 @@ export function personaPaths(deps: IdentityPathDeps): readonly PathDeclaration<n
     definePath('persona/id/:id', {
       fields: { ...fields, id: field.name('ID of the alias or, for an update, of the entity.') },
       help: { synopsis: 'Reads or deletes an alias, or updates an entity (legacy path).' },
+      otherPaths: (request) => (request.operation === 'update' ? [] : aliasPaths(request)),
+      storedPaths: async (sent, lookup) => (lookup.request.operation === 'update' ? entityPathsOf(sent, lookup) : []),
       target: async (_: null, sent, context) => (await findAlias(sent.id, context)) ?? findEntity(sent, context),
       read: {
         summary: 'Read an alias',

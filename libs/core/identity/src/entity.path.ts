@@ -1,5 +1,13 @@
 import { IDS_MAX, badRequest, definePath, field, listResponse, pageFields, pageOf, returns } from '@coffer/sdk';
-import type { FieldValues, PathDeclaration, Request, RequestContext, ResponseOf } from '@coffer/sdk';
+import type {
+  FieldValues,
+  OtherPath,
+  PathDeclaration,
+  PathLookup,
+  Request,
+  RequestContext,
+  ResponseOf,
+} from '@coffer/sdk';
 import { checkMetadata, metadataAfter } from './check-metadata.ts';
 import { createOnlyField, refuseExisting } from './create-only.ts';
 import { entitiesById, entityById, entityByName, entityRegister, putEntity } from './entities.ts';
@@ -15,6 +23,7 @@ import type { ScimMark } from './scim/records.ts';
 import { searchFields, searchList } from './search.ts';
 import { searchableEntities } from './searchable.ts';
 import { entitiesResponse, entityResponse, savedEntityResponse } from './responses.ts';
+import { asOperation, pathsOf, pathsOfEntities } from './stored-paths.ts';
 
 export const entityFields = {
   id: field.string('ID of the entity.'),
@@ -85,12 +94,17 @@ async function save(
 }
 
 /** By its ID, else by its external ID, else by its name. */
-export async function findEntity(sent: EntityFields, context: RequestContext): Promise<StoredEntity | undefined> {
+export async function findEntity(sent: EntityFields, context: PathLookup): Promise<StoredEntity | undefined> {
   if (sent.id) return byId(sent.id, context);
   const known = sent.external_id
     ? await entityByExternalId(transactionOf(context), context.request.namespace.id, sent.external_id)
     : undefined;
   return known ?? (sent.name ? byName(sent.name, context) : undefined);
+}
+
+/** The paths of the entity that `findEntity` finds. */
+export async function entityPathsOf(sent: EntityFields, lookup: PathLookup): Promise<readonly OtherPath[]> {
+  return pathsOf('entity', await findEntity(sent, lookup), sent.name);
 }
 
 export async function saveEntity(
@@ -122,10 +136,10 @@ async function removeAndWarn(
   if (entity) context.warn(remainingAccess('deleting', context.request.namespace, entity.id));
 }
 
-const byId = async (id: string, context: RequestContext) =>
+const byId = async (id: string, context: PathLookup) =>
   ofNamespace(await entityById(transactionOf(context), id), context);
 
-const byName = (name: string, context: RequestContext) =>
+const byName = (name: string, context: PathLookup) =>
   entityByName(transactionOf(context), context.request.namespace.id, name);
 
 function listPaths(deps: IdentityPathDeps): readonly PathDeclaration<null>[] {
@@ -159,6 +173,7 @@ const createPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
   definePath('entity', {
     fields: { ...entityFields, create_only: createOnlyField },
     help: { synopsis: 'Creates or updates an entity.' },
+    storedPaths: entityPathsOf,
     target: (_: null, sent, context) => findEntity(sent, context),
     review: (_: null, { id, name = '' }) => ({ readPath: id ? `entity/id/${id}` : `entity/name/${name}` }),
     update: {
@@ -175,6 +190,7 @@ export function entityPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
     definePath('entity/id/:id', {
       fields: { ...entityFields, id: field.name('ID of the entity.') },
       help: { synopsis: 'Reads, updates or deletes an entity.' },
+      storedPaths: entityPathsOf,
       whileLocked: onlyDisables,
       read: {
         summary: 'Read an entity',
@@ -195,6 +211,7 @@ export function entityPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
     definePath('entity/name/:name+', {
       fields: { ...entityFields, name: field.name('Name of the entity.', { spelling: 'folded', asWritten: true }) },
       help: { synopsis: 'Reads, creates, updates or deletes an entity by name.' },
+      storedPaths: ({ name }, lookup) => entityPathsOf({ name }, lookup),
       whileLocked: onlyDisables,
       read: {
         summary: 'Read an entity',
@@ -219,6 +236,8 @@ export function entityPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
     definePath('entity/batch-delete', {
       fields: { entity_ids: field.commaStrings('IDs of the entities.', { itemsMax: IDS_MAX }) },
       help: { synopsis: 'Deletes multiple entities.' },
+      storedPaths: async ({ entity_ids: ids = [] }, lookup) =>
+        asOperation('delete', await pathsOfEntities(ids, lookup)),
       update: {
         summary: 'Delete entities',
         response: returns.empty,

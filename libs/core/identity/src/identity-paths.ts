@@ -1,6 +1,7 @@
 import { coreContext, unknownPolicyWarnings } from '@coffer/core-authorizer';
+import type { CorePathLookup } from '@coffer/core-authorizer';
 import type { PolicyStore, Router } from '@coffer/core-api';
-import type { RequestContext, ResponseOf } from '@coffer/sdk';
+import type { PathLookup, RequestContext, ResponseOf } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import { describeEntity } from './describe.ts';
 import { membershipOf } from './group/membership.ts';
@@ -17,12 +18,12 @@ export interface IdentityPathDeps {
   readonly apiAddress: string;
 }
 
-export const transactionOf = (context: RequestContext): Transaction => coreContext(context).transaction;
+export const transactionOf = (context: PathLookup): Transaction => (context as CorePathLookup).transaction;
 
 /** What lies in the caller's namespace; there is nothing else for him. */
 export function ofNamespace<T extends { readonly namespaceId: string }>(
   found: T | undefined,
-  context: RequestContext,
+  context: PathLookup,
 ): T | undefined {
   return found?.namespaceId === context.request.namespace.id ? found : undefined;
 }

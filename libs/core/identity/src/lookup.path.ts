@@ -1,5 +1,5 @@
 import { badRequest, definePath, field } from '@coffer/sdk';
-import type { FieldValues, PathDeclaration, RequestContext } from '@coffer/sdk';
+import type { FieldValues, PathDeclaration, PathLookup } from '@coffer/sdk';
 import { entityByAliasId, entityById, entityByName } from './entities.ts';
 import { describeGroup } from './group/describe-group.ts';
 import { groupByAlias, groupByAliasId, groupById, groupByName } from './group/groups.ts';
@@ -8,6 +8,7 @@ import { entityAnswer, ofNamespace, transactionOf } from './identity-paths.ts';
 import type { IdentityPathDeps } from './identity-paths.ts';
 import type { StoredEntity } from './records.ts';
 import { entityResponse, groupResponse } from './responses.ts';
+import { asOperation, pathsOf } from './stored-paths.ts';
 
 const fields = {
   id: field.string('ID to look up.'),
@@ -48,11 +49,7 @@ function lookUp<T>(sent: Sent, ways: Ways<T>): T | undefined {
   throw badRequest("both 'alias_name' and 'alias_mount_accessor' needs to be set");
 }
 
-async function findEntity(
-  deps: IdentityPathDeps,
-  sent: Sent,
-  context: RequestContext,
-): Promise<StoredEntity | undefined> {
+async function findEntity(deps: IdentityPathDeps, sent: Sent, context: PathLookup): Promise<StoredEntity | undefined> {
   const tx = transactionOf(context);
   const { id: namespaceId } = context.request.namespace;
   const found = lookUp<Promise<StoredEntity | undefined>>(sent, {
@@ -64,7 +61,7 @@ async function findEntity(
   return ofNamespace(await found, context);
 }
 
-async function findGroup(sent: Sent, context: RequestContext): Promise<StoredGroup | undefined> {
+async function findGroup(sent: Sent, context: PathLookup): Promise<StoredGroup | undefined> {
   const tx = transactionOf(context);
   const { id: namespaceId } = context.request.namespace;
   const found = lookUp<Promise<StoredGroup | undefined>>(sent, {
@@ -81,6 +78,7 @@ export function lookupPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
     definePath('lookup/entity', {
       fields,
       help: { synopsis: 'Finds an entity by ID, name or alias.' },
+      storedPaths: async (sent, lookup) => asOperation('read', pathsOf('entity', await findEntity(deps, sent, lookup))),
       update: {
         summary: 'Look up an entity',
         runs: 'any',
@@ -91,6 +89,7 @@ export function lookupPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
     definePath('lookup/group', {
       fields,
       help: { synopsis: 'Finds a group by ID, name or alias.' },
+      storedPaths: async (sent, lookup) => asOperation('read', pathsOf('group', await findGroup(sent, lookup))),
       update: {
         summary: 'Look up a group',
         runs: 'any',

@@ -8,6 +8,7 @@ import { mergeEntities } from './merge-entities.ts';
 import type { StoredEntity } from './records.ts';
 import { isDisabledByOperator } from './scim/former-logins.ts';
 import { refuseOwned } from './scim/records.ts';
+import { asOperation, pathsOfEntities } from './stored-paths.ts';
 
 /** Only one MFA key per method stays in use. @throws RequestError `bad-request` */
 async function refuseMfaConflict(
@@ -52,6 +53,10 @@ export function mergePath({ router, service }: IdentityPathDeps): PathDeclaratio
       ),
     },
     help: { synopsis: 'Merges entities into one.' },
+    storedPaths: async ({ to_entity_id: toId, from_entity_ids: fromIds = [] }, lookup) => [
+      ...asOperation('update', await pathsOfEntities(toId ? [toId] : [], lookup)),
+      ...asOperation('delete', await pathsOfEntities(fromIds, lookup)),
+    ],
     update: {
       summary: 'Merge entities',
       response: returns.empty,

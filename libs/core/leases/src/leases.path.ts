@@ -1,6 +1,15 @@
 import { withoutEndSlashes } from '@coffer/kernel';
-import { RequestError, accessMayRemain, badRequest, definePath, field, listResponse, returns } from '@coffer/sdk';
-import type { DataOf, PathDeclaration, RequestContext, ResponseWith, Warn } from '@coffer/sdk';
+import {
+  RequestError,
+  accessMayRemain,
+  badRequest,
+  definePath,
+  field,
+  listResponse,
+  returns,
+  samePaths,
+} from '@coffer/sdk';
+import type { DataOf, OtherPaths, PathDeclaration, RequestContext, ResponseWith, Warn } from '@coffer/sdk';
 import type { LeaseEntry } from '@coffer/core-api';
 import type { LeaseService } from './lease-service.ts';
 import { countResponse, irrevocableResponse, leaseResponse } from './responses.ts';
@@ -89,10 +98,23 @@ const revokePrefix = async (
 
 const both = (name: string): readonly string[] => [name, `leases/${name}`];
 
+/** A lease is named in the URL or in the body, on the current path or on the older one. */
+const pathsOfAction =
+  (action: 'renew' | 'revoke'): OtherPaths =>
+  ({ captures, data }) => {
+    const id = captures.url_lease_id || data.url_lease_id || data.lease_id;
+    if (typeof id !== 'string' || id === '') return both(action).map((path) => ({ path }));
+    return both(action).flatMap((path) => [
+      { path, parameters: { lease_id: id } },
+      { path: `${path}/${withoutEndSlashes(id)}` },
+    ]);
+  };
+
 const renewPath = (pattern: string): PathDeclaration<LeaseService> =>
   definePath(pattern, {
     fields: { ...leaseFields, sync: { ...leaseFields.sync, usedBy: [] } },
     help: { synopsis: 'Renews a lease.' },
+    otherPaths: pathsOfAction('renew'),
     effect: 'ordinary',
     rootNamespaceOnly: false,
     onFullDisk: 'renewal',
@@ -109,6 +131,7 @@ const revokePath = (pattern: string): PathDeclaration<LeaseService> =>
   definePath(pattern, {
     fields: { ...leaseFields, increment: { ...leaseFields.increment, usedBy: [] } },
     help: { synopsis: 'Revokes a lease.' },
+    otherPaths: pathsOfAction('revoke'),
     effect: 'revocation',
     rootNamespaceOnly: false,
     namespaceOf: 'lease',
@@ -127,6 +150,7 @@ const prefixPath = (pattern: string, force: boolean): PathDeclaration<LeaseServi
         ? 'Removes all leases under a prefix, even if their secrets cannot be revoked.'
         : 'Revokes all leases under a prefix.',
     },
+    otherPaths: samePaths(...both(force ? 'revoke-force/:prefix' : 'revoke-prefix/:prefix')),
     sudo: true,
     effect: 'revocation',
     rootNamespaceOnly: false,

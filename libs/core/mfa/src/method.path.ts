@@ -1,7 +1,7 @@
 import { RequestError, badRequest, definePath, field, listResponse, returns } from '@coffer/sdk';
 import type { FieldValues, PathDeclaration, RequestContext, ResponseOf } from '@coffer/sdk';
 import { OTPAUTH_TYPE } from '@coffer/totp';
-import { configOf, described, putMethod, removeMethod, requireType } from './methods.ts';
+import { configOf, described, pathsOfMethod, putMethod, removeMethod, requireType } from './methods.ts';
 import type { MfaService } from './mfa-service.ts';
 import { fieldsOf, providerMethodOf } from './provider-method.ts';
 import { PROVIDERS } from './providers/providers.ts';
@@ -96,6 +96,7 @@ function pathsOf<F extends Named>(kind: MethodType<F>): readonly PathDeclaration
     definePath(`mfa/method/${type}/:method_id`, {
       fields: { ...fields, method_id: idField },
       help: { synopsis: `Reads, updates or deletes ${one} MFA method.`, description },
+      storedPaths: ({ method_id: id }, lookup) => pathsOfMethod('id', id, lookup),
       ...(type !== OTPAUTH_TYPE && { sinceFormat: 4 }),
       read: {
         summary: `Read ${one} method`,
@@ -131,6 +132,7 @@ export const methodPaths: readonly PathDeclaration<MfaService>[] = [
   definePath('mfa/method/:method_id', {
     fields: { method_id: idField },
     help: { synopsis: 'Reads an MFA method of any type.' },
+    storedPaths: ({ method_id: id }, lookup) => pathsOfMethod('id', id, lookup),
     read: {
       summary: 'Read an MFA method',
       response: methodResponse,

@@ -1,6 +1,7 @@
 import { coreContext } from '@coffer/core-authorizer';
+import type { CorePathLookup } from '@coffer/core-authorizer';
 import { badRequest } from '@coffer/sdk';
-import type { DataOf, RequestContext } from '@coffer/sdk';
+import type { DataOf, OtherPath, PathLookup, RequestContext } from '@coffer/sdk';
 import type { MfaService } from './mfa-service.ts';
 import { passIfRequired } from './own-factor.ts';
 import { describeProviderMethod } from './provider-method.ts';
@@ -10,8 +11,21 @@ import { describeMethod } from './totp-method.ts';
 import type { methodResponse } from './responses.ts';
 import { nearestMethod } from './step-up.ts';
 
-export const configOf = async (context: RequestContext): Promise<MfaConfig> =>
-  readConfig(coreContext(context).transaction, context.request.namespace);
+export const configOf = async (context: PathLookup): Promise<MfaConfig> =>
+  readConfig((context as CorePathLookup).transaction, context.request.namespace);
+
+/** A method is reached by its ID in `identity/`, and by its name in `sys/`. */
+export async function pathsOfMethod(
+  key: 'id' | 'name',
+  value: string,
+  lookup: PathLookup,
+): Promise<readonly OtherPath[]> {
+  const method = allMethods(await configOf(lookup)).find((known) => known[key] === value);
+  if (!method) return [];
+  const paths = [`/identity/mfa/method/${typeOf(method)}/${method.id}`];
+  if (method.name) paths.push(`/sys/mfa/method/${typeOf(method)}/${method.name}`);
+  return paths.map((path) => ({ path }));
+}
 
 export const described = (method: Method, { request: { namespace } }: RequestContext): DataOf<typeof methodResponse> =>
   isTotp(method) ? describeMethod(method, namespace) : describeProviderMethod(method, namespace);

@@ -2,7 +2,7 @@ import { coreContext, permits } from '@coffer/core-authorizer';
 import { RequestError, badRequest, definePath, field, legacy200, listResponse, returns } from '@coffer/sdk';
 import type { FieldValues, Fields, Operation, PathDeclaration, RequestContext } from '@coffer/sdk';
 import { OTPAUTH_TYPE } from '@coffer/totp';
-import { configOf, described, putMethod, removeMethod, requireType } from './methods.ts';
+import { configOf, described, pathsOfMethod, putMethod, removeMethod, requireType } from './methods.ts';
 import type { MfaService } from './mfa-service.ts';
 import { authorizeDestroy } from './own-factor.ts';
 import { providerMethodOf } from './provider-method.ts';
@@ -70,6 +70,7 @@ function methodPath<F extends Fields>(
       synopsis: `Reads, writes or deletes a named ${title} method for step-up MFA.`,
       description: 'A write resets the parameters that it omits. A read returns no credentials.',
     },
+    storedPaths: ({ name }, lookup) => pathsOfMethod('name', name, lookup),
     rootNamespaceOnly: false,
     sinceFormat: 5,
     read: {

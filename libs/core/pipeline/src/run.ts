@@ -1,4 +1,5 @@
 import type {
+  Access,
   Authorization,
   Decision,
   HeldRequest,
@@ -54,6 +55,8 @@ export interface Run {
   readonly isRepeated: boolean;
   /** The approvals of a request that a control group held. */
   readonly authorizations: readonly Authorization[] | undefined;
+  /** The other names of the object that the request reaches, once `authorize` has looked them up. */
+  storedPaths: Access['storedPaths'];
   readonly leadership: LeadershipCheck;
   readonly idempotency: Idempotency;
   /** The approved request that this one has unwrapped: it is served next, and gives the response. */
@@ -171,6 +174,7 @@ export function newRun(
     headers: undefined,
     isRepeated: more?.isRepeated ?? false,
     authorizations: more?.authorizations,
+    storedPaths: undefined,
     leadership: new LeadershipCheck(),
     idempotency: new Idempotency(),
     verifiedMfa: more?.verifiedMfa ?? [],

@@ -28,6 +28,7 @@ function world(): PathAsker {
     byAccessor: (accessor: string) => [...entries.values()].find((entry) => entry.accessor === accessor),
   } as unknown as TokenStore;
   const authorizer = {
+    storedPathsOf: () => Promise.resolve(undefined),
     resolve: ({ accessor }: TokenEntry) =>
       Promise.resolve(
         principalWith(

@@ -10,7 +10,7 @@ import { capabilitiesResponse } from './responses.ts';
 /** By what a token is judged that is not the caller's. */
 export interface Judges {
   readonly tokens: TokenStore;
-  readonly authorizer: Pick<Authorizer, 'resolve'>;
+  readonly authorizer: Pick<Authorizer, 'resolve' | 'storedPathsOf'>;
 }
 
 const pathFields = {
@@ -36,14 +36,14 @@ export const capabilityPaths: readonly PathDeclaration<Judges>[] = [
       summary: 'Check the capabilities of the calling token',
       runs: 'any',
       response: capabilitiesResponse,
-      handler: (_: Judges, fields, context) => {
+      handler: ({ authorizer }: Judges, fields, context) => {
         const { principal } = coreContext(context);
         if (!principal) throw new RequestError('permission-denied');
         // Vault's Go client sends its own token.
         if (fields.token && !equalInConstantTime(fields.token, context.request.token?.reveal() ?? ''))
           context.warn('"token" has no effect: the calling token is checked. Use sys/capabilities for another one');
         const prefix = prefixOf(fields.namespace, context.request.namespace);
-        return judge(principal, pathsOf(fields), context, prefix, fields.conditions);
+        return judge(authorizer, principal, pathsOf(fields), context, prefix, fields.conditions);
       },
     },
   }),
@@ -61,7 +61,7 @@ export const capabilityPaths: readonly PathDeclaration<Judges>[] = [
         const paths = pathsOf(fields);
         const entry = await tokens.lookup(new Secret(fields.token));
         if (!entry || !isWithin(entry.namespace, context.request.namespace)) throw badRequest('invalid token');
-        return judge(await authorizer.resolve(entry, context.request.connection), paths, context);
+        return judge(authorizer, await authorizer.resolve(entry, context.request.connection), paths, context);
       },
     },
   }),
@@ -79,7 +79,7 @@ export const capabilityPaths: readonly PathDeclaration<Judges>[] = [
         const paths = pathsOf(fields);
         const entry = await tokens.byAccessor(fields.accessor);
         if (!entry || !isWithin(entry.namespace, context.request.namespace)) throw badRequest('invalid accessor');
-        return judge(await authorizer.resolve(entry, context.request.connection), paths, context);
+        return judge(authorizer, await authorizer.resolve(entry, context.request.connection), paths, context);
       },
     },
   }),
@@ -104,6 +104,7 @@ function prefixOf(sent: string | undefined, own: NamespaceRef): string {
 }
 
 async function judge(
+  authorizer: Judges['authorizer'],
   principal: Principal,
   paths: readonly string[],
   context: RequestContext,
@@ -114,8 +115,10 @@ async function judge(
   const pairs: [string, readonly string[]][] = [];
   for (const path of paths) {
     const full = prefix === '' ? path : prefix + path.replace(/^\//, '');
-    const conditions = withConditions ? conditionsOn(principal, namespace, full) : [];
-    pairs.push([path, [...capabilitiesOf(principal, namespace, full), ...conditions]]);
+    const storedPaths = await authorizer.storedPathsOf({ namespace, path: full.replace(/^\//, ''), operation: 'read' });
+    const asked = { namespace, path: full, storedPaths };
+    const conditions = withConditions ? conditionsOn(principal, asked) : [];
+    pairs.push([path, [...capabilitiesOf(principal, asked), ...conditions]]);
     // Each path may have to be compared with thousands of rules.
     const turn = loopShare();
     if (turn) await turn;

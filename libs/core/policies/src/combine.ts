@@ -1,7 +1,7 @@
 import type { Access, Acl, Capability, Decision, Grant } from '@coffer/core-api';
 import { deny, isForbidden, isGrant, withConditions } from '@coffer/core-authorizer';
 import type { NamespaceRef } from '@coffer/sdk';
-import { allControlGroups } from './control-group.ts';
+import { allApprovals } from './control-group.ts';
 import { tracedFrom } from './trial/trace.ts';
 
 /** A decision under further restrictions: any denial wins, and conditions add up. */
@@ -20,7 +20,7 @@ export function restrictedBy(decision: Decision, restrictions: readonly Decision
     { ...grant, decidedBy },
     {
       mfaMethods: [...new Map(methods.map((one) => [`${one.namespace.id}/${one.name}`, one])).values()],
-      controlGroup: allControlGroups(conditional.flatMap(({ controlGroup }) => controlGroup ?? [])),
+      controlGroup: allApprovals(conditional.flatMap(({ controlGroup }) => controlGroup ?? [])),
     },
   );
   return tracedFrom(restricted, all, access);

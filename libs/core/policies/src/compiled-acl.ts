@@ -2,6 +2,7 @@ import type { Access, Acl, Capability, Decision, Router } from '@coffer/core-api
 import type { Clock } from '@coffer/kernel';
 import { foldName, foldPath } from '@coffer/sdk';
 import type { Fields, FoldedPlaces, NamespaceRef, Operation } from '@coffer/sdk';
+import { isDeniedByOtherPath, isGrant } from '@coffer/core-authorizer';
 import { AddressKeys, ruleAt } from './client-address.ts';
 import { restrictedBy } from './combine.ts';
 import { ruleBytes } from './rule-bytes.ts';
@@ -11,6 +12,8 @@ import type { PathRule, Permission, PlacedRule } from './rule.ts';
 import { isConditional, requiredMfaOf } from './rule.ts';
 import { mayLieBelow } from './segment-rule.ts';
 import { strictest, variantsOf } from './unusable-values.ts';
+import { fieldsOf, otherPathsOf, restrictionsOfOtherPaths } from './other-paths.ts';
+import type { MatchedPath, RuleLookup } from './other-paths.ts';
 
 /** A policy as it applies to one caller: templates are filled. */
 export interface AppliedPolicy {
@@ -254,15 +257,37 @@ export class CompiledAcl implements Acl {
     return restrictedBy(this.#decide(folder), coversContents ? [] : [this.#decide(access)], access);
   }
 
+  /** Decides by the rules for the request's path, and for the other paths to its object. */
   #decide(access: Access): Decision {
+    if (access.operation === 'help') return UNRESTRICTED;
+    const decision = this.#decideOwnPath(access);
+    const route = isGrant(decision) ? this.#router.route(access.namespace, access.path) : undefined;
+    if (!route) return decision;
+    const others = otherPathsOf(route, access);
+    if (others.length === 0) return decision;
+    const lookup: RuleLookup = {
+      router: this.#router,
+      match: (request) => this.#match(request),
+      decide: (request) => this.#decideOwnPath(request),
+    };
+    const restrictions = restrictionsOfOtherPaths(lookup, access, route, others);
+    return restrictions.length === 0 ? decision : restrictedBy(decision, restrictions, access);
+  }
+
+  #match({ namespace, path, operation }: Access): MatchedPath {
+    const [full, table] = this.#spelled(namespace, path);
+    const { own } = this.deciding(namespace, path, operation);
+    const matching = spellingsOf(full).flatMap((spelling) => table.findAll(spelling));
+    return { path: full, rules: own ? [own, ...matching.filter((rule) => rule.path !== own.path)] : matching };
+  }
+
+  #decideOwnPath(access: Access): Decision {
     const { namespace, path, operation } = access;
-    if (operation === 'help') return UNRESTRICTED;
-    const fields = (): Fields => fieldsAt(this.#router, namespace, path);
+    const fields = (): Fields => fieldsOf(this.#router.route(namespace, path));
     const decision = decideByRules(permissionsOf(this.deciding(namespace, path, operation)), access, fields);
     if (!access.only || isFinal(decision, access)) return decision;
     const [full, table] = this.#spelled(namespace, path);
-    const spellings = full.endsWith('/') ? [full, full.slice(0, -1)] : [full];
-    const restrictions = spellings.flatMap((one) => restrictionsOf(table.findAll(one), access, fields));
+    const restrictions = spellingsOf(full).flatMap((one) => restrictionsOf(table.findAll(one), access, fields));
     // An event shows a part of what a read returns.
     if (access.eventType) restrictions.push(this.#decide({ ...access, eventType: undefined }));
     return restrictedBy(UNRESTRICTED, restrictions, access);
@@ -275,7 +300,8 @@ export class CompiledAcl implements Acl {
     if (!permission || permission.denied) return ['deny'];
     const others = this.#variants.map((variant) => variant.capabilities(namespace, asked));
     const granted = [...permission.capabilities].filter((one) => others.every((other) => other.includes(one)));
-    return granted.length > 0 ? granted.sort() : ['deny'];
+    const usable = granted.filter((one) => !isDeniedByOtherPath(this, { namespace, path: asked }, one));
+    return usable.length > 0 ? usable.sort() : ['deny'];
   }
 
   conditions(): ReturnType<Acl['conditions']> {
@@ -333,11 +359,8 @@ function permissionsOf({ own, bare }: Deciding): readonly Permission[] {
   return [own, own.everywhere, bare, bare?.everywhere].filter((permission) => permission !== undefined);
 }
 
-/** What the parameters of a path are. Where anything may be sent it is kept as it is, whatever it is called. */
-function fieldsAt(router: NameRouter, namespace: NamespaceRef, path: string): Fields {
-  const declared = router.route(namespace, path)?.path;
-  return !declared || declared.arbitraryFields ? {} : declared.fields;
-}
+/** A folder is the same place with and without its trailing slash. */
+const spellingsOf = (path: string): readonly string[] => (path.endsWith('/') ? [path, path.slice(0, -1)] : [path]);
 
 /** As `sys/internal/ui/resultant-acl` shows it. TTLs in seconds. */
 function described(permission: Permission): { readonly capabilities: readonly string[] } {

@@ -119,6 +119,17 @@ export function allControlGroups(groups: readonly ControlGroup[]): ControlGroup 
   return { factors, ...(ttl === Number.POSITIVE_INFINITY ? {} : { ttlSeconds: ttl }) };
 }
 
+/**
+ * Adds up the control groups that apply to one request. The rules for two paths often name the same approvers for
+ * different capabilities, and these are asked once.
+ */
+export function allApprovals(groups: readonly ControlGroup[]): ControlGroup | undefined {
+  const all = allControlGroups(groups);
+  if (!all || groups.length === 1) return all;
+  const distinct = Map.groupBy(all.factors, (factor) => JSON.stringify({ ...factor, capabilities: undefined }));
+  return { ...all, factors: [...distinct.values()].flatMap((alike) => alike.slice(0, 1)) };
+}
+
 /** What an operation has to be approved by; undefined: nobody. */
 export function approvalFor(group: ControlGroup | undefined, capability: Capability): ControlGroup | undefined {
   const factors = group?.factors.filter(({ capabilities }) => capabilities?.includes(capability) ?? true) ?? [];

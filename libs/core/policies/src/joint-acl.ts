@@ -87,10 +87,10 @@ function conditionsOf(creator: CreatorRules, access: Access, grantedIn: Namespac
   const mfaMethods = missingMfa(decision.mfaMethods, creator.verifiedMfa);
   // The creator may have enrolled the other entity itself.
   if (mfaMethods.length > 0 && !creator.isSameEntity)
-    return deny(
-      'condition',
-      "the policies of the token's creator require MFA, and the token lacks the creator's entity",
-    );
+    return {
+      ...deny('condition', "the policies of the token's creator require MFA, and the token lacks the creator's entity"),
+      decidedBy: decision.decidedBy,
+    };
   const remaining = withConditions(decision, { ...decision, mfaMethods });
   return (decision.policyNamespace ?? creator.namespace).id === grantedIn.id ? remaining : denyApproval(remaining);
 }

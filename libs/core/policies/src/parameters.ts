@@ -2,12 +2,22 @@ import type { Field, Fields, JsonObject } from '@coffer/sdk';
 import { isLeftOut } from '@coffer/sdk';
 import { isAllowed, isDenied, memberOf } from './parameter-value.ts';
 import type { Permission } from './rule.ts';
+import { batchIn } from './batch-items.ts';
+import type { Effort } from './listed-values.ts';
 
 /** Whether a rule says anything of parameters: few do, and all else costs them nothing. */
 export function restrictsParameters(
   permission: Pick<Permission, 'requiredParameters' | 'deniedParameters' | 'allowedParameters'>,
 ): boolean {
   return Boolean(permission.requiredParameters ?? permission.deniedParameters ?? permission.allowedParameters);
+}
+
+/** Whether a rule names a parameter, by any of its names. */
+export function namesParameter(permission: Permission, name: string, fields: Fields): boolean {
+  const { allowedParameters, deniedParameters, requiredParameters = [] } = permission;
+  const named = [...(allowedParameters?.keys() ?? []), ...(deniedParameters?.keys() ?? []), ...requiredParameters];
+  const { thing } = declaredAs(fields, name);
+  return named.some((one) => declaredAs(fields, one).thing === thing);
 }
 
 /**
@@ -20,12 +30,27 @@ export function restrictsParameters(
  * @returns for the audit log, in clear: names that the rule or the path has, none that the client made up
  */
 export function parameterFault(permission: Permission, data: JsonObject, fields: Fields = {}): string | undefined {
-  const { deniedParameters, allowedParameters, comparesWholeLists } = permission;
   const missing = missingParameter(permission, data, fields);
   if (missing !== undefined) return `the parameter "${missing}" is required`;
+  const effort = { comparisons: 0 };
+  const fault = valueFault(permission, data, fields, effort);
+  if (fault !== undefined) return fault;
+  const batch = batchIn(data, fields);
+  if (!batch) return undefined;
+  // A rule that allows the batch and names none of an item's fields was written to allow any items.
+  const { allowedParameters, ...unlisted } = permission;
+  const itemRule = batch.fields.some((name) => allowedParameters?.has(name)) ? permission : unlisted;
+  for (const [index, item] of batch.items.entries()) {
+    const itemFault = valueFault(itemRule, item, fields, effort);
+    if (itemFault !== undefined) return `${itemFault} in item ${String(index)} of "${batch.name}"`;
+  }
+  return undefined;
+}
+
+function valueFault(permission: Permission, data: JsonObject, fields: Fields, effort: Effort): string | undefined {
+  const { deniedParameters, allowedParameters, comparesWholeLists } = permission;
   const sent = sentParameters(data, fields);
   const members = sent.flatMap(membersOf);
-  const effort = { comparisons: 0 };
   if (deniedParameters) {
     if (deniedParameters.has('*') && sent.length > 0) return 'no parameters may be sent';
     const denied = Map.groupBy(
@@ -54,11 +79,19 @@ export function parameterFault(permission: Permission, data: JsonObject, fields:
   return undefined;
 }
 
-export const missingParameter = (
+/** Returns a required parameter that is not sent. What the items of a batch can have, each of them must have. */
+export function missingParameter(
   { requiredParameters }: Permission,
   data: JsonObject,
   fields: Fields,
-): string | undefined => requiredParameters?.find((name) => !isSent(data, name, fields));
+): string | undefined {
+  if (!requiredParameters) return undefined;
+  const batch = batchIn(data, fields);
+  return requiredParameters.find((name) => {
+    const senders = batch?.fields.includes(name) ? batch.items : [data];
+    return !senders.every((sender) => isSent(sender, name, fields));
+  });
+}
 
 /** A text that was sent without JSON is read as a name: it may be a secret, and of any length. */
 const named = (name: string, declared: Field<unknown> | undefined, rule: ReadonlyMap<string, unknown>): string =>

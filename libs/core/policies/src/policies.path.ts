@@ -1,6 +1,5 @@
 import { withEndSlash } from '@coffer/kernel';
 import {
-  RequestError,
   badRequest,
   definePath,
   field,
@@ -9,8 +8,9 @@ import {
   listResponse,
   policyText,
   returns,
+  samePaths,
 } from '@coffer/sdk';
-import type { NamespaceRef, PathDeclaration, RequestContext, Response, ResponseWith } from '@coffer/sdk';
+import type { NamespaceRef, OtherPaths, PathDeclaration, RequestContext, Response, ResponseWith } from '@coffer/sdk';
 import { coreContext } from '@coffer/core-authorizer';
 import type { CoreRemoval, StoredPolicy } from '@coffer/core-api';
 import { IMMUTABLE } from './built-in-policies.ts';
@@ -120,14 +120,13 @@ const below = async (
   return (await policies.list(request.namespace)).filter((key) => key.startsWith(prefix));
 };
 
-/** A detailed list obeys the restrictions on the ordinary list, and on reading each policy. */
+/** A detailed list obeys the restrictions on reading each policy. */
 async function detailed(
   policies: PolicyService,
   context: RequestContext,
   folder: string,
 ): Promise<Response | undefined> {
   const { caller, request } = context;
-  if (caller?.isRestricted?.(`policies/acl/${folder}`, 'list')) throw new RequestError('permission-denied');
   const keys = await (folder === '' ? policies.list(request.namespace) : below(policies, context, folder));
   if (keys.length === 0) return undefined;
   const info = keys.map(async (name) => {
@@ -170,11 +169,18 @@ const limits = (
   };
 };
 
+const policyByEitherPath = samePaths('policies/acl/:name', 'policy/:name');
+const listByEitherPath: OtherPaths = () => ['policies/acl/', 'policy/'].map((path) => ({ path, operation: 'list' }));
+const ordinaryList: OtherPaths = ({ captures: { name } }) => [
+  { path: `policies/acl/${name === undefined ? '' : withEndSlash(name)}`, obeys: 'restrictions' },
+];
+
 /** `sys/policies/acl`, and the older `sys/policy`. */
 export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
   definePath('policies/acl', {
     fields: {},
     help: { synopsis: 'Lists the ACL policies.' },
+    otherPaths: listByEitherPath,
     rootNamespaceOnly: false,
     list: {
       summary: 'List policies',
@@ -187,6 +193,7 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
   definePath('policies/detailed/acl', {
     fields: {},
     help: { synopsis: 'Lists the ACL policies with their rules.' },
+    otherPaths: ordinaryList,
     rootNamespaceOnly: false,
     list: {
       summary: 'List policies with their rules',
@@ -196,6 +203,7 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
   definePath('policies/detailed/acl/:name+', {
     fields: { name: policyFields.name },
     help: { synopsis: 'Lists the ACL policies under a name prefix, with their rules.' },
+    otherPaths: ordinaryList,
     rootNamespaceOnly: false,
     list: {
       summary: 'List policies with their rules',
@@ -205,6 +213,7 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
   definePath('policies/acl/:name+', {
     fields: { ...policyFields, rules: { ...policyFields.rules, usedBy: [] } },
     help: { synopsis: 'Reads, writes and deletes an ACL policy.' },
+    otherPaths: policyByEitherPath,
     auditPublicFields: ['name', 'policy'],
     dependsOn: dependsOnPolicy,
     review: (policies: PolicyService, { name, policy }, context) => reviewPolicy(policies, context, name, policy),
@@ -260,6 +269,7 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
   definePath('policy', {
     fields: {},
     help: { synopsis: 'Lists the ACL policies (legacy path).' },
+    otherPaths: listByEitherPath,
     rootNamespaceOnly: false,
     harmless: 'reads',
     read: {
@@ -274,6 +284,7 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
   definePath('policy/:name+', {
     fields: policyFields,
     help: { synopsis: 'Reads, writes and deletes an ACL policy (legacy path).' },
+    otherPaths: policyByEitherPath,
     auditPublicFields: ['name', 'policy', 'rules'],
     dependsOn: dependsOnPolicy,
     review: (policies: PolicyService, { name, policy, rules }, context) =>

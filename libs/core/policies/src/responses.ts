@@ -28,6 +28,7 @@ export const explanationResponse = returns.data({
   message: schema.string('The reason in words.'),
   rules: schema.array('The rules that bear on the request.', {
     policy: schema.string('Name of the policy.'),
+    namespace: schema.string('Namespace of the policy, if it is not that of the deciding policies.').optional(),
     line: schema.int('Line of the rule.'),
     path: schema.string('Its path, with templates filled in.'),
     capabilities: schema.strings('Its capabilities.'),

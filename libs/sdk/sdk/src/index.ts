@@ -52,6 +52,7 @@ export * from './paths/field-use.ts';
 export * from './paths/input-warnings.ts';
 export * from './paths/list-path.ts';
 export * from './paths/list-response.ts';
+export * from './paths/other-paths.ts';
 export * from './fields/page-fields.ts';
 export * from './paths/path-table.ts';
 export * from './paths/removal.ts';

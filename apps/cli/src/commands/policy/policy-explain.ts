@@ -90,7 +90,7 @@ function show({ print }: CommandContext, { allowed, decision, message, rules, gr
   print.line(`${allowed ? 'Allowed' : 'Denied'}${condition}: ${message}`);
   if (rules.length > 0) {
     const rows = rules.map((rule) => [
-      `${rule.policy}:${String(rule.line)}`,
+      `${rule.namespace ?? ''}${rule.policy}:${String(rule.line)}`,
       rule.path,
       rule.capabilities.join(', '),
       rule.why,

@@ -50,9 +50,9 @@ export function Verdict({ explained }: { readonly explained: Explained }): React
           </tr>
           {rules.map((rule) => (
             <RuleRow
-              key={`${rule.policy} ${String(rule.line)}`}
+              key={`${rule.namespace ?? ''}${rule.policy} ${String(rule.line)} ${rule.path}`}
               rule={rule}
-              owner={trimNamespace(explained.policy_namespace ?? namespace())}
+              owner={trimNamespace(rule.namespace ?? explained.policy_namespace ?? namespace())}
             />
           ))}
         </tbody>
@@ -69,7 +69,7 @@ function RuleRow({ rule, owner }: { readonly rule: Rule; readonly owner: string 
   const exact = wildcard < 0 ? path.length : wildcard;
   return (
     <tr className={decides ? 'decides' : 'outranked'}>
-      <td>{decides ? 'Applies' : 'Lower priority'}</td>
+      <td>{decides ? 'Applies' : 'Does not decide'}</td>
       <td>
         <code>
           <span className="exact">{path.slice(0, exact)}</span>

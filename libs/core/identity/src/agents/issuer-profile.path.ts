@@ -128,6 +128,12 @@ export const issuerProfilePaths: readonly PathDeclaration<IdentityService>[] = [
   definePath('config/oauth-resource-server/id/:config_id', {
     fields: { config_id: field.name('ID of the profile.') },
     help: { synopsis: 'Reads an issuer profile by ID.' },
+    storedPaths: async ({ config_id: id }, lookup) => {
+      const all = await issuerProfiles.all(transactionOf(lookup), lookup.request.namespace.id);
+      return all
+        .filter(([, profile]) => profile.id === id)
+        .map(([name]) => ({ path: `config/oauth-resource-server/${name}` }));
+    },
     rootNamespaceOnly: false,
     read: {
       summary: 'Read a profile',

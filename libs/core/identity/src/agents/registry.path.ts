@@ -1,5 +1,5 @@
 import { badRequest, definePath, field, listResponse, pageFields, pageOf, policyNames, returns } from '@coffer/sdk';
-import type { FieldValues, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import type { FieldValues, OtherPath, PathDeclaration, PathLookup, RequestContext, Response } from '@coffer/sdk';
 import { timeText } from '../describe.ts';
 import { entityById } from '../entities.ts';
 import { ofNamespace, transactionOf, warnOfUnknownPolicies } from '../identity-paths.ts';
@@ -22,10 +22,9 @@ const fields = {
 };
 type Sent = FieldValues<typeof fields>;
 
-const byId = (id: string, context: RequestContext) =>
-  agents.get(transactionOf(context), context.request.namespace.id, id);
+const byId = (id: string, context: PathLookup) => agents.get(transactionOf(context), context.request.namespace.id, id);
 
-async function byIndex(index: typeof agentNames, key: string, context: RequestContext): Promise<Agent | undefined> {
+async function byIndex(index: typeof agentNames, key: string, context: PathLookup): Promise<Agent | undefined> {
   const id = await index.get(transactionOf(context), context.request.namespace.id, key);
   return id === undefined ? undefined : byId(id, context);
 }
@@ -95,12 +94,20 @@ function forget(context: RequestContext, agent: Agent): void {
   agents.delete(tx, namespaceId, agent.id);
 }
 
+/** The paths that read, update and delete a registration. */
+function pathsOf(agent: Agent | undefined): readonly OtherPath[] {
+  if (!agent) return [];
+  return [`id/${agent.id}`, `display-name/${agent.name}`].map((end) => ({
+    path: `agent-registry/registration/${end}`,
+  }));
+}
+
 /** A registration, found in one of the ways that there are. */
 function onePath(
   deps: IdentityPathDeps,
   pattern: string,
   name: 'id' | 'display_name',
-  find: (sent: Sent, context: RequestContext) => Promise<Agent | undefined>,
+  find: (sent: Sent, context: PathLookup) => Promise<Agent | undefined>,
 ): PathDeclaration<null> {
   return definePath(pattern, {
     fields: {
@@ -108,6 +115,7 @@ function onePath(
       [name]: field.name('Identifies the agent.', name === 'id' ? {} : { spelling: 'folded', asWritten: true }),
     },
     help: { synopsis: 'Reads, updates or deletes the registration of an agent.' },
+    storedPaths: async (sent, lookup) => pathsOf(await find(sent as Sent, lookup)),
     read: {
       summary: 'Read an agent',
       handler: async (_: null, sent, context) => {
@@ -166,6 +174,7 @@ export const agentRegistryPaths = (deps: IdentityPathDeps): readonly PathDeclara
   definePath('agent-registry/register', {
     fields,
     help: { synopsis: 'Registers or updates an agent.' },
+    storedPaths: async ({ id }, lookup) => (id ? pathsOf(await byId(id, lookup)) : []),
     target: (_: null, { id }, context) => id && byId(id, context),
     update: {
       summary: 'Register an agent',
@@ -188,6 +197,7 @@ export const agentRegistryPaths = (deps: IdentityPathDeps): readonly PathDeclara
   definePath('agent-registry/registration/entity-id/:entity_id', {
     fields: { entity_id: field.name('ID of the entity.') },
     help: { synopsis: 'Reads an agent registration by entity ID.' },
+    storedPaths: async ({ entity_id: entityId }, lookup) => pathsOf(await byIndex(agentEntities, entityId, lookup)),
     read: {
       summary: 'Read an agent',
       handler: async (_: null, { entity_id: entityId }, context) => {

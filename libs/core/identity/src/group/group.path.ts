@@ -1,6 +1,14 @@
 import type { CoreRemoval } from '@coffer/core-api';
 import { IDS_MAX, badRequest, definePath, field, listResponse, pageFields, pageOf, returns } from '@coffer/sdk';
-import type { NamespaceRef, PathDeclaration, RequestContext, ResponseOf, SinceFormat } from '@coffer/sdk';
+import type {
+  NamespaceRef,
+  OtherPath,
+  PathDeclaration,
+  PathLookup,
+  RequestContext,
+  ResponseOf,
+  SinceFormat,
+} from '@coffer/sdk';
 import { createOnlyField, refuseExisting } from '../create-only.ts';
 import { ofNamespace, transactionOf, warnOfUnknownPolicies } from '../identity-paths.ts';
 import type { IdentityPathDeps } from '../identity-paths.ts';
@@ -13,6 +21,7 @@ import type { StoredGroup } from './records.ts';
 import { saveGroup } from './save-group.ts';
 import type { GroupChange } from './save-group.ts';
 import { groupResponse, groupsResponse, savedGroupResponse } from '../responses.ts';
+import { pathsOf } from '../stored-paths.ts';
 
 /** A group of a child namespace gets a member from elsewhere. IDs come as a list, or separated by commas. */
 const ANCESTOR_MEMBER: SinceFormat = {
@@ -50,11 +59,20 @@ const fields = {
   scim_client_id: scimClientField,
 };
 
-const byId = async (id: string, context: RequestContext) =>
+const byId = async (id: string, context: PathLookup) =>
   ofNamespace(await groupById(transactionOf(context), id), context);
 
-const byName = (name: string, context: RequestContext) =>
+const byName = (name: string, context: PathLookup) =>
   groupByName(transactionOf(context), context.request.namespace.id, name);
+
+/** The paths of the group with this ID, or else with this name. */
+async function groupPathsOf(
+  { id, name }: { readonly id?: string | undefined; readonly name?: string | undefined },
+  lookup: PathLookup,
+): Promise<readonly OtherPath[]> {
+  if (id) return pathsOf('group', await byId(id, lookup), name);
+  return name ? pathsOf('group', await byName(name, lookup), name) : [];
+}
 
 /** New members get the policies that the group has, unless the request replaces them. */
 async function dependsOn(
@@ -146,6 +164,7 @@ function createAndListPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
     definePath('group', {
       fields: { ...fields, create_only: createOnlyField },
       help: { synopsis: 'Creates or updates a group.' },
+      storedPaths: groupPathsOf,
       target: (_: null, { id, name }, context) => (id ? byId(id, context) : name && byName(name, context)),
       dependsOn,
       review: (_: null, { id, name = '' }) => ({ readPath: id ? `group/id/${id}` : `group/name/${name}` }),
@@ -175,6 +194,7 @@ export function groupPaths(deps: IdentityPathDeps): readonly PathDeclaration<nul
     definePath('group/id/:id', {
       fields: { ...fields, id: field.name('ID of the group.') },
       help: { synopsis: 'Reads, updates or deletes a group.' },
+      storedPaths: groupPathsOf,
       dependsOn,
       read: {
         summary: 'Read a group',
@@ -197,6 +217,7 @@ export function groupPaths(deps: IdentityPathDeps): readonly PathDeclaration<nul
     definePath('group/name/:name+', {
       fields: { ...fields, name: field.name('Name of the group.', { spelling: 'folded', asWritten: true }) },
       help: { synopsis: 'Reads, creates, updates or deletes a group by its name.' },
+      storedPaths: ({ name }, lookup) => groupPathsOf({ name }, lookup),
       dependsOn: (_: null, sent, context) => dependsOn(null, { ...sent, id: undefined }, context),
       read: {
         summary: 'Read a group',

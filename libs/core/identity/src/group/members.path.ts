@@ -1,5 +1,5 @@
-import { RequestError, badRequest, definePath, field, returns } from '@coffer/sdk';
-import type { PathDeclaration } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
+import type { OtherPath, PathDeclaration, PathLookup } from '@coffer/sdk';
 import { entityById, putGroupIds } from '../entities.ts';
 import { ofNamespace, transactionOf } from '../identity-paths.ts';
 import type { IdentityPathDeps } from '../identity-paths.ts';
@@ -10,6 +10,7 @@ import { dropMember, memberIds, subgroupIds } from './members.ts';
 import type { Registered } from '../register.ts';
 import type { Searchable } from '../search.ts';
 import { entitiesResponse, groupsResponse } from '../responses.ts';
+import { asOperation, pathsOf } from '../stored-paths.ts';
 
 const fields = { ...searchFields, id: field.name('ID of the group.') };
 
@@ -28,11 +29,18 @@ function qualified<T extends Registered, I>(
   return { ...source, byId };
 }
 
+async function pathsOfGroup(id: string, lookup: PathLookup): Promise<readonly OtherPath[]> {
+  return pathsOf('group', ofNamespace(await groupById(transactionOf(lookup), id), lookup));
+}
+
 /** Only for a disabled entity: it overrides identity providers, and leaving a group can lift a restriction. */
 const memberPath: PathDeclaration<null> = definePath('group/id/:id/members/:entity_id', {
   fields: { id: fields.id, entity_id: field.name('ID of the entity.') },
   destructive: { delete: [] },
   help: { synopsis: 'Removes a disabled entity from a group of any type, and keeps the other members.' },
+  // A policy that protects one group could not name this path.
+  otherPaths: ({ captures: { id = '' } }) => [{ path: `group/id/${id}`, operation: 'update', obeys: 'restrictions' }],
+  storedPaths: async ({ id }, lookup) => asOperation('update', await pathsOfGroup(id, lookup)),
   sudo: true,
   effect: 'revocation',
   sinceFormat: 7,
@@ -40,8 +48,6 @@ const memberPath: PathDeclaration<null> = definePath('group/id/:id/members/:enti
     summary: 'Remove a disabled member',
     response: returns.empty,
     handler: async (_: null, { id, entity_id: entityId }, context): Promise<undefined> => {
-      // A policy that protects one group could not name this path.
-      if (context.caller?.isRestricted?.(`group/id/${id}`, 'update')) throw new RequestError('permission-denied');
       const tx = transactionOf(context);
       if (!ofNamespace(await groupById(tx, id), context)) throw badRequest('id: no group has this ID');
       const entity = await entityById(tx, entityId);
@@ -60,6 +66,7 @@ export function memberPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
     definePath('group/id/:id/members', {
       fields,
       help: { synopsis: 'Lists or searches the entities that are direct members of a group.' },
+      storedPaths: async ({ id }, lookup) => asOperation('read', await pathsOfGroup(id, lookup)),
       list: {
         summary: 'List member entities',
         response: entitiesResponse,
@@ -76,6 +83,7 @@ export function memberPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
     definePath('group/id/:id/subgroups', {
       fields,
       help: { synopsis: 'Lists or searches the groups that are direct members of a group.' },
+      storedPaths: async ({ id }, lookup) => asOperation('read', await pathsOfGroup(id, lookup)),
       list: {
         summary: 'List subgroups',
         response: groupsResponse,

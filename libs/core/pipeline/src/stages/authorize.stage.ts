@@ -34,6 +34,18 @@ export function authorizeCaller(run: CallerRun): MaybePromise<void> {
  */
 export function authorize(run: CallerRun): MaybePromise<void> {
   if (run.path?.unauthenticated) return;
+  return run.path?.storedPaths ? authorizeWithStoredPaths(run) : authorizeByRules(run);
+}
+
+async function authorizeWithStoredPaths(run: CallerRun): Promise<void> {
+  // The lookup can only restrict. So it is spared for a request that is denied anyway, and for a root token.
+  await authorizeByRules(run);
+  if (run.decision && isGrant(run.decision) && run.decision.root) return;
+  run.storedPaths = await run.services.authorizer.storedPathsOf(accessOf(run, run.operation));
+  await authorizeByRules(run);
+}
+
+function authorizeByRules(run: CallerRun): MaybePromise<void> {
   const either = judgedAsEither(run);
   if (either) {
     settle(run, either);

@@ -4,9 +4,9 @@ import type { Transaction } from '@coffer/storage';
 import type { CallerRun, Run } from '../run.ts';
 
 /** What a request asks for, with its own parameters and approvals. */
-export function accessOf({ request, authorizations, verifiedMfa }: Run, operation: Operation): Access {
+export function accessOf({ request, authorizations, verifiedMfa, storedPaths }: Run, operation: Operation): Access {
   const { namespace, path, data, wrapTtlSeconds } = request;
-  return { namespace, path, operation, data, wrapTtlSeconds, authorizations, verifiedMfa };
+  return { namespace, path, operation, data, wrapTtlSeconds, authorizations, verifiedMfa, storedPaths };
 }
 
 /**

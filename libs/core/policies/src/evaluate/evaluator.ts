@@ -1,6 +1,7 @@
 import { isGrant, tokenLike } from '@coffer/core-authorizer';
 import { isNowhere } from '@coffer/core-router';
 import type {
+  Access,
   Authorizer,
   Identity,
   Located,
@@ -14,11 +15,13 @@ import type {
 } from '@coffer/core-api';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { JsonObject, Operation } from '@coffer/sdk';
-import { decidingLayer } from '../layered-acl.ts';
 import { canonical, describeDecision, predict } from '../predict.ts';
+import { capabilityOf } from '../rule-decision.ts';
+import { TRACE } from '../trial/trace.ts';
+import type { TracedAccess, TracedDecision } from '../trial/trace.ts';
 
 export interface EvaluatorDeps {
-  readonly authorizer: Pick<Authorizer, 'resolve'>;
+  readonly authorizer: Pick<Authorizer, 'resolve' | 'storedPathsOf'>;
   readonly mfa: () => StepUpMfa;
   readonly router: Pick<Router, 'route' | 'byAccessor'>;
   readonly identity: Pick<Identity, 'entity'>;
@@ -87,11 +90,12 @@ export class Evaluator {
       ...Object.fromEntries(request.hiddenParameters.map((name) => [name, HIDDEN])),
       ...request.parameters,
     };
-    const decision = await predict(principal, { ...access, data, wrapTtlSeconds }, this.#deps.mfa);
+    const storedPaths = await this.#deps.authorizer.storedPathsOf({ ...access, data });
+    const decision = await predict(principal, { ...access, data, wrapTtlSeconds, storedPaths }, this.#deps.mfa);
     const reason = describeDecision(decision);
     if (
       (isGrant(decision) || decision.cause === 'parameter-not-allowed') &&
-      dependsOnHidden(principal, access, request)
+      dependsOnHidden(principal, { ...access, data, storedPaths }, request)
     )
       return { decision: 'unknown', reason: 'a policy restricts the value of a parameter that is not known' };
     if (decision.effect !== 'conditional') return { decision: decision.effect === 'permit' ? 'allow' : 'deny', reason };
@@ -120,9 +124,10 @@ function routeStatus(route: Route | undefined, operation: Target['operation']): 
   return route.path.operations[operation === 'create' ? 'update' : operation] ? 'served' : 'no-operation';
 }
 
-function dependsOnHidden({ acl }: Principal, access: Target, request: RecordedRequest): boolean {
-  const layer = request.hiddenParameters.length > 0 && decidingLayer(acl, access);
-  const rules = layer ? layer.acl.permissions(access.namespace, access.path, access.operation) : [];
+function dependsOnHidden({ acl }: Principal, access: Access, request: RecordedRequest): boolean {
+  if (request.hiddenParameters.length === 0) return false;
+  const traced: TracedAccess = { ...access, [TRACE]: capabilityOf(access.operation) };
+  const { rules = [] }: TracedDecision = acl.decide(traced);
   const known = new Set(Object.keys(request.parameters).map((name) => name.toLowerCase()));
   // Any list counts unless its parameter is known: a hidden parameter may be an alias of the one that it names.
   return rules

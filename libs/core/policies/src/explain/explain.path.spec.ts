@@ -113,7 +113,11 @@ async function world() {
           policies,
           router,
           namespaces: { ...namespaces, byId: () => undefined },
-          authorizer: { requireOpen: () => Promise.resolve(), resolve },
+          authorizer: {
+            requireOpen: () => Promise.resolve(),
+            resolve,
+            storedPathsOf: () => Promise.resolve(undefined),
+          },
           mfa: () => ({ obstacleTo: () => Promise.resolve(undefined) }) as never,
           mounts: () => ({ awaken: () => Promise.resolve() }),
           clock,

@@ -1,6 +1,7 @@
 import { isGrant } from '@coffer/core-authorizer';
 import type { JsonObject, NamespaceRef, Operation } from '@coffer/sdk';
-import type { Decision, Denial } from '@coffer/core-api';
+import { foldName } from '@coffer/sdk';
+import type { Access, Decision, Denial } from '@coffer/core-api';
 import type { CompiledAcl, Deciding } from '../compiled-acl.ts';
 import { ruleAt } from '../client-address.ts';
 import { describeDecision } from '../predict.ts';
@@ -19,6 +20,7 @@ export interface Asked {
   readonly wrapTtlSeconds: number | undefined;
   /** The client's. */
   readonly address: string;
+  readonly storedPaths?: Access['storedPaths'];
 }
 
 /** What decided, for programs; the text beside it is for people. */
@@ -26,6 +28,9 @@ export type Reason = 'granted' | 'open' | Denial['cause'];
 
 /** A rule that matches, and what became of it. */
 export interface RuleFate extends MatchingRule {
+  /** Whether it is among the most specific rules for the request's own path. */
+  readonly applies: boolean;
+  /** Whether the decision names it. */
   readonly decides: boolean;
   readonly why: string;
 }
@@ -36,6 +41,8 @@ export interface Explanation {
   readonly message: string;
   /** Those that decide come first. */
   readonly rules: readonly RuleFate[];
+  /** See `Decision.otherPath`. */
+  readonly otherPath: string | undefined;
 }
 
 /** Which rules led to a decision, and why no other one did. @param acl of the namespace that decided */
@@ -43,20 +50,32 @@ export function explain(acl: CompiledAcl, asked: Asked, decision: Decision, nowM
   const deciding = acl.deciding(asked.namespace, asked.path, asked.operation);
   const matching = matchingRules(acl, deciding);
   const permissions = acl.permissions(asked.namespace, asked.path, asked.operation);
-  const rules = matching
-    .map((rule) => fateOf(rule, deciding, permissions, asked.address, nowMs))
-    .sort((a, b) => Number(b.decides) - Number(a.decides));
-  const places = rules.filter(({ decides }) => decides).map(placeOf);
+  const named = new Map(namedRules(decision).map((fate) => [keyOf(fate), fate]));
+  const own = matching.map((rule): RuleFate => {
+    const standing = standingOf(rule, deciding, permissions, asked.address, nowMs);
+    // A rule with an unusable template value decides by not granting, which no decision names.
+    const decides = named.has(keyOf(rule)) || (standing.applies && rule.rule.unusable !== undefined);
+    return {
+      ...rule,
+      applies: standing.applies,
+      decides,
+      why: standing.why ?? whyOf(rule, standing, decides, deciding),
+    };
+  });
+  for (const rule of matching) named.delete(keyOf(rule));
+  const rules = [...own, ...named.values()].sort((a, b) => Number(b.decides) - Number(a.decides));
   const verdict = (reason: Reason, message: string): Explanation => ({
     allowed: isGrant(decision),
     reason,
-    message: places.length === 0 ? message : `${message} (${places.join('; ')})`,
+    message: withPlaces(message, rules),
     rules,
+    otherPath: decision.otherPath,
   });
   if (isGrant(decision)) return verdict('granted', describeDecision(decision));
   const { cause, reason: text } = decision;
   const alone = acl.decide(asked);
   if (isGrant(alone)) return verdict(cause, `${alone.reason}, but ${text}${cause === 'sudo' ? ' as well' : ''}`);
+  if (decision.otherPath !== undefined) return verdict(cause, text);
   const unexpired = policiesOf(matching, ({ expiresMs, ...rule }) => (void expiresMs, rule));
   if (isGrant(acl.withPolicies(unexpired, asked.address).decide(asked)))
     return verdict('expired', `a rule that granted it has expired; now ${text}`);
@@ -65,36 +84,68 @@ export function explain(acl: CompiledAcl, asked: Asked, decision: Decision, nowM
   return verdict(cause, `the rule that grants it does not apply to the client address ${asked.address}`);
 }
 
+/** Returns the rules that a decision names, whichever path, namespace or token they are for. */
+export function namedRules({ decidedBy = [] }: Decision): readonly RuleFate[] {
+  return decidedBy.map(({ policy: { name, namespaceId, namespacePath = '' }, rule }) => ({
+    policy: { name, namespaceId, namespacePath, rules: [] },
+    rule: {
+      path: unescaped(rule.path).slice(namespacePath.length),
+      line: rule.line ?? 0,
+      capabilities: rule.elsewhere ?? rule.capabilities,
+    },
+    path: unescaped(rule.path),
+    applies: false,
+    decides: true,
+    why: 'it applies to this request too',
+  }));
+}
+
+/** Adds the policy and the line of each deciding rule to a message. */
+export function withPlaces(message: string, rules: readonly RuleFate[]): string {
+  const places = rules.filter(({ decides }) => decides).map(placeOf);
+  return places.length === 0 ? message : `${message} (${places.join('; ')})`;
+}
+
+/** One line can hold several rules, and the path of one rule has several spellings. */
+const keyOf = ({ policy, rule, path }: MatchingRule): string =>
+  JSON.stringify([policy.namespaceId, policy.name, rule.line ?? 0, foldName(path)]);
+
 const placeOf = ({ policy, rule }: RuleFate): string =>
   `policy "${policy.name}", line ${String(rule.line ?? 0)}${rule.unusable ? `, which only restricts: ${rule.unusable.why}` : ''}`;
 
-function fateOf(
-  matching: MatchingRule,
+/** Where a rule stands among those for the request's own path. */
+interface Standing {
+  readonly applies: boolean;
+  /** Set if something about the rule itself says more than its priority. */
+  readonly why?: string;
+}
+
+function standingOf(
+  { rule, path }: MatchingRule,
   { own, bare }: Deciding,
   permissions: readonly Permission[],
   address: string,
   nowMs: number,
-): RuleFate {
-  const { rule, path } = matching;
+): Standing {
   if (rule.expiresMs !== undefined && rule.expiresMs <= nowMs)
-    return { ...matching, decides: false, why: `it expired at ${new Date(rule.expiresMs).toISOString()}` };
+    return { applies: false, why: `it expired at ${new Date(rule.expiresMs).toISOString()}` };
   if (rule.unusable) {
     const why = `${rule.unusable.why}, so it grants nothing but still restricts`;
-    return { ...matching, decides: permissions.some((one) => unescaped(one.path) === path), why };
+    return { applies: permissions.some((one) => unescaped(one.path) === path), why };
   }
-  const decides = path === own?.path || path === bare?.path;
-  if (decides && ruleAt(rule, address) !== rule) {
-    const why = `it applies to clients at ${rule.clientCidrs?.join(', ') ?? ''} and grants nothing to ${address}`;
-    return { ...matching, decides, why };
-  }
-  if (decides) {
-    const why = ['it applies: it is the most specific matching rule', ...(rule.warnings ?? [])].join('; ');
-    return { ...matching, decides, why };
-  }
-  const first = own?.path ?? '';
+  const applies = path === own?.path || path === bare?.path;
+  if (!applies || ruleAt(rule, address) === rule) return { applies };
   return {
-    ...matching,
-    decides,
-    why: `the rule for "${first}" takes priority: ${whyFirst(first, path, own?.denied ?? false)}`,
+    applies,
+    why: `it applies to clients at ${rule.clientCidrs?.join(', ') ?? ''} and grants nothing to ${address}`,
   };
+}
+
+function whyOf({ rule, path }: MatchingRule, { applies }: Standing, decides: boolean, { own }: Deciding): string {
+  if (applies && decides)
+    return ['it applies: it is the most specific matching rule', ...(rule.warnings ?? [])].join('; ');
+  if (applies) return 'it is the most specific matching rule, but another rule restricts the request';
+  if (decides) return 'its restrictions hold, although another rule is more specific';
+  const first = own?.path ?? '';
+  return `the rule for "${first}" takes priority: ${whyFirst(first, path, own?.denied ?? false)}`;
 }

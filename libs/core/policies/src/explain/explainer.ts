@@ -19,8 +19,8 @@ import type { TokenLikeness } from '@coffer/core-authorizer';
 import type { Clock } from '@coffer/kernel';
 import type { CompiledAcl, NameRouter } from '../compiled-acl.ts';
 import { ANY_TEXT } from '../reach.ts';
-import { explain } from './explain.ts';
-import type { Asked, Explanation, Reason } from './explain.ts';
+import { explain, namedRules, withPlaces } from './explain.ts';
+import type { Asked, Reason, RuleFate } from './explain.ts';
 import { reaches } from './matching-rules.ts';
 import { EXPIRED, smallestGrant } from './smallest-grant.ts';
 import type { Grant } from './smallest-grant.ts';
@@ -34,7 +34,7 @@ export interface ExplainerDeps {
   readonly policies: Pick<PolicyStore, 'get' | 'namesOf' | 'silentRules'>;
   readonly router: NameRouter;
   readonly namespaces: Pick<NamespaceTree, 'resolve' | 'byId'>;
-  readonly authorizer: Pick<Authorizer, 'requireOpen' | 'resolve'>;
+  readonly authorizer: Pick<Authorizer, 'requireOpen' | 'resolve' | 'storedPathsOf'>;
   readonly mfa: () => StepUpMfa;
   readonly mounts: () => Pick<Mounts, 'awaken'>;
   readonly clock: Clock;
@@ -43,6 +43,8 @@ export interface ExplainerDeps {
 /** A rule as it is told; `decides` of a refused request means that it refuses. */
 export interface ToldRule {
   readonly policy: string;
+  /** The path of the policy's namespace, if the explanation is about the policies of another one. */
+  readonly namespace?: string;
   readonly line: number;
   /** As the token has it: placeholders are filled. */
   readonly path: string;
@@ -98,9 +100,9 @@ export class Explainer {
     this.#deps = deps;
   }
 
-  /** What the asker's own token may do. Its policies are told whole: it is judged by them. */
-  own({ token }: Principal, asked: AskedOf): Promise<Told> {
-    return this.#explain(token, asked, () => true);
+  /** What the asker's own token may do. It sees the rules that bind it, except a creator's in an ancestor namespace. */
+  own(asker: Principal, asked: AskedOf): Promise<Told> {
+    return this.#explain(asker.token, asked, (namespace) => isWithin(namespace, asker.token.namespace));
   }
 
   /**
@@ -164,11 +166,12 @@ export class Explainer {
   }
 
   async #predict(principal: Principal, sent: Asked): Promise<{ readonly asked: Asked; readonly decision: Decision }> {
-    const { router, mfa } = this.#deps;
+    const { authorizer, router, mfa } = this.#deps;
     // What a route declares would reveal the mount.
     const mount = router.route(sent.namespace, sent.path)?.mount;
     const isKnown = mount && (mount.partOfCore || principal.acl.touches(sent.namespace, mount.prefix));
-    const asked = canonical(sent, isKnown ? router : { route: () => undefined });
+    const request = canonical(sent, isKnown ? router : { route: () => undefined });
+    const asked = { ...request, storedPaths: await authorizer.storedPathsOf(request) };
     return { asked, decision: await predict(principal, asked, mfa) };
   }
 
@@ -186,7 +189,7 @@ export class Explainer {
     const { asked, decision } = worst;
     const declared = router.route(asked.namespace, asked.path)?.path;
     const layer = decidingLayer(whole, { ...asked, sudo: declared && needsSudo(declared, asked.operation) });
-    if (!layer || entry.limits) return withoutRules(decision, entry);
+    if (!layer || entry.limits) return byDecisionAlone(decision, entry, mayReadIn);
     const { acl, source } = layer;
     const explained = explain(acl, asked, decision, clock.nowMs());
     const why = declared?.unauthenticated ? { ...explained, ...OPEN } : explained;
@@ -196,10 +199,12 @@ export class Explainer {
     const mayRead = (policy: string): boolean => mayReadIn(namespace, policy);
     const silent = await this.#silent(entry, namespace, acl, asked);
     const hasEnded = silent.some((rule) => rule.endedMs && rule.capabilities.some((one) => one === asked.operation));
-    const rules = [...why.rules.map(toldRule), ...silent.map(toldSilent)];
-    const seen = rules.filter(({ policy }) => mayRead(policy));
+    const seen = [
+      ...readable(why.rules, mayReadIn, namespace),
+      ...silent.map(toldSilent).filter(({ policy }) => mayRead(policy)),
+    ];
     const verdict = { decision: why.reason === 'open' ? 'permit' : decision.effect, reason: why.reason, rules: seen };
-    const isWhole = seen.length === rules.length;
+    const isWhole = seen.length === why.rules.length + silent.length;
     const only = against.length === 1 && all.length > 1 ? `only ${asked.operation} is denied: ` : '';
     const text = isWhole
       ? why.message
@@ -248,11 +253,19 @@ export class Explainer {
 const OPEN = { allowed: true, reason: 'open', message: 'the path is unauthenticated: no policy applies' } as const;
 
 /** For a root token, an agent and a disabled entity. */
-function withoutRules(decision: Decision, { limits }: TokenEntry): Told {
+function byDecisionAlone(decision: Decision, { limits, namespace }: TokenEntry, mayRead: MayRead): Told {
   const [granted, denied] = limits ? (['granted', 'agent'] as const) : (['root', 'entity-disabled'] as const);
   const reason = isGrant(decision) ? granted : denied;
-  return { decision: decision.effect, reason, message: describeDecision(decision), rules: [] };
+  const named = namedRules(decision);
+  const rules = readable(named, mayRead, namespace);
+  const message = withPlaces(describeDecision(decision), rules.length === named.length ? named : []);
+  return { decision: decision.effect, reason, message, rules };
 }
+
+const readable = (rules: readonly RuleFate[], mayRead: MayRead, home: NamespaceRef): readonly ToldRule[] =>
+  rules
+    .filter(({ policy }) => mayRead({ id: policy.namespaceId, path: policy.namespacePath }, policy.name))
+    .map((rule) => toldRule(rule, home));
 
 function groupsWith(source: Layer['source'], rules: readonly ToldRule[]): readonly string[] {
   const listed = new Set(rules.map(({ policy }) => policy));
@@ -283,8 +296,9 @@ const WITHOUT_RULES: Readonly<Record<Reason, string>> = {
   expired: 'the rule that granted it has expired',
 };
 
-const toldRule = ({ policy, rule, decides, why }: Explanation['rules'][number]): ToldRule => ({
+const toldRule = ({ policy, rule, decides, why }: RuleFate, home: NamespaceRef): ToldRule => ({
   policy: policy.name,
+  ...(policy.namespaceId !== home.id && { namespace: policy.namespacePath }),
   line: rule.line ?? 0,
   path: policy.namespacePath + rule.path,
   capabilities: [...rule.capabilities],

@@ -101,8 +101,3 @@ it.each(['', 'path "kv/data/prod/a*" { capabilities = ["read"] }\n'])(
     expect(demands(after, { ...asked, operation: 'read' })).toEqual([]);
   },
 );
-
-it('proposes no destruction of a secret whose writes need approval', () => {
-  expect(propose(HELD, { ...ASKED, path: 'kv/destroy/prod/a' })).toBeUndefined();
-  expect(propose(HELD, { ...ASKED, path: 'kv/destroy/dev/a' })).toContain('update');
-});

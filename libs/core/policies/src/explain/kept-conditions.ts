@@ -1,9 +1,7 @@
 /* A proposed rule must not be a way around the conditions of the token's other rules. */
 import type { Acl, Capability, Located } from '@coffer/core-api';
 import { isGrant } from '@coffer/core-authorizer';
-import { APPROVAL_AND_MFA } from '../protection/gaps.ts';
-import { WRITES, waysBefore } from '../protection/write-ways.ts';
-import type { WriteWay } from '../protection/write-ways.ts';
+import { WRITES } from '../protection/write-ways.ts';
 import { allControlGroups } from '../control-group.ts';
 import type { PathRule } from '../rule.ts';
 import { CONDITIONS, GRANT_LIMITS } from '../trial/conditions.ts';
@@ -48,17 +46,12 @@ export function withPeerConditions(rule: PathRule, acl: Acl, at: Located): PathR
   };
 }
 
-/** @param ways all writes to the object, also by other paths */
-export const liftsCondition = (before: Acl, after: Acl, at: Located, ways: readonly WriteWay[]): boolean =>
+/** Whether a request that `after` grants lacks a condition that `before` has for it, or for its peers. */
+export const liftsCondition = (before: Acl, after: Acl, at: Located): boolean =>
   OPERATIONS.some((operation) => {
     const is = decideAll(after, { ...at, operation });
     if (!isGrant(is)) return false;
     const isNew = !isGrant(decideAll(before, { ...at, operation }));
-    const way = isNew && ways.find((one) => one.path === at.path && one.operation === operation);
-    const others = (way ? waysBefore(way, ways) : []).map((one) =>
-      conditionsOf(before, { ...at, path: one.path }, one.operation),
-    );
-    if (APPROVAL_AND_MFA.some(({ holds }) => others.some(holds) && !holds(is))) return true;
     return (isNew ? peersOf(operation) : [operation]).some((peer) => {
       const was = conditionsOf(before, at, peer);
       const differences = [...CONDITIONS, ...GRANT_LIMITS].flatMap((differ) => differ(was, is, operation, peer));

@@ -1,22 +1,23 @@
 import { isGrant, needsSudo, ordinaryAccessDenial } from '@coffer/core-authorizer';
-import type { Capability } from '@coffer/core-api';
+import type { Capability, Route } from '@coffer/core-api';
 import { withoutEndSlashes } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
-import type { AppliedPolicy, CompiledAcl, NameRouter } from '../compiled-acl.ts';
+import type { AppliedPolicy, CompiledAcl, Deciding, NameRouter } from '../compiled-acl.ts';
 import { parsePolicy } from '../parse-policy.ts';
-import { writeWays } from '../protection/write-ways.ts';
-import type { WriteWay } from '../protection/write-ways.ts';
 import { capabilityOf } from '../rule-decision.ts';
 import type { PathRule } from '../rule.ts';
 import type { Asked, Explanation } from './explain.ts';
 import { OPERATIONS, liftsCondition, withPeerConditions } from './kept-conditions.ts';
 import { matchingRules, policiesOf } from './matching-rules.ts';
+import type { MatchingRule } from './matching-rules.ts';
 import { writeRule } from './write-rule.ts';
+import { otherPathsOf, pathInNamespace } from '../other-paths.ts';
 
 /** A policy that would grant a request, or why there is none. */
 export type Grant = { readonly policy: string } | { readonly advice: string };
 
+const OTHER_PATHS_MAX = 10;
 const NOT_GRANTABLE: Grant = { advice: 'an additional policy cannot grant it: change the rules that apply' };
 export const EXPIRED: Grant = { advice: 'the grant has expired: change the expiration of its rule or policy' };
 const KEEPS_CONDITIONS: Grant = {
@@ -54,27 +55,54 @@ export function smallestGrant(
   if (denial) return { advice: denial };
   if (why.reason === 'condition' || (why.reason !== 'sudo' && isGrant(acl.decide(asked)))) return NOT_GRANTABLE;
   // An exact rule would lift its restrictions.
-  const unusable = why.rules.find(({ decides, rule }) => decides && rule.unusable)?.rule.unusable;
+  const unusable = why.rules.find(({ applies, rule }) => applies && rule.unusable)?.rule.unusable;
   if (unusable) return { advice: `${unusable.why}: change the value or the policy` };
   if (why.reason === 'expired') return EXPIRED;
   const deciding = acl.deciding(namespace, `${bare}/`, 'list');
   const own = deciding.path.slice(0, -1);
   const kept = why.rules
-    .filter((fate) => fate.decides && fate.path !== own && !fate.rule.capabilities.has('deny'))
+    .filter((fate) => fate.applies && fate.path !== own && !fate.rule.capabilities.has('deny'))
     .map(({ rule: { line, ...rule } }): PathRule => (void line, { ...rule, path }));
-  const base = policiesOf(matchingRules(acl, deciding));
+  const base = policiesOf(rulesAround(acl, deciding, asked, route));
   const requests = operations.map((operation) => ({ ...asked, operation }));
   const needed = requests.flatMap((request): readonly Capability[] => [
     capabilityOf(request.operation),
     ...(sudoIsNeeded(acl, request, router) ? (['sudo'] as const) : []),
   ]);
   const grant = { path, capabilities: new Set<Capability>(needed) };
-  const ways = writeWays(bare, route && acl.touches(namespace, route.mount.prefix) ? route : undefined);
+  if (why.otherPath !== undefined) return exceptionFrom(why.otherPath, acl, base, grant, asked, home);
   for (const rule of [grant, withPeerConditions(grant, acl, asked)]) {
-    const policy = tried(acl, base, [rule, ...kept], requests, home, ways);
+    const policy = tried(acl, base, [rule, ...kept], requests, home);
     if (policy !== undefined) return { policy };
   }
   return why.reason === 'deny' ? NOT_GRANTABLE : KEEPS_CONDITIONS;
+}
+
+/** Returns the rules for the request's path, and for the other paths to its object. */
+function rulesAround(acl: CompiledAcl, own: Deciding, asked: Asked, route: Route | undefined): readonly MatchingRule[] {
+  const others = route ? otherPathsOf(route, asked).map((other) => pathInNamespace(other, route)) : [];
+  // A request can name thousands of objects, and each path is compared with every rule.
+  const distinct = [...new Set(others)].slice(0, OTHER_PATHS_MAX);
+  const places = [own, ...distinct.map((path) => acl.deciding(asked.namespace, path, asked.operation))];
+  const all = places.flatMap((place) => matchingRules(acl, place));
+  return [...new Map(all.map((matching) => [matching.rule, matching])).values()];
+}
+
+/** Such an exception lifts conditions, so it is described and not proposed. */
+function exceptionFrom(
+  otherPath: string,
+  acl: CompiledAcl,
+  base: readonly AppliedPolicy[],
+  rule: PathRule,
+  asked: Asked,
+  home: NamespaceRef,
+): Grant {
+  const policy = applied(writeRule(rule), home);
+  const isLifted = policy && isGrant(acl.withPolicies([...base, policy], asked.address).decide(asked));
+  if (!isLifted) return NOT_GRANTABLE;
+  return {
+    advice: `meet the restrictions of "${otherPath}", or make an exception with a rule for exactly "${rule.path}"`,
+  };
 }
 
 /** Others than those who may go to a mount do not learn which of its paths need it. */
@@ -91,7 +119,6 @@ function tried(
   rules: readonly PathRule[],
   requests: readonly Asked[],
   home: NamespaceRef,
-  ways: readonly WriteWay[],
 ): string | undefined {
   const text = writePolicy(rules);
   const policy = applied(text, home);
@@ -101,8 +128,7 @@ function tried(
   if (!requests.every((request) => isGrant(after.decide(request)))) return undefined;
   const { namespace, path } = first;
   const bare = withoutEndSlashes(path);
-  if ([bare, `${bare}/`].some((place) => liftsCondition(acl, after, { namespace, path: place }, ways)))
-    return undefined;
+  if ([bare, `${bare}/`].some((place) => liftsCondition(acl, after, { namespace, path: place }))) return undefined;
   const lost = OPERATIONS.filter((other) =>
     [bare, `${bare}/`].some((place) => {
       const may = (rulesOf: CompiledAcl): boolean =>
@@ -114,7 +140,7 @@ function tried(
   const [grant, ...others] = rules;
   if (!grant || lost.every((other) => grant.capabilities.has(capabilityOf(other)))) return undefined;
   const capabilities = new Set([...grant.capabilities, ...lost.map((other) => capabilityOf(other))]);
-  return tried(acl, base, [{ ...grant, capabilities }, ...others], requests, home, ways);
+  return tried(acl, base, [{ ...grant, capabilities }, ...others], requests, home);
 }
 
 /** Rules without restrictions are one: they are for the same path. */

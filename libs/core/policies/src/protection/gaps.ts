@@ -4,6 +4,7 @@ import { loopShare } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import { CompiledAcl } from '../compiled-acl.ts';
+import type { NameRouter } from '../compiled-acl.ts';
 import type { ParsedPolicy } from '../parse-policy.ts';
 import { isConditional, isDeny } from '../rule.ts';
 import type { PathRule } from '../rule.ts';
@@ -11,11 +12,11 @@ import { hasSegmentWildcards } from '../segment-rule.ts';
 import { samplePath } from '../trial/policy-edit.ts';
 import { decideAll } from '../trial/trace.ts';
 import type { TracedDecision } from '../trial/trace.ts';
-import { WRITES, kv2Secret, waysBefore, writeWays } from './write-ways.ts';
-import type { RouteOf, WriteWay } from './write-ways.ts';
+import { WRITES, kv2Secret, writesAt } from './write-ways.ts';
+import type { RouteOf, Write } from './write-ways.ts';
 
 type NamedRule = PathRule & { readonly policy: string };
-type Request = Pick<WriteWay, 'path' | 'name'> & { readonly operation: WriteWay['operation'] | 'read' };
+type Request = { readonly path: string; readonly operation: Write | 'read' };
 
 /** `grant` allows what `guard` was written to restrict. */
 export interface Gap {
@@ -31,7 +32,7 @@ interface Protection {
   readonly holds: (decision: TracedDecision) => unknown;
 }
 
-export const APPROVAL_AND_MFA: readonly Protection[] = [
+const APPROVAL_AND_MFA: readonly Protection[] = [
   { name: 'approval', isIn: (rule) => rule.controlGroup, holds: (d) => d.effect === 'conditional' && d.controlGroup },
   { name: 'MFA', isIn: (rule) => rule.mfaMethods, holds: (d) => d.effect === 'conditional' && d.mfaMethods[0] },
 ];
@@ -54,7 +55,6 @@ const SIZE_MAX = 3000;
 const PAIRS_MAX = 50_000;
 /** Beside a protected `*`, tokens and approvals work only with unprotected rules for these. */
 const EXEMPT = /^(?:sys\/(?:control-group|wrapping)\/|auth\/token\/\w+-self$|cubbyhole\/)/;
-const NO_ROUTER = { route: () => undefined, foldsNames: () => false };
 
 const sizeOf = ({ path, controlGroup, mfaMethods }: PathRule): number =>
   Math.ceil(path.length / 200) + (controlGroup?.factors.length ?? 0) + (mfaMethods?.length ?? 0);
@@ -76,7 +76,6 @@ export async function findGaps(
     clock,
   );
   await finder.checkParents();
-  await finder.checkRolesets();
   for (const protection of APPROVAL_AND_MFA) if (!(await finder.checkWrites(protection))) return undefined;
   return finder.gaps();
 }
@@ -92,7 +91,8 @@ class GapFinder {
     this.#rules = rules;
     this.#byPath = Map.groupBy(rules, ({ path }) => path);
     this.#routeOf = routeOf;
-    this.#acl = new CompiledAcl([{ name: '', namespaceId: '', namespacePath: '', rules }], clock, NO_ROUTER);
+    const router: NameRouter = { route: (_, path) => routeOf(path), foldsNames: () => false };
+    this.#acl = new CompiledAcl([{ name: '', namespaceId: '', namespacePath: '', rules }], clock, router);
   }
 
   gaps(): readonly Gap[] {
@@ -115,27 +115,12 @@ class GapFinder {
     }
   }
 
-  /** As in Vault, the `gcp` engine also serves `roleset/NAME/token` as `token/NAME`, and keys likewise. */
-  async checkRolesets(): Promise<void> {
-    for (const guard of this.#rules.filter((rule) => isGuard(rule) && rule.path.includes('/roleset/'))) {
-      await loopShare();
-      const [, mount = '', name = ''] = /^(.*?)roleset\/([^/]+)/.exec(samplePath(guard.path)) ?? [];
-      for (const kind of ['token', 'key']) {
-        const path = `${mount}${kind}/${name}`;
-        const route = this.#routeOf(path);
-        if (this.#byPath.has(path) || (route && route.path?.pattern !== `${kind}/:name`)) continue;
-        const remedy = `on the deprecated path ${kind}/NAME: repeat this rule for it`;
-        this.#expectSame(guard, `${mount}roleset/${name}/${kind}`, path, remedy);
-      }
-    }
-  }
-
   /** Expects at `path` the protections that the guard gives `guarded`. */
   #expectSame(guard: NamedRule, guarded: string, path: string, remedy: string): void {
     for (const protection of PROTECTIONS.filter(({ isIn }) => isIn(guard)))
       for (const operation of ['read', ...WRITES] as const)
         if (protection.holds(decideAll(this.#acl, { namespace: ROOT_NAMESPACE, path: guarded, operation })))
-          this.#expect(protection, guard, { path, operation, name: operation }, () => ` ${remedy}`);
+          this.#expect(protection, guard, { path, operation }, () => ` ${remedy}`);
   }
 
   /** Compares what the protecting rules alone would ask with what all rules do. @returns whether it was complete */
@@ -155,31 +140,37 @@ class GapFinder {
     for (const pattern of patterns) {
       await loopShare();
       const path = this.#example(pattern);
-      const ways = EXEMPT.test(path) ? [] : writeWays(path, this.#routeOf(path));
-      const guarded = new Map<WriteWay, NamedRule | undefined>();
-      for (const way of ways) {
-        const decision = decideAll(intended, { namespace: ROOT_NAMESPACE, path: way.path, operation: way.operation });
+      const writes = EXEMPT.test(path) ? [] : writesAt(path, this.#routeOf(path));
+      const guarded = new Map<Write, NamedRule | undefined>();
+      for (const operation of writes) {
+        const decision = decideAll(intended, { namespace: ROOT_NAMESPACE, path, operation });
         if (isGrant(decision) && protection.holds(decision))
-          guarded.set(way, this.#byPath.get(decision.rulePath)?.find(protection.isIn));
+          guarded.set(operation, this.#byPath.get(decision.rulePath)?.find(protection.isIn));
       }
-      for (const way of guarded.size > 0 ? ways : []) {
-        const [source] = waysBefore(way, [...guarded.keys()]);
+      for (const operation of writes) {
+        // A condition on deleting alone implies none for the other writes.
+        const source = [...guarded.keys()].find((one) => one === operation || one !== 'delete');
         const guard = source && guarded.get(source);
-        if (guard) this.#expect(protection, guard, way, (grant) => writeRemedy(guard, grant));
+        if (guard) this.#expect(protection, guard, { path, operation }, (grant) => writeRemedy(guard, grant));
       }
     }
     return true;
   }
 
   #expect(protection: Protection, guard: NamedRule, request: Request, remedy: (grant: NamedRule) => string): void {
-    const { path, operation, name } = request;
+    const { path, operation } = request;
     const decision = decideAll(this.#acl, { namespace: ROOT_NAMESPACE, path, operation });
     if (!isGrant(decision) || protection.holds(decision)) return;
     const grant = this.#byPath.get(decision.rulePath)?.find(({ capabilities }) => capabilities.has(operation));
     if (!grant) return;
     const text = `without ${protection.name}${remedy(grant)}`;
     const key = JSON.stringify([guard.policy, guard.path, grant.policy, grant.path, text]);
-    this.#found.set(key, { guard, grant, text, names: (this.#found.get(key)?.names ?? new Set<string>()).add(name) });
+    this.#found.set(key, {
+      guard,
+      grant,
+      text,
+      names: (this.#found.get(key)?.names ?? new Set<string>()).add(operation),
+    });
   }
 
   /** In KV version 2, `MOUNT/+/NAME` is the usual way to cover all paths of a secret. */

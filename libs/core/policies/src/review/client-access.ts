@@ -1,10 +1,9 @@
-import type { Access, Grant, Principal, StepUpMfa } from '@coffer/core-api';
+import type { Access, DecidingRule, Grant, Principal, RuleSource, StepUpMfa } from '@coffer/core-api';
 import { isGrant } from '@coffer/core-authorizer';
-import { isAllowedFrom } from '@coffer/sdk';
+import { foldName, isAllowedFrom } from '@coffer/sdk';
 import type { AppliedPolicy } from '../compiled-acl.ts';
-import { decidingLayer, policiesIn } from '../layered-acl.ts';
+import { policiesIn } from '../layered-acl.ts';
 import { canonical, predict } from '../predict.ts';
-import type { PathRule } from '../rule.ts';
 import { TRACE } from '../trial/trace.ts';
 import type { TracedAccess, TracedDecision } from '../trial/trace.ts';
 import type { Client } from './client.ts';
@@ -33,7 +32,7 @@ export class ClientAccess {
   readonly client: Client;
   readonly principal: Principal;
   /** Shared by its rows. */
-  readonly sources = new Map<AppliedPolicy, readonly Source[]>();
+  readonly sources = new Map<RuleSource, readonly Source[]>();
   readonly #simulation: Simulation;
   readonly #mfa: StepUpMfa;
   #policies: readonly AppliedPolicy[] | undefined;
@@ -54,20 +53,19 @@ export class ClientAccess {
     return this.policies.length === 0 && this.principal.acl.describe().root;
   }
 
-  async at({ namespace, path, pattern, capabilities }: Target, sudo?: boolean): Promise<readonly Granted[]> {
+  async at(target: Target, sudo?: boolean): Promise<readonly Granted[]> {
+    const { namespace, path, pattern, capabilities } = target;
     const { token, acl } = this.principal;
     // An agent's token is valid only in the namespace of its issuer profile.
     if (token.limits && token.namespace.id !== namespace.id) return [];
     const router = pattern === namespace.path + path ? this.principal.router : NO_ROUTES;
     const found: Granted[] = [];
-    for (const capability of capabilities) {
-      if (capability === 'sudo') continue;
-      const operation = capability === 'subscribe' ? 'read' : capability;
-      const access: TracedAccess = canonical({ namespace, path, operation, [TRACE]: capability }, NO_ROUTES);
+    for (const [capability, access] of await this.#requestsAt(target)) {
+      const { operation, storedPaths } = access;
       const traced: TracedDecision = acl.decide(access);
       if (!isGrant(traced)) continue;
       const eventType = capability === 'subscribe' ? '*' : undefined;
-      const request = { namespace, path: access.path, operation, eventType, sudo, anyInput: true };
+      const request = { namespace, path: access.path, operation, eventType, sudo, storedPaths, anyInput: true };
       const decision = await this.#fromAnyAddress(request, traced, router);
       if (!decision) continue;
       const conditions = [...ruleConditions(decision, traced, capability)];
@@ -106,24 +104,47 @@ export class ClientAccess {
     return undefined;
   }
 
-  /** The rules that decide a request; with a traced capability, those of them that grant it. */
-  *rulesFor(access: TracedAccess): Iterable<readonly [PathRule, AppliedPolicy]> {
-    const deciding = decidingLayer(this.principal.acl, access)?.acl.deciding(
-      access.namespace,
-      access.path,
-      access.operation,
-    );
-    const permission = deciding?.own?.everywhere ?? deciding?.own;
-    if (!deciding || !permission) return;
-    const nowMs = this.#simulation.deps.clock.nowMs();
-    const wanted = permission.denied ? 'deny' : access[TRACE];
-    for (const { name, namespaceId } of permission.policies) {
-      const policy = this.policies.find((one) => one.name === name && one.namespaceId === namespaceId);
-      if (!policy) continue;
-      for (const rule of policy.rules) {
-        if ((wanted && !rule.capabilities.has(wanted)) || (rule.expiresMs ?? Infinity) <= nowMs) continue;
-        if (deciding.spell(policy.namespacePath + rule.path) === permission.path) yield [rule, policy];
-      }
-    }
+  /** Returns the rules behind a row, as the decisions name them. @param granted empty for a row that says `deny` */
+  async rulesFor(target: Target, granted: readonly Granted[]): Promise<readonly DecidingRule[]> {
+    const rules = granted.length > 0 ? granted.flatMap(grantingRules) : await this.#denyingRules(target);
+    const keyOf = ({ policy, rule }: DecidingRule): string =>
+      JSON.stringify([policy.namespaceId, policy.name, rule.line, rule.path]);
+    return [...new Map(rules.map((rule) => [keyOf(rule), rule])).values()];
   }
+
+  /** Whether a decision at a target names the rule for a pattern. */
+  async isDecidedBy(target: Target, pattern: string): Promise<boolean> {
+    const requests = await this.#requestsAt(target);
+    const rules = [...requests.values()].flatMap((request) => this.principal.acl.decide(request).decidedBy ?? []);
+    return rules.some(({ rule }) => foldName(rule.path) === foldName(pattern));
+  }
+
+  async #denyingRules(target: Target): Promise<readonly DecidingRule[]> {
+    const requests = await this.#requestsAt(target);
+    const decisions = [...requests.values()].map((request) => this.principal.acl.decide(request));
+    // A rule that forbids a request says more than one that only lacks the capability for another.
+    const forbidding = decisions.filter(({ effect, otherPath }) => effect === 'deny' || otherPath !== undefined);
+    return (forbidding.length > 0 ? forbidding : decisions).flatMap(({ decidedBy = [] }) => decidedBy);
+  }
+
+  /** Returns a traced request for each capability of a target. */
+  async #requestsAt({ namespace, path, capabilities }: Target): Promise<ReadonlyMap<ReviewedCapability, TracedAccess>> {
+    const storedPaths = await this.#simulation.authorizer.storedPathsOf({ namespace, path, operation: 'read' });
+    const requests = new Map<ReviewedCapability, TracedAccess>();
+    for (const capability of capabilities) {
+      if (capability === 'sudo') continue;
+      const operation = capability === 'subscribe' ? 'read' : capability;
+      requests.set(capability, canonical({ namespace, path, operation, storedPaths, [TRACE]: capability }, NO_ROUTES));
+    }
+    return requests;
+  }
+}
+
+/** Of the rules that add up on the request's path, only those with the capability grant it. */
+function grantingRules({ access, decision, traced }: Granted): readonly DecidingRule[] {
+  const capability = access[TRACE];
+  return (traced.decidedBy ?? []).filter(
+    ({ rule }) =>
+      rule.path !== decision.rulePath || !capability || (rule.elsewhere ?? rule.capabilities).has(capability),
+  );
 }

@@ -15,6 +15,7 @@ import type { OfReport } from './review-schema.ts';
 import { askedTargets, requireReview } from './review-scope.ts';
 import { targetAt } from './targets.ts';
 import type { Target } from './targets.ts';
+import { secondTargets } from './second-paths.ts';
 
 const NAMES_MAX = 20;
 
@@ -92,7 +93,7 @@ async function patternsOf(report: ReportBuilder, access: ClientAccess): Promise<
     await mounts().awaken(located.namespace);
     targets.push(targetAt(router, located));
   }
-  return targets;
+  return [...targets, ...(await secondTargets(report, access, targets))];
 }
 
 function noteSharedLogins(report: ReportBuilder, { name, login, sharedLogins = [] }: Client): void {

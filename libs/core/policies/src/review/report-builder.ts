@@ -1,10 +1,10 @@
-import type { CoreRequestContext, ListedGroup } from '@coffer/core-api';
+import type { CoreRequestContext, DecidingRule, ListedGroup, RuleSource } from '@coffer/core-api';
 import { permits } from '@coffer/core-authorizer';
 import type { PartDeps } from '@coffer/core-define-part';
 import { isoTime, loopShare } from '@coffer/kernel';
 import { RequestError, policyNames } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
-import type { AppliedPolicy } from '../compiled-acl.ts';
+import { isWithin } from '@coffer/core-router';
 import { ClientAccess } from './client-access.ts';
 import type { Granted, Source } from './client-access.ts';
 import { identityPaths, mayShow } from './client.ts';
@@ -16,6 +16,7 @@ import { clientConditions } from './row-conditions.ts';
 import type { Condition } from './row-conditions.ts';
 import type { Simulation, SimulationDeps } from './simulation.ts';
 import type { Target } from './targets.ts';
+import { unescaped } from '../segment-rule.ts';
 
 export type ReviewDeps = SimulationDeps & PartDeps<'authorizer', 'activity' | 'auditUsage' | 'mfa' | 'mounts' | 'sync'>;
 
@@ -74,7 +75,7 @@ export class ReportBuilder {
     return (!home || this.mayReview(home)) && objects.every((path) => this.shows(token.namespace, path));
   }
 
-  showsPolicy({ name, namespaceId, namespacePath }: AppliedPolicy): boolean {
+  showsPolicy({ name, namespaceId, namespacePath = '' }: RuleSource): boolean {
     return this.shows({ id: namespaceId, path: namespacePath }, `sys/policies/acl/${name}`);
   }
 
@@ -114,17 +115,9 @@ export class ReportBuilder {
   }
 
   async #row(access: ClientAccess, target: Target, granted: readonly Granted[]): Promise<Row> {
-    const requests =
-      granted.length > 0 ? granted.map((one) => one.access) : [{ ...target, operation: 'read' } as const];
-    const rules = new Map(requests.flatMap((request) => [...access.rulesFor(request)]));
     const grants = access.isRoot ? [ROOT_GRANT] : [];
-    for (const [{ path, line = 0 }, policy] of rules) {
-      const rule = this.showsPolicy(policy) ? { line, rule: path } : { line: 0, rule: HIDDEN };
-      const sources = access.sources.get(policy) ?? (await this.#sourcesOf(access.client, policy));
-      access.sources.set(policy, sources);
-      for (const source of sources)
-        grants.push({ ...source, policy: policy.name, namespace: policy.namespacePath, ...rule });
-    }
+    for (const deciding of await access.rulesFor(target, granted))
+      grants.push(...(await this.#grantsOf(access, deciding)));
     const general = [...clientConditions(access.client), ...(await this.#lock(target))];
     const isHidden = granted.some((one) => one.conditions.length > 0) && grants.some(({ rule }) => rule === HIDDEN);
     const conditions = new Map<string, RowCondition>();
@@ -144,6 +137,26 @@ export class ReportBuilder {
     };
   }
 
+  /** Returns one entry for each way in which the rule's policy binds the client. */
+  async #grantsOf(access: ClientAccess, { policy, rule }: DecidingRule): Promise<readonly RowGrant[]> {
+    const { token } = access.client;
+    const home = { id: policy.namespaceId, path: policy.namespacePath ?? '' };
+    const own = access.sources.get(policy) ?? (await this.#sourcesOf(access.client, policy));
+    access.sources.set(policy, own);
+    const sources =
+      own.length > 0 ? own : [{ source: token.limits ? 'ceiling' : 'creator', group: '', via: [] } as const];
+    // The policies of a creator in an ancestor namespace are not this namespace's to see.
+    const isKnown = isWithin(home, token.namespace) || this.mayReview(home);
+    const isShown = isKnown && this.showsPolicy(policy);
+    return sources.map((source) => ({
+      ...source,
+      policy: isKnown ? policy.name : HIDDEN,
+      namespace: home.path,
+      line: isShown ? (rule.line ?? 0) : 0,
+      rule: isShown ? unescaped(rule.path).slice(home.path.length) : HIDDEN,
+    }));
+  }
+
   async #lock(target: Target): Promise<readonly Condition[]> {
     try {
       await this.deps.authorizer.requireOpen(target);
@@ -157,7 +170,7 @@ export class ReportBuilder {
 
   async #sourcesOf(
     { type, token }: Client,
-    { name, namespaceId, namespacePath }: AppliedPolicy,
+    { name, namespaceId, namespacePath = '' }: RuleSource,
   ): Promise<readonly Source[]> {
     const has = (policies: readonly string[] | null): boolean => policyNames(policies ?? []).includes(name);
     const isHome = namespaceId === token.namespace.id;

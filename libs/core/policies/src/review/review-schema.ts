@@ -43,7 +43,7 @@ const CONDITION = {
 };
 
 const GRANT = {
-  source: schema.enum('What has the policy.', ['login', 'token', 'entity', 'group']),
+  source: schema.enum('What has the policy.', ['login', 'token', 'entity', 'group', 'creator', 'ceiling']),
   group: schema.string('The group that has the policy; empty for other sources.'),
   via: schema.strings('The subgroups through which the client is a member, its own group first.'),
   policy: schema.string('Name of the policy.'),

@@ -1,6 +1,6 @@
 import { RequestError, badRequest, definePath, field, foldName, policyText } from '@coffer/sdk';
 import type { PathDeclaration } from '@coffer/sdk';
-import { coreContext, permits, requireAccess } from '@coffer/core-authorizer';
+import { coreContext, permits } from '@coffer/core-authorizer';
 import { askedPaths } from '../asked-paths.ts';
 import { IMMUTABLE } from '../built-in-policies.ts';
 import { addressOf } from '../client-address.ts';
@@ -26,6 +26,10 @@ export const policyTrialPaths: readonly PathDeclaration<PolicyTrial>[] = [
     auditPublicFields: ['name', 'policy'],
     rootNamespaceOnly: false,
     checksOtherPaths: true,
+    // The changes show the stored rules.
+    otherPaths: ({ captures: { name = '' } }) => [
+      { path: `policies/acl/${name}`, operation: 'read', onlyParameters: [], obeys: 'restrictions' },
+    ],
     update: {
       summary: 'Preview a policy change',
       runs: 'any',
@@ -40,8 +44,6 @@ export const policyTrialPaths: readonly PathDeclaration<PolicyTrial>[] = [
         const write = { namespace: request.namespace, path: written, operation: 'update', data: { policy } } as const;
         if (!principal || !permits({ principal }, write))
           throw new RequestError('permission-denied', `previewing a change requires permission to write ${written}`);
-        // The changes show the stored rules.
-        requireAccess(coreContext(context), { ...write, operation: 'read', data: {}, only: 'restrictions' });
         const proposal = {
           namespace: request.namespace,
           name,

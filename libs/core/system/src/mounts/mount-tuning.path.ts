@@ -1,5 +1,5 @@
 import { asFolder, withEndSlash } from '@coffer/kernel';
-import { RequestError, badRequest, definePath, field, returns, sameTokenTypes } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, returns, samePaths, sameTokenTypes } from '@coffer/sdk';
 import type { DataOf, PathDeclaration, PathTraits, RequestContext } from '@coffer/sdk';
 import { coreContext, hasSudo, requireAccess } from '@coffer/core-authorizer';
 import { runningVersion } from '@coffer/core-engine-host';
@@ -115,6 +115,7 @@ export function tunePath(
   return definePath(pattern, {
     fields: tuneFields,
     help: { synopsis: `Reads or tunes the configuration of a mounted ${NOUNS[table]}.` },
+    ...(table === 'auth' && { otherPaths: samePaths('auth/:path/tune', 'mounts/auth/:path/tune') }),
     rootNamespaceOnly: false,
     harmless: 'reads',
     ...rights,

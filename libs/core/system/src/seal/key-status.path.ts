@@ -1,5 +1,5 @@
 import { JudgedTurns } from '@coffer/core-authorizer';
-import { badRequest, definePath, field, returns } from '@coffer/sdk';
+import { badRequest, definePath, field, returns, samePaths } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { formatDuration } from '@coffer/kernel';
 import type { Barrier } from '@coffer/barrier';
@@ -50,6 +50,7 @@ function rotatePath(pattern: string, barrier: () => Barrier, turns: JudgedTurns)
       description:
         'New data is encrypted with the new key. Previous keys stay in the keyring to decrypt existing data.',
     },
+    otherPaths: samePaths('rotate', 'rotate/keyring'),
     sudo: true,
     onFullDisk: 'reserve',
     update: {
@@ -73,6 +74,7 @@ function rotateConfigPath(pattern: string): PathDeclaration<unknown> {
       enabled: field.bool('Whether automatic rotation is enabled.'),
     },
     help: { synopsis: 'Configures automatic rotation of the encryption key.' },
+    otherPaths: samePaths('rotate/config', 'rotate/keyring/config'),
     onFullDisk: 'reserve',
     read: {
       summary: 'Read the configuration',

@@ -7,6 +7,7 @@ import {
   describeOlder,
   describeTokenParameters,
   field,
+  fieldPath,
   legacy200,
   listPath,
   parseCidr,
@@ -16,7 +17,15 @@ import {
   tokenFields,
   warnOfMaxTtl,
 } from '@coffer/sdk';
-import type { FieldValues, PathDeclaration, RequestContext, Response, TokenParameters } from '@coffer/sdk';
+import type {
+  FieldValues,
+  OtherPath,
+  PathDeclaration,
+  RequestContext,
+  Response,
+  RoutedRequest,
+  TokenParameters,
+} from '@coffer/sdk';
 import type { AppRole } from './approle.ts';
 import { roleKey, roles } from './role.ts';
 import type { Role } from './role.ts';
@@ -141,6 +150,7 @@ const settingsResponse = returns.settings(roleFields, ['role_name', 'role_id', '
 export const rolePath = definePath('role/:role_name', {
   fields: roleFields,
   help: { synopsis: 'Creates, reads, updates and deletes a role.' },
+  otherPaths: pathsOfSentFields,
   exists: (_: AppRole, fields, { view }) => roles.has(view, roleKey(fields.role_name)),
   read: {
     summary: 'Read a role',
@@ -352,6 +362,10 @@ function ownFieldPath(own: OwnField): PathDeclaration<AppRole> {
   return definePath(`role/:role_name/${own.path}`, {
     fields: fieldsOf(own),
     help: { synopsis: `Reads, sets and resets ${own.field} of a role.` },
+    otherPaths: ({ operation, captures: { role_name: name = '' } }) => [
+      // Resetting a field updates the role.
+      { path: `role/${name}`, operation: operation === 'delete' ? 'update' : operation },
+    ],
     read: {
       summary: `Read ${own.field}`,
       handler: async (_: AppRole, sent, { view }): Promise<Response | undefined> => {
@@ -360,6 +374,15 @@ function ownFieldPath(own: OwnField): PathDeclaration<AppRole> {
       },
     },
     ...(cleared ? change : {}),
+  });
+}
+
+/** A write of the whole role also does what the paths of its single fields do. */
+function pathsOfSentFields(request: RoutedRequest): readonly OtherPath[] {
+  const role = `role/${request.captures.role_name ?? ''}`;
+  return OWN_FIELDS.flatMap((own) => {
+    const names = Object.keys(fieldsOf(own)).filter((name) => name !== 'role_name');
+    return fieldPath(`${role}/${own.path}`, names, request);
   });
 }
 

@@ -1,4 +1,4 @@
-import { definePath, field, listResponse, pageFields, pageOf, returns } from '@coffer/sdk';
+import { definePath, field, listResponse, pageFields, pageOf, returns, samePaths } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import { accessList } from './access-list.ts';
 import type { AwsMount } from './aws-mount.ts';
@@ -8,6 +8,7 @@ const listAt = (pattern: string) =>
   definePath(pattern, {
     fields: pageFields,
     help: { synopsis: 'Lists the instances that have logged in.' },
+    otherPaths: samePaths('identity-accesslist/', 'identity-whitelist/'),
     list: {
       summary: 'List the instance IDs',
       response: returns.keys,
@@ -22,6 +23,7 @@ const instanceAt = (pattern: string) =>
       synopsis:
         'Reads or deletes the access list entry of an instance. After a delete, it can log in with a new nonce.',
     },
+    otherPaths: samePaths('identity-accesslist/:instance_id', 'identity-whitelist/:instance_id'),
     read: {
       summary: 'Read the access list entry of an instance',
       handler: async (_: AwsMount, { instance_id: id }, { view }): Promise<Response | undefined> => {

@@ -1,4 +1,14 @@
-import { badRequest, collection, definePath, field, listResponse, pageFields, pageOf, returns } from '@coffer/sdk';
+import {
+  badRequest,
+  collection,
+  definePath,
+  field,
+  listResponse,
+  pageFields,
+  pageOf,
+  returns,
+  samePaths,
+} from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import type { AwsMount } from './aws-mount.ts';
 import { readRoleTag } from './role-tag.ts';
@@ -22,6 +32,7 @@ const listAt = (pattern: string) =>
   definePath(pattern, {
     fields: pageFields,
     help: { synopsis: 'Lists the role tags on the deny list.' },
+    otherPaths: samePaths('roletag-denylist/', 'roletag-blacklist/'),
     list: {
       summary: 'List the denied role tags',
       handler: async (_: AwsMount, { after, limit }, { view }) => {
@@ -36,6 +47,7 @@ const tagAt = (pattern: string) =>
   definePath(pattern, {
     fields: { role_tag: field.name('Value of the role tag. On a write, it may be base64-encoded.') },
     help: { synopsis: 'Manages the deny list of role tags.' },
+    otherPaths: samePaths('roletag-denylist/:role_tag', 'roletag-blacklist/:role_tag'),
     read: {
       summary: 'Read the creation and expiration time of a deny list entry',
       handler: async (_: AwsMount, { role_tag: text }, { view }): Promise<Response | undefined> => {

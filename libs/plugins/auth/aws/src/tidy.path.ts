@@ -1,9 +1,15 @@
 import { tidyWarnings } from '@coffer/kernel';
-import { definePath, field, returns } from '@coffer/sdk';
+import { definePath, field, returns, samePaths } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import type { AwsMount } from './aws-mount.ts';
 import { tidiedInstances, tidiedTags, tidy } from './tidy.ts';
 import type { Tidied } from './tidy.ts';
+
+/** Each list has a current name and an older one. */
+const namesOf = (name: string): readonly string[] =>
+  name.startsWith('identity-')
+    ? ['identity-accesslist', 'identity-whitelist']
+    : ['roletag-denylist', 'roletag-blacklist'];
 
 /** How long after its end a record is kept if who asks does not say. */
 const ASKED_SECONDS = 3 * 24 * 60 * 60;
@@ -15,6 +21,7 @@ const configAt = (name: string, { config, defaultSeconds }: Tidied) =>
       disable_periodic_tidy: field.bool('Disables the periodic tidy.'),
     },
     help: { synopsis: 'Configures the periodic tidy of expired entries.' },
+    otherPaths: samePaths(...namesOf(name).map((one) => `config/tidy/${one}`)),
     exists: async (_: AwsMount, _fields, { view }) => (await config.get(view)) !== undefined,
     read: {
       summary: 'Read the configuration',
@@ -49,6 +56,7 @@ const tidyAt = (name: string, tidied: Tidied) =>
       safety_buffer: field.duration('How long entries are kept after they expire.', { default: ASKED_SECONDS }),
     },
     help: { synopsis: 'Deletes expired entries.' },
+    otherPaths: samePaths(...namesOf(name).map((one) => `tidy/${one}`)),
     update: {
       summary: 'Start a tidy',
       handler: ({ mount }: AwsMount, { safety_buffer: seconds }): Response => {

@@ -65,6 +65,7 @@ const editPath = (segment: string, type: Role['type'], help: { add: string; remo
       remove: field.commaStrings(help.remove, { default: [] }),
     },
     help: { synopsis: `Adds and removes bound ${segment.replace('-', ' ')} of a role of type ${type}.` },
+    otherPaths: ({ captures: { name = '' } }) => [{ path: `role/${name}`, onlyParameters: [] }],
     target: (_: GcpMount, { name }, { view }) => roles.has(view, name),
     update: {
       summary: `Edit the bound ${segment.replace('-', ' ')}`,

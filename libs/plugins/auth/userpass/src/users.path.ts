@@ -9,11 +9,13 @@ import {
   describeOlder,
   describeTokenParameters,
   field,
+  fieldPath,
   foldName,
   listPath,
   olderTokenFields,
   policyNames,
   returns,
+  samePaths,
   tokenFields,
   withNewerNames,
 } from '@coffer/sdk';
@@ -75,6 +77,13 @@ const settingsResponse = returns.settings(userFields, ['username']);
 export const userPath = definePath('users/:username', {
   fields: userFields,
   help: { synopsis: 'Creates, reads, updates and deletes users.' },
+  otherPaths: (request) => {
+    const user = `users/${request.captures.username ?? ''}`;
+    return [
+      ...fieldPath(`${user}/password`, ['password', 'password_hash'], request),
+      ...fieldPath(`${user}/policies`, ['policies', 'token_policies'], request),
+    ];
+  },
   exists: (_: null, { username }, { view }) => users.has(view, userKey(username)),
   read: {
     summary: 'Read a user, without the password',
@@ -139,6 +148,7 @@ function refuseMissing(user: User | undefined): User {
 export const userPasswordPath = definePath('users/:username/password', {
   fields: { username: userFields.username, password: userFields.password, password_hash: userFields.password_hash },
   help: { synopsis: 'Changes the password of a user.' },
+  otherPaths: samePaths('users/:username'),
   target: (_: null, { username }, { view }) => users.has(view, userKey(username)),
   update: {
     summary: 'Change the password',
@@ -157,6 +167,7 @@ export const userPasswordPath = definePath('users/:username/password', {
 export const userPoliciesPath = definePath('users/:username/policies', {
   fields: { username: userFields.username, policies: userFields.policies, token_policies: tokenFields.token_policies },
   help: { synopsis: 'Changes the policies of a user.' },
+  otherPaths: samePaths('users/:username'),
   target: (_: null, { username }, { view }) => users.has(view, userKey(username)),
   update: {
     summary: 'Change the policies',

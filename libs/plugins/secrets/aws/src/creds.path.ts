@@ -1,4 +1,4 @@
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { badRequest, definePath, field, samePaths } from '@coffer/sdk';
 import type { FieldValues, RequestContext, Response } from '@coffer/sdk';
 import type { Aws } from './aws.ts';
 import { makeUser, sharedUser, userSecret } from './iam-user.ts';
@@ -24,6 +24,7 @@ const credsAt = (pattern: 'creds/:name' | 'sts/:name') =>
     fields: credsFields,
     dependsOn: (_: Aws, { name }, { view }) => roles.has(view, name),
     help: { synopsis: 'Generates AWS credentials.' },
+    otherPaths: samePaths('creds/:name', 'sts/:name'),
     effect: 'ordinary',
     read: { summary: 'New credentials', runs: 'active', handler: makeCreds },
     update: { summary: 'New credentials', handler: makeCreds },

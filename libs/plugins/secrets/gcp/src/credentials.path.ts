@@ -1,6 +1,6 @@
 import { textOf } from '@coffer/cloud-client';
 import type { AccessToken } from '@coffer/cloud-client';
-import { RequestError, badRequest, definePath, field, returns, schema } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, returns, samePaths, schema } from '@coffer/sdk';
 import type { FieldValues, PathDeclaration, RequestContext, ResponseOf } from '@coffer/sdk';
 import { accountFields } from './account-fields.ts';
 import { KINDS, accounts, nounOf, requireAccount } from './account.ts';
@@ -57,6 +57,7 @@ function keyPath(kind: Kind, pattern: `${Kind}/:name/key` | 'key/:name'): PathDe
   return definePath(pattern, {
     fields: keyFields,
     help: { synopsis: `Generates a leased service account key for the ${nounOf(kind)}.` },
+    ...(kind === 'roleset' && { otherPaths: samePaths('roleset/:name/key', 'key/:name') }),
     dependsOn: (_: Gcp, { name }, { view }) => accounts(kind).has(view, name),
     effect: 'ordinary',
     read: operation,
@@ -100,6 +101,7 @@ function tokenPath(kind: Kind, pattern: `${Kind}/:name/token` | 'token/:name'): 
   return definePath(pattern, {
     fields: { name: accountFields.name },
     help: { synopsis: `Generates an access token for the ${nounOf(kind)}. It has no lease, and cannot be revoked.` },
+    ...(kind === 'roleset' && { otherPaths: samePaths('roleset/:name/token', 'token/:name') }),
     dependsOn: (_: Gcp, { name }, { view }) => accounts(kind).has(view, name),
     effect: 'ordinary',
     read: operation,

@@ -17,6 +17,7 @@ import {
   findIssuer,
   issuers,
   lookUpIssuer,
+  pathsOfIssuer,
   removeIssuer,
 } from './issuers.ts';
 import type { FoundIssuer } from './issuers.ts';
@@ -77,6 +78,7 @@ export const caPath = definePath('config/ca', {
     synopsis: 'Creates, reads and deletes the SSH CA key.',
     description: 'An existing key is not replaced. To rotate it, write issuers/import with set_default.',
   },
+  storedPaths: (_sent, { view }) => pathsOfIssuer(view, 'default'),
   read: {
     summary: 'The public key of the default issuer',
     response: issuerResponse,
@@ -166,6 +168,7 @@ async function rolesNaming(view: ReadableView, names: readonly string[]): Promis
 export const issuerPath = definePath('issuer/:issuer_ref', {
   fields: { issuer_ref: reference, issuer_name: field.string('New name of the issuer.', { default: '' }) },
   help: { synopsis: 'Reads, renames and deletes an issuer.' },
+  storedPaths: ({ issuer_ref: reference }, { view }) => pathsOfIssuer(view, reference),
   read: {
     summary: 'An issuer',
     response: issuerResponse,

@@ -1,5 +1,5 @@
 import { badRequest, collection, singleton } from '@coffer/sdk';
-import type { ManagedKeyRef, ReadableView, StorageView } from '@coffer/sdk';
+import type { ManagedKeyRef, OtherPath, ReadableView, StorageView } from '@coffer/sdk';
 
 /** A key that certifies others. */
 export interface Issuer {
@@ -37,6 +37,16 @@ export async function lookUpIssuer(view: ReadableView, reference: string): Promi
   const issuer = await issuers.get(view, wanted);
   if (issuer) return { id: wanted, issuer };
   return (await allIssuers(view)).find(({ issuer: { name } }) => name === wanted);
+}
+
+/** An issuer is reached by ID and by name, and the default one also as `default` and at `config/ca`. */
+export async function pathsOfIssuer(view: ReadableView, reference: string): Promise<readonly OtherPath[]> {
+  const found = await lookUpIssuer(view, reference);
+  if (!found) return [];
+  const paths = [`issuer/${found.id}`];
+  if (found.issuer.name) paths.push(`issuer/${found.issuer.name}`);
+  if (found.id === (await defaultIssuer.get(view))?.id) paths.push('issuer/default', 'config/ca');
+  return paths.map((path) => ({ path }));
 }
 
 /** The same. @throws RequestError where there is none */

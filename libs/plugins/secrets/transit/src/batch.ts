@@ -27,6 +27,9 @@ const TEXTS = new Set([
 
 const MEMBERS: ReadonlySet<string> = new Set([...TEXTS, 'key_version']);
 
+/** For the field `batch_input`: policies check these members of each item. */
+export const BATCH_OPTIONS = { batchOf: [...MEMBERS] };
+
 /**
  * The items of a request, each an object.
  *

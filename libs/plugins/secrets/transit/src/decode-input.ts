@@ -10,3 +10,6 @@ export async function decodeInput(text: string, what = ''): Promise<Buffer> {
   await ownTurn(bytes.length);
   return bytes;
 }
+
+/** For fields that policies bind: a rule holds for every encoding of the value that it names. */
+export const BASE64 = { spelling: 'base64', asWritten: true } as const;

@@ -7,7 +7,9 @@ const SUPPORTED = undefined;
 const REMOVE = 'remove it';
 
 /** What to do instead of each trait. The compiler rejects a new trait that is missing here. */
-const TRAITS: Readonly<Record<keyof PathTraits | 'actsAs' | 'preview', string | undefined>> = {
+const TRAITS: Readonly<
+  Record<keyof PathTraits | 'actsAs' | 'otherPaths' | 'storedPaths' | 'preview', string | undefined>
+> = {
   unauthenticated: SUPPORTED,
   sudo: SUPPORTED,
   login: SUPPORTED,
@@ -22,6 +24,8 @@ const TRAITS: Readonly<Record<keyof PathTraits | 'actsAs' | 'preview', string | 
   bodyBytesMax: REMOVE,
   legacySudo: REMOVE,
   actsAs: REMOVE,
+  otherPaths: REMOVE,
+  storedPaths: REMOVE,
   preview: REMOVE,
   optionalToken: REMOVE,
   enabledByListener: REMOVE,

@@ -139,7 +139,7 @@ export function coerceSpelled(name: string, declared: Field<unknown>, sent: unkn
 
 /** Documents have bounds of their own. @throws RequestError `bad-request` */
 function refuseLongSpelling(name: string, { spelling }: Field<unknown>, value: unknown): void {
-  if (spelling === undefined || spelling === 'policy-text' || spelling === 'pairs') return;
+  if (spelling === undefined || spelling === 'policy-text' || spelling === 'pairs' || spelling === 'base64') return;
   const length = asSlice(value).reduce<number>((sum, item) => sum + (typeof item === 'string' ? item.length : 0), 0);
   if (length > SPELLED_LENGTH_MAX)
     throw badRequest(`${name}: expected at most ${String(SPELLED_LENGTH_MAX)} characters`);

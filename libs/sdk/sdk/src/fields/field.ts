@@ -29,9 +29,9 @@ export type FieldKind =
  * those that tokens take for the same policy (`policyName`). `cidr`: blocks of the same addresses; declare `asWritten`
  * besides. `duration`: `1h` and `3600`, of a field that is no `duration` itself. `folder`: paths with and without
  * slashes at their ends. `pairs`: a map of texts as JSON or as `a=b,c=d`. `policy-text`: a policy as it is, in base64,
- * or with escapes for letters.
+ * or with escapes for letters. `base64`: encodings of the same bytes.
  */
-export type Spelling = 'folded' | 'cidr' | 'policy-name' | 'duration' | 'folder' | 'pairs' | 'policy-text';
+export type Spelling = 'folded' | 'cidr' | 'policy-name' | 'duration' | 'folder' | 'pairs' | 'policy-text' | 'base64';
 
 /** For `itemsMax`: ids of entities or groups, of which there are many, and which nobody compares with patterns. */
 export const IDS_MAX = 100_000;
@@ -91,6 +91,11 @@ export interface FieldOptions<D> {
   readonly alsoIn?: string;
   /** Of a map: members that are parameters of another path. A policy that names one restricts it here, too. */
   readonly members?: Fields;
+  /**
+   * Of a list of objects that each stand for one request: the fields that an item has in place of the request's.
+   * Policies check each item as they would check that request.
+   */
+  readonly batchOf?: readonly string[];
   /**
    * The text is a JSON object, such as a key file, and the handler reads keys only from its members. The check of PEM
    * applies to the decoded members, since the text has their line breaks escaped.

@@ -14,6 +14,7 @@ import type { ServerTraits } from './server-traits.ts';
 import type { WriteEffect } from './write-effect.ts';
 import type { Previewer, WriteReview } from './write-preview.ts';
 import type { RequestWork } from '../work/work-kind.ts';
+import type { OtherPath, OtherPaths, PathLookup } from './other-paths.ts';
 
 export type Handler<E, F extends Fields> = (
   engine: E,
@@ -238,6 +239,13 @@ export interface PathSpec<E, F extends Fields> extends OperationTable<E, F>, Pat
    * policies must allow each of them too, so that the object's rules cannot be bypassed.
    */
   readonly actsAs?: (fields: FieldValues<F>, operation: Operation) => readonly OrdinaryAccess[];
+  /**
+   * The other paths to the same object. Their restrictions hold for this route too, so that a wide grant is no way
+   * around a rule for one of them. It is called for each decision, so it must be cheap.
+   */
+  readonly otherPaths?: OtherPaths;
+  /** As `otherPaths`, where only storage knows them: an object's ID and its name. It runs before authorization. */
+  readonly storedPaths?: (fields: FieldValues<F>, lookup: PathLookup) => Promise<readonly OtherPath[]>;
 }
 
 /**
@@ -257,4 +265,6 @@ export interface PathDeclaration<E = never> extends PathTraits {
   readonly review?: Reader<E, Fields, WriteReview | undefined>;
   readonly preview?: Previewer<FieldValues<Fields>>;
   readonly actsAs?: (fields: FieldValues<Fields>, operation: Operation) => readonly OrdinaryAccess[];
+  readonly otherPaths?: OtherPaths;
+  readonly storedPaths?: (fields: FieldValues<Fields>, lookup: PathLookup) => Promise<readonly OtherPath[]>;
 }

@@ -36,6 +36,13 @@ function withoutEscapes(text: string): string {
   });
 }
 
+/** Decoders skip line breaks and the unused bits of the last character. Other text, such as a pattern, stays. */
+function canonicalBase64(text: string): string {
+  const packed = text.replaceAll(/[\r\n]/g, '');
+  const isBase64 = packed.length % 4 === 0 && /^[A-Za-z0-9+/]*={0,2}$/.test(packed);
+  return isBase64 ? Buffer.from(packed, 'base64').toString('base64') : text;
+}
+
 const SPELL: Readonly<Record<Spelling, (text: string) => unknown>> = {
   folded: foldName,
   cidr: sameCidr,
@@ -44,6 +51,7 @@ const SPELL: Readonly<Record<Spelling, (text: string) => unknown>> = {
   folder: withoutSlashes,
   pairs: (text) => textPairs(text) ?? text,
   'policy-text': (text) => withoutEscapes(policyText(text)),
+  base64: canonicalBase64,
 };
 
 /** A typed value in its one spelling: of a list, each item. */

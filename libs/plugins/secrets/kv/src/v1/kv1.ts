@@ -10,7 +10,7 @@ import {
   pageOf,
   returns,
 } from '@coffer/sdk';
-import type { EngineType, MountContext, Page } from '@coffer/sdk';
+import type { EngineType, MountContext, OtherPaths, Page } from '@coffer/sdk';
 import { folderOf } from '../folder-of.ts';
 import { refuseFolder } from '../refuse-folder.ts';
 import { isPaged, scanBelow } from '../scan-below.ts';
@@ -42,6 +42,17 @@ function pageIn(sent: { readonly after?: unknown; readonly limit?: unknown }): P
   });
 }
 
+/** Approval and MFA for writing a secret also cover deleting it. */
+const writesOfDeletion: OtherPaths = ({ operation, captures: { path = '' } }) => {
+  if (operation !== 'delete') return [];
+  return (['create', 'update'] as const).map((write) => ({
+    path,
+    operation: write,
+    onlyParameters: [],
+    obeys: 'conditions',
+  }));
+};
+
 const entryPath = definePath(':path*', {
   fields: { path: field.name('Location of the secret.'), ...listFields },
   help: {
@@ -49,6 +60,7 @@ const entryPath = definePath(':path*', {
     description:
       'Accepts any fields; each write replaces all of them. `ttl` or `lease` sets the lease_duration returned to readers.',
   },
+  otherPaths: writesOfDeletion,
   arbitraryFields: true,
   exists: (_: Kv1, { path }, { view }) => entryRecords.has(view, path),
   preview: ({ path }, { operation, data }) => {

@@ -15,6 +15,7 @@ import { inNewestForm, writeVersion } from './write-version.ts';
 import { secretResponse, versionResponse } from '../responses.ts';
 import { previewData } from './preview.ts';
 import { versionsRemoval } from './removal.ts';
+import { ofData } from './other-paths.ts';
 
 /**
  * A version, or the newest for 0 and below: its number, its key and its data; `data` is undefined where it may not be
@@ -49,6 +50,7 @@ export const dataPath = definePath('data/:path*', {
     description:
       'Each write creates a version. With `cas` in `options`, the write succeeds only if that is the current version (0: the secret must not exist).',
   },
+  otherPaths: ofData,
   exists: (_: Kv2, { path }, { view }) => keyRecords.has(view, path),
   preview: ({ path, options }, request) => previewData(path, options, request),
   read: {

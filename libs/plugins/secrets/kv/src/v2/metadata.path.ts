@@ -33,6 +33,7 @@ import { detailsResponse, metadataResponse, scannedResponse } from '../responses
 import { previewVersions } from './preview.ts';
 import { expiryRemoval, versionsRemoval } from './removal.ts';
 import { deleteDamaged } from './version-store.ts';
+import { ofDetailedMetadata, ofMetadata } from './other-paths.ts';
 
 function keyData(key: KeyRecord, request: Request): DataOf<typeof metadataResponse> {
   const versions = key.versions.map(
@@ -147,6 +148,7 @@ export const metadataPath = definePath('metadata/:path*', {
     synopsis: 'Lists secrets; reads, writes, patches and deletes their metadata.',
     description: 'Deleting the metadata of a secret removes the secret with all its versions.',
   },
+  otherPaths: ofMetadata,
   headers: [DETAILS_HEADER],
   exists: (_: Kv2, { path }, { view }) => keyRecords.has(view, path),
   preview: ({ path }, { operation }) => (operation === 'delete' ? previewVersions('remove', path, 'all') : undefined),
@@ -266,11 +268,6 @@ const detailedFields = { path: field.name('Path prefix to list.'), ...pageFields
 const showsDetails = (context: RequestContext, folder: string): ((name: string) => boolean) =>
   notDenied(context, `metadata/${folder}`, `detailed-metadata/${folder}`);
 
-/** @throws RequestError `permission-denied` */
-function requireListable({ caller }: RequestContext, folder: string): void {
-  if (caller?.isRestricted?.(`metadata/${folder}`, 'list')) throw new RequestError('permission-denied');
-}
-
 async function details(
   { view, caller, request }: RequestContext,
   folder: string,
@@ -291,12 +288,12 @@ export const detailedMetadataPath = definePath('detailed-metadata/:path*', {
   fields: detailedFields,
   headers: [DETAILS_HEADER],
   help: { synopsis: 'Lists secrets together with their metadata.' },
+  otherPaths: ofDetailedMetadata,
   list: {
     summary: 'List the secrets at a path, with metadata',
     response: detailsResponse,
     handler: async (_: Kv2, { path, ...page }, context) => {
       const [folder, { view }] = [folderOf(path), context];
-      requireListable(context, folder);
       const names = await keyRecords.list(view, folder, pageOf(page));
       return listResponse(names, await details(context, folder, names, showsDetails(context, folder)));
     },
@@ -306,7 +303,6 @@ export const detailedMetadataPath = definePath('detailed-metadata/:path*', {
     response: detailsResponse,
     handler: async (_: Kv2, { path, ...page }, context) => {
       const [folder, { view }] = [folderOf(path), context];
-      requireListable(context, folder);
       const names = await scanBelow(view, keyRecords.key(folder), pageOf(page), showsDetails(context, folder));
       return scanResponse(names, isPaged(page), await details(context, folder, names));
     },

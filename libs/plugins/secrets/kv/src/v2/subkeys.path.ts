@@ -3,6 +3,7 @@ import { readVersion } from './data.path.ts';
 import type { Kv2 } from './kv2.ts';
 import { versionData } from './records.ts';
 import { subkeysResponse } from '../responses.ts';
+import { ofSubkeys } from './other-paths.ts';
 
 /** The names in a secret, without its values: what is no object, is empty or lies deeper than `depth` becomes null. */
 export function subkeysOf(value: unknown, depth: number): Readonly<Record<string, unknown>> | null {
@@ -19,6 +20,7 @@ export const subkeysPath = definePath('subkeys/:path*', {
     depth: field.int('Maximum nesting depth; 0 for no limit.', { default: 0 }),
   },
   help: { synopsis: 'Reads the structure of a secret without its values.' },
+  otherPaths: ofSubkeys,
   read: {
     summary: 'The keys of a secret',
     response: subkeysResponse,

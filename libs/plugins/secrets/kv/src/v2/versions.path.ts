@@ -8,6 +8,7 @@ import { tellVersions } from './tell.ts';
 import { deleteData } from './version-store.ts';
 import { previewVersions } from './preview.ts';
 import { versionsRemoval } from './removal.ts';
+import { ofDelete, ofDestroy, ofUndelete } from './other-paths.ts';
 
 type Change = (record: VersionRecord, key: KeyRecord) => VersionRecord;
 
@@ -44,6 +45,7 @@ async function changeVersions(
 export const deletePath = definePath('delete/:path*', {
   fields,
   help: { synopsis: 'Marks versions of a secret as deleted; they can be undeleted.' },
+  otherPaths: ofDelete,
   target: (_: Kv2, { path }, { view }) => keyRecords.has(view, path),
   preview: ({ path, versions }) => previewVersions('delete', path, versions),
   update: {
@@ -62,6 +64,7 @@ export const deletePath = definePath('delete/:path*', {
 export const undeletePath = definePath('undelete/:path*', {
   fields,
   help: { synopsis: 'Restores soft-deleted versions of a secret.' },
+  otherPaths: ofUndelete,
   effect: 'ordinary',
   target: (_: Kv2, { path }, { view }) => keyRecords.has(view, path),
   preview: ({ path, versions }) => previewVersions('undelete', path, versions),
@@ -84,6 +87,7 @@ export const undeletePath = definePath('undelete/:path*', {
 export const destroyPath = definePath('destroy/:path*', {
   fields,
   help: { synopsis: 'Permanently removes the data of versions of a secret.' },
+  otherPaths: ofDestroy,
   target: (_: Kv2, { path }, { view }) => keyRecords.has(view, path),
   preview: ({ path, versions }) => previewVersions('destroy', path, versions),
   update: {

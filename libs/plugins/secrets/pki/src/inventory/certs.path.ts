@@ -60,11 +60,11 @@ export function overview(der: string) {
 const detailedCertsPath = definePath('certs/detailed', {
   fields: pageFields,
   help: { synopsis: 'Lists stored certificates with details.' },
+  otherPaths: () => [{ path: 'certs/', obeys: 'restrictions' }],
   list: {
     summary: 'The serial numbers, with names, key types and validity periods',
     response: overviewsResponse,
-    handler: async (_: Pki, page, { view, caller }) => {
-      if (caller?.isRestricted?.('certs/', 'list')) throw new RequestError('permission-denied');
+    handler: async (_: Pki, page, { view }) => {
       const info: Record<string, Infer<typeof overviewShape>> = {};
       for (const key of await certificates.list(view, '', serialPageOf(page))) {
         const found = await certificates.get(view, key);

@@ -1,5 +1,5 @@
 import { loopShare } from '@coffer/kernel';
-import { badRequest, definePath, field, refuseDearKey, rejectManagedKey } from '@coffer/sdk';
+import { badRequest, definePath, field, refuseDearKey, rejectManagedKey, samePaths } from '@coffer/sdk';
 import type { FieldValues, RequestContext, ResponseOf } from '@coffer/sdk';
 import { extensions, pemOf, writeRequest } from '@coffer/x509';
 import {
@@ -77,6 +77,7 @@ const generateAt = (pattern: 'intermediate/generate/:exported' | 'issuers/genera
   definePath(pattern, {
     fields: requestFields,
     help: { synopsis: 'Generates a key and a CSR for an intermediate CA.' },
+    otherPaths: samePaths('intermediate/generate/:exported', 'issuers/generate/intermediate/:exported'),
     effect: 'ordinary',
     sinceFormat: { format: 5, when: ({ path }) => path.endsWith('/kms') },
     update: {
@@ -190,6 +191,9 @@ const importAt = (
       }),
     },
     help: { synopsis: 'Imports CA certificates.' },
+    ...(['config/ca', 'issuers/import/bundle'].includes(pattern) && {
+      otherPaths: samePaths('config/ca', 'issuers/import/bundle'),
+    }),
     effect: 'ordinary',
     update: {
       summary: 'Import certificates',

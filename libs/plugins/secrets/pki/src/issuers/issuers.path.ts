@@ -30,6 +30,7 @@ import {
   publicIssuerResponse,
   rawCertificateResponse,
 } from '../responses.ts';
+import { pathsOfIssuer } from './stored-paths.ts';
 
 const CHECKS = [
   'disable_critical_extension_checks',
@@ -232,6 +233,7 @@ async function rolesOf(view: ReadableView, { id, issuer }: FoundIssuer): Promise
 const issuerPath = definePath('issuer/:issuer_ref', {
   fields: { ...refField, ...settings },
   help: { synopsis: 'Reads, updates and deletes an issuer.' },
+  storedPaths: ({ issuer_ref: reference }, lookup) => pathsOfIssuer(lookup, reference),
   read: {
     summary: 'An issuer',
     response: issuerResponse,

@@ -29,6 +29,7 @@ import { readBundle } from './read-bundle.ts';
 import { importKey } from './import-key.ts';
 import { KMS_PATH, addManagedKey } from './managed-key.ts';
 import { defaultKeyResponse, keyResponse, keysResponse } from '../responses.ts';
+import { pathsOfKey } from './stored-paths.ts';
 
 const keysPath = definePath('keys', {
   fields: {},
@@ -123,6 +124,7 @@ const keyPath = definePath('key/:key_ref', {
     key_name: field.string('New name of the key.', { default: '' }),
   },
   help: { synopsis: 'Reads, renames and deletes a key.' },
+  storedPaths: ({ key_ref: reference }, lookup) => pathsOfKey(lookup, reference),
   read: {
     summary: 'A key, without its private part',
     response: keyResponse,

@@ -126,16 +126,25 @@ export async function findKey(
   view: ReadableView,
   reference: string,
 ): Promise<{ readonly id: string; readonly key: Key }> {
+  const found = await lookUpKey(view, reference);
+  if (!found) throw badRequest(`unable to find PKI key for reference: ${reference}`);
+  return found;
+}
+
+/** As `findKey`, but returns undefined where there is none. */
+export async function lookUpKey(
+  view: ReadableView,
+  reference: string,
+): Promise<{ readonly id: string; readonly key: Key } | undefined> {
   const wanted = reference === 'default' ? ((await defaultKey.get(view))?.id ?? '') : reference;
-  const missing = badRequest(`unable to find PKI key for reference: ${reference}`);
-  if (wanted === '') throw missing;
+  if (wanted === '') return undefined;
   const byId = await keys.get(view, wanted);
   if (byId) return { id: wanted, key: byId };
   for (const id of await keys.list(view)) {
     const key = await keys.get(view, id);
     if (key?.name === wanted) return { id, key };
   }
-  throw missing;
+  return undefined;
 }
 
 /** @throws RequestError for a name that cannot be one, or is taken by another */

@@ -1,4 +1,4 @@
-import { badRequest, definePath, field, returns, rolePaths } from '@coffer/sdk';
+import { badRequest, definePath, field, returns, rolePaths, samePaths } from '@coffer/sdk';
 import type { Detail } from '@coffer/sdk';
 import type { Certificate, CertificateRequest } from '@coffer/x509';
 import {
@@ -39,6 +39,7 @@ import { checkReadable, withRequested } from '../issuing/requested-extensions.ts
 import { roles } from '../issuing/role.ts';
 import { issuedAuthority } from '../revocation/issued-certificate.ts';
 import { intermediateResponse, rootResponse } from '../responses.ts';
+import { pathsOfIssuer } from './stored-paths.ts';
 
 const TIME_RULES = {
   ttl: 0,
@@ -64,6 +65,7 @@ const generateAt = (pattern: 'root/generate/:exported' | 'issuers/generate/root/
   definePath(pattern, {
     fields: rootFields,
     help: { synopsis: 'Generates a self-signed root CA.' },
+    otherPaths: samePaths('root/generate/:exported', 'issuers/generate/root/:exported', 'root/rotate/:exported'),
     effect: 'ordinary',
     sinceFormat: { format: 5, when: ({ path }) => path.endsWith('/kms') },
     update: {
@@ -189,6 +191,8 @@ const signIntermediateAt = (pattern: 'root/sign-intermediate' | 'issuer/:issuer_
     fields: intermediateFields,
     issues: issuedAuthority,
     help: { synopsis: 'Signs the CSR of an intermediate CA.' },
+    otherPaths: samePaths('root/sign-intermediate'),
+    storedPaths: ({ issuer_ref: reference }, lookup) => pathsOfIssuer(lookup, reference, '/sign-intermediate'),
     effect: 'ordinary',
     update: {
       summary: 'The intermediate CA certificate',

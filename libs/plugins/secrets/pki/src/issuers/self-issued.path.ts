@@ -1,4 +1,4 @@
-import { badRequest, definePath, field, refuseDearKey } from '@coffer/sdk';
+import { badRequest, definePath, field, refuseDearKey, samePaths } from '@coffer/sdk';
 import { extensions, pemBlocks, pemOf, writeCertificate } from '@coffer/x509';
 import type { Certificate } from '@coffer/x509';
 import { issuerPem, keyIdOf, readSentCertificate, signerOf, signingIssuer } from './issuers.ts';
@@ -8,6 +8,7 @@ import type { Pki } from '../pki.ts';
 import { urlExtensions, urlsFor } from './urls.ts';
 import { OF_SIGNER } from '../issuing/requested-extensions.ts';
 import { selfIssuedResponse } from '../responses.ts';
+import { pathsOfIssuer } from './stored-paths.ts';
 
 /** The certificate of another root. @throws RequestError */
 function rootIn(pem: string): Certificate {
@@ -37,6 +38,8 @@ const signSelfIssuedAt = (pattern: 'root/sign-self-issued' | 'issuer/:issuer_ref
       synopsis:
         'Cross-signs a self-issued root certificate, so that clients that trust the issuer also trust that root.',
     },
+    otherPaths: samePaths('root/sign-self-issued'),
+    storedPaths: ({ issuer_ref: reference }, lookup) => pathsOfIssuer(lookup, reference, '/sign-self-issued'),
     ...(pattern === 'root/sign-self-issued' ? { sudo: true } : {}),
     effect: 'ordinary',
     update: {

@@ -1,5 +1,5 @@
-import { badRequest, definePath, defineSecretType, field, trustedMs } from '@coffer/sdk';
-import type { Field, RequestContext, ResponseOf } from '@coffer/sdk';
+import { badRequest, definePath, defineSecretType, field, samePaths, trustedMs } from '@coffer/sdk';
+import type { Field, PathLookup, RequestContext, ResponseOf } from '@coffer/sdk';
 import type { CertificateRequest } from '@coffer/x509';
 import { certificates } from '../inventory/certificate-store.ts';
 import { signAndKeep, wantedFor, wantedVerbatim } from './certify.ts';
@@ -27,6 +27,7 @@ import type { TimeWish } from './validity.ts';
 import { withoutEffect } from './without-effect.ts';
 import { issuedCertificate } from '../revocation/issued-certificate.ts';
 import { issuedResponse } from '../responses.ts';
+import { pathsOfIssuer } from '../issuers/stored-paths.ts';
 
 /** Each name is compared with all patterns of the role. A certificate of 64 KiB holds hardly more. */
 const NAMES = { itemsMax: 2000 };
@@ -141,6 +142,21 @@ const bodyRefField = {
 
 const refOf = (place: Place): { readonly issuer_ref: Field<string> } => (place === '' ? bodyRefField : refField);
 
+/**
+ * A path that names an issuer obeys the rules for the role's own path, and for the issuer's other references. The
+ * role's own path obeys none for `issuer/*`, which policies deny to keep clients from managing issuers.
+ *
+ * @param pattern what follows the place
+ */
+function pathsBeside(place: Place, pattern: string) {
+  if (place === '') return {};
+  return {
+    otherPaths: samePaths(pattern),
+    storedPaths: (sent: { readonly issuer_ref: string; readonly role?: string | undefined }, lookup: PathLookup) =>
+      pathsOfIssuer(lookup, sent.issuer_ref, `/${pattern.replace(':role', () => sent.role ?? '')}`),
+  };
+}
+
 /** The body never overrides a role: policies grant the choice of an issuer by the path. */
 function referenceOf(place: Place, sent: string, role: Role | undefined, { warn }: RequestContext): string {
   if (place !== '' || !role) return sent || 'default';
@@ -172,6 +188,7 @@ const issuePath = (place: Place) =>
     issues: issuedCertificate,
     dependsOn: (_: Pki, { role }, { view }) => roles.has(view, role),
     help: { synopsis: 'Issues a certificate with a new private key.' },
+    ...pathsBeside(place, 'issue/:role'),
     effect: 'ordinary',
     update: {
       summary: 'A new certificate with its key',
@@ -196,6 +213,7 @@ const signPath = (place: Place) =>
     issues: issuedCertificate,
     dependsOn: (_: Pki, { role }, { view }) => roles.has(view, role),
     help: { synopsis: 'Signs a CSR within the constraints of a role.' },
+    ...pathsBeside(place, 'sign/:role'),
     effect: 'ordinary',
     update: {
       summary: 'The signed certificate',
@@ -231,6 +249,7 @@ const verbatimPath = (place: Place, end: '' | '/:role') =>
     },
     issues: issuedCertificate,
     help: { synopsis: 'Signs a CSR verbatim, without restricting its names.' },
+    ...pathsBeside(place, `sign-verbatim${end}`),
     effect: 'ordinary',
     update: {
       summary: 'The signed certificate',

@@ -5,10 +5,12 @@ import type { Pki } from '../pki.ts';
 import { afterManagedCrls } from './crl.ts';
 import { listRevokedIssuer, markIssuerRevoked } from './revoke-issuer.ts';
 import { issuerResponse } from '../responses.ts';
+import { pathsOfIssuer } from '../issuers/stored-paths.ts';
 
 export const revokeIssuerPath = definePath('issuer/:issuer_ref/revoke', {
   fields: { issuer_ref: field.name('Issuer ID, issuer name, or "default".') },
   help: { synopsis: 'Revokes an issuer permanently. It can no longer issue certificates.' },
+  storedPaths: ({ issuer_ref: reference }, lookup) => pathsOfIssuer(lookup, reference, '/revoke'),
   effect: 'revocation',
   update: {
     summary: 'Revoke an issuer',

@@ -12,6 +12,7 @@ import type { Key } from '../issuers/keys.ts';
 import { serialBytes, serialKey, serialTextOf } from '../pki.ts';
 import type { Pki } from '../pki.ts';
 import { crlResponse } from '../responses.ts';
+import { pathsOfIssuer } from '../issuers/stored-paths.ts';
 
 const listFields = {
   issuer_ref: field.name('Signing issuer: ID, name, or "default".'),
@@ -101,6 +102,7 @@ const resignPath = definePath('issuer/:issuer_ref/resign-crls', {
   },
   work: 'credential-signing',
   help: { synopsis: 'Combines several CRLs of one issuer into one.' },
+  storedPaths: ({ issuer_ref: reference }, lookup) => pathsOfIssuer(lookup, reference, '/resign-crls'),
   effect: 'ordinary',
   update: {
     summary: 'Combine and re-sign CRLs',
@@ -186,6 +188,7 @@ const signPath = definePath('issuer/:issuer_ref/sign-revocation-list', {
   },
   work: 'credential-signing',
   help: { synopsis: 'Signs a CRL built from the entries in the request.' },
+  storedPaths: ({ issuer_ref: reference }, lookup) => pathsOfIssuer(lookup, reference, '/sign-revocation-list'),
   effect: 'ordinary',
   update: {
     summary: 'Sign a CRL',

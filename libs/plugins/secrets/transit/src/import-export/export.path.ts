@@ -52,6 +52,8 @@ export const exportPath = definePath('export/:type/:name/:version?', {
   },
   work: 'key-use',
   help: { synopsis: 'Exports a key, if its configuration allows it.' },
+  otherPaths: ({ captures: { type = '', name = '', version } }) =>
+    version === undefined ? [] : [{ path: `export/${type}/${name}` }],
   secretAnswer: true,
   read: {
     summary: 'The key',

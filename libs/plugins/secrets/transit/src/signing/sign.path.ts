@@ -1,9 +1,9 @@
 import { equalInConstantTime } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { badRequest, definePath, field } from '@coffer/sdk';
-import type { RequestContext } from '@coffer/sdk';
+import type { OtherPaths, RequestContext } from '@coffer/sdk';
 import { base64Fault, decodeBase64 } from '@coffer/byte-tools';
-import { batchOf, eachOf, textOf } from '../batch.ts';
+import { BATCH_OPTIONS, batchOf, eachOf, textOf } from '../batch.ts';
 import type { BatchItem, BatchResult } from '../batch.ts';
 import { checkHmacVersion, hashNamed, hmacOf } from './hmac.ts';
 import { typeOf, usableKey } from '../keys/key.ts';
@@ -13,16 +13,19 @@ import { isOddDigest, isSigned, signText } from './signature.ts';
 import { signatureFields, signatureOptions } from './signature-options.ts';
 import type { Transit } from '../transit.ts';
 import { readVersioned, versionedText } from '../versioned-text.ts';
-import { decodeInput } from '../decode-input.ts';
+import { BASE64, decodeInput } from '../decode-input.ts';
 import { checkFipsSignature, warnOfFipsSalt } from '../fips.ts';
 import { hmacResponse, signResponse, verifyResponse } from '../responses.ts';
 
 const inputFields = {
   name: field.name('Name of the key.', { word: true }),
   input: field.string('Base64-encoded input data.'),
-  context: field.string('Base64-encoded context for key derivation.'),
+  context: field.string('Base64-encoded context for key derivation.', BASE64),
   key_version: field.int('Version of the key. Default: the latest.', { default: 0 }),
-  batch_input: field.any('Batch of items, each with `input`, `context` and an optional `reference` that is echoed.'),
+  batch_input: field.any(
+    'Batch of items, each with `input`, `context` and an optional `reference` that is echoed.',
+    BATCH_OPTIONS,
+  ),
 };
 
 const ODD_DIGEST =
@@ -46,11 +49,21 @@ function contextOf(item: BatchItem): Buffer {
 /** With the hash function in the URL, and without. */
 const both = <T>(make: (end: '' | '/:urlalgorithm') => T): readonly T[] => [make(''), make('/:urlalgorithm')];
 
+/** The path without the hash function in its URL takes that as a parameter. */
+const withoutAlgorithm =
+  (action: 'sign' | 'hmac' | 'verify'): OtherPaths =>
+  ({ captures: { name = '', urlalgorithm } }) => {
+    if (urlalgorithm === undefined) return [];
+    const parameter = action === 'hmac' ? 'algorithm' : 'hash_algorithm';
+    return [{ path: `${action}/${name}`, parameters: { [parameter]: urlalgorithm } }];
+  };
+
 export const signPaths = both((end) =>
   definePath(`sign/:name${end}`, {
     fields: { ...inputFields, ...signatureFields },
     work: 'key-use',
     help: { synopsis: 'Signs data.' },
+    otherPaths: withoutAlgorithm('sign'),
     update: {
       summary: 'Sign',
       runs: 'any',
@@ -96,6 +109,7 @@ export const hmacPaths = both((end) =>
     },
     work: 'key-use',
     help: { synopsis: 'Generates an HMAC of data.' },
+    otherPaths: withoutAlgorithm('hmac'),
     update: {
       summary: 'Generate an HMAC',
       runs: 'any',
@@ -134,6 +148,7 @@ export const verifyPaths = both((end) =>
       mac_length: field.int('Length of a CMAC in bytes.', { noEffect: 'CMAC keys are not supported' }),
     },
     help: { synopsis: 'Verifies a signature or an HMAC.' },
+    otherPaths: withoutAlgorithm('verify'),
     update: {
       summary: 'Verify',
       runs: 'any',

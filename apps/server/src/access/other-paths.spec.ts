@@ -1,0 +1,336 @@
+/* A restriction on one path to an object holds on its other paths, and every report says so. */
+import { TestServer } from './test-server.fixture.ts';
+
+const server = await TestServer.start();
+afterAll(() => server.stop());
+
+const ALL = 'create read update patch delete list';
+const rule = (path: string, capabilities: string, more = '') =>
+  `path "${path}" { capabilities = ${JSON.stringify(capabilities.split(' '))} ${more} }\n`;
+const approval = (more = '') => `control_group = { factor "f" { ${more} identity { group_names = ["managers"] } } }`;
+const FOR_WRITES = approval('controlled_capabilities = ["create", "update"]');
+
+await server.write('auth/token/roles/user', { allowed_entity_aliases: '*' });
+await server.write('sys/mounts/v2', { type: 'kv-v2' });
+await server.write('sys/mounts/v1', { type: 'kv' });
+for (const type of ['transit', 'pki', 'ssh', 'gcp', 'aws']) await server.write(`sys/mounts/${type}`, { type });
+for (const type of ['approle', 'userpass', 'aws']) await server.write(`sys/auth/${type}`, { type });
+await server.write('sys/namespaces/pay');
+await server.write('pay/sys/mounts/kv', { type: 'kv-v2' });
+await server.write('sys/mfa/method/totp/phone', { issuer: 'Coffer' });
+await server.write('identity/group/name/managers');
+await server.write('auth/approle/role/app');
+await server.write('auth/userpass/users/bob', { password: 'correct horse' });
+await server.write('transit/keys/app', { derived: true });
+await server.write('ssh/config/ca', { key_type: 'ed25519' });
+const root = { common_name: 'Top', issuer_name: 'top', key_name: 'top', key_type: 'ec' };
+const { issuer_id: issuerId, key_id: keyId } = (await server.write('pki/root/generate/internal', root)).data;
+const groupId = (await server.write('identity/group', { name: 'admins' })).data.id;
+const entityId = (await server.write('identity/entity', { name: 'boss' })).data.id;
+const methodId = (await server.must({ path: 'sys/mfa/method/totp/phone' })).data.id;
+
+let users = 0;
+async function user(policy: string) {
+  const name = `user-${String(users++)}`;
+  await server.write(`sys/policies/acl/${name}`, { policy });
+  const { auth } = await server.write('auth/token/create/user', { entity_alias: name, policies: [name] });
+  const token = auth.client_token;
+  /** Sends a request such as `GET sys/policy`. One that needs approval is not stored. */
+  async function send(request: string, body?: object): Promise<'denied' | 'approval' | 'authorized'> {
+    const [method = '', path = ''] = request.split(' ');
+    const headers = {
+      'x-coffer-approval': 'check',
+      ...(method === 'PATCH' && { 'content-type': 'application/merge-patch+json' }),
+    };
+    const reply = await server.call({ method, path, token, headers, ...(body && { body }) });
+    if (reply.status !== 403) return 'authorized';
+    return reply.text.includes('managers') ? 'approval' : 'denied';
+  }
+  const ask = async (path: string, body: object) => (await server.write(path, body, token)).data;
+  return { name, token, id: auth.entity_id, send, ask };
+}
+
+const POLICY = { policy: rule('v1/a', 'read') };
+
+describe('a deny beside a wide grant', () => {
+  it.each<[string, string, object?]>([
+    ['sys/policies/acl/admin', 'POST sys/policy/admin', POLICY],
+    ['sys/policies/acl/admin', 'GET sys/policy/ADMIN'],
+    ['sys/policy/admin', 'DELETE sys/policies/acl/admin'],
+    ['sys/policies/acl', 'GET sys/policy'],
+    ['sys/auth/approle/tune', 'POST sys/mounts/auth/approle/tune', { description: 'x' }],
+    ['sys/rotate/config', 'GET sys/rotate/keyring/config'],
+    ['sys/leases/revoke', 'POST sys/revoke/db/creds/a/1'],
+    ['sys/leases/revoke/db/*', 'POST sys/leases/revoke', { lease_id: 'db/creds/a/1' }],
+    ['sys/leases/revoke-prefix/*', 'POST sys/revoke-prefix/db'],
+    ['sys/mfa/method/totp/phone', `GET identity/mfa/method/${methodId}`],
+    ['v2/data/prod/*', 'GET v2/subkeys/prod/db'],
+    ['v2/data/prod/*', 'POST v2/delete/prod/db', { versions: [1] }],
+    ['v2/data/prod/*', 'POST v2/undelete/prod/db', { versions: [1] }],
+    ['v2/data/prod/*', 'POST v2/destroy/prod/db', { versions: [1] }],
+    ['v2/data/prod/*', 'POST v2/metadata/prod/db', { delete_version_after: '1s' }],
+    ['v2/data/prod/*', 'DELETE v2/metadata/prod/db'],
+    ['v2/destroy/*', 'DELETE v2/metadata/prod/db'],
+    ['v2/delete/*', 'DELETE v2/data/prod/db'],
+    ['identity/group/name/admins', `POST identity/group/id/${groupId}`, { policies: 'x' }],
+    ['identity/group/name/admins', 'POST identity/group', { name: 'Admins', policies: 'x' }],
+    ['identity/group/name/admins', 'POST identity/lookup/group', { id: groupId }],
+    ['identity/group/name/admins', `GET identity/group/id/${groupId}/members?list=true`],
+    [`identity/group/id/${groupId}`, 'GET identity/group/name/admins'],
+    ['identity/entity/name/boss', `GET identity/entity/id/${entityId}`],
+    ['identity/entity/name/boss', 'POST identity/persona', { id: entityId }],
+    ['identity/entity/name/boss', 'POST identity/entity/merge', { to_entity_id: entityId }],
+    ['identity/entity-alias', 'POST identity/alias', {}],
+    ['auth/approle/role/app', 'POST auth/approle/role/app/policies', { policies: 'x' }],
+    ['auth/approle/role/+/policies', 'POST auth/approle/role/app', { token_policies: 'x' }],
+    ['auth/userpass/users/bob', 'POST auth/userpass/users/bob/policies', { policies: 'x' }],
+    ['auth/userpass/users/bob/policies', 'POST auth/userpass/users/bob', { policies: 'x' }],
+    ['auth/aws/identity-accesslist/*', 'GET auth/aws/identity-whitelist/i-1'],
+    ['gcp/roleset/prod/*', 'GET gcp/token/prod'],
+    ['gcp/key/prod', 'GET gcp/roleset/prod/key'],
+    ['aws/creds/prod', 'GET aws/sts/prod'],
+    ['transit/hmac/app', 'POST transit/hmac/app/sha2-512', { input: '' }],
+    ['transit/export/+/app', 'GET transit/export/hmac-key/app/1'],
+    ['pki/issue/prod', 'POST pki/issuer/top/issue/prod', {}],
+    ['pki/root/*', 'POST pki/issuer/top/sign-intermediate', {}],
+    ['pki/issuer/top/*', 'POST pki/root/sign-intermediate', {}],
+    ['pki/issuer/top', `GET pki/issuer/${issuerId}`],
+    [`pki/key/${keyId}`, 'GET pki/key/default'],
+    ['ssh/config/ca', 'GET ssh/issuer/default'],
+  ])('on %s holds for %s', async (denied, request, body = undefined) => {
+    const wide = rule('*', `${ALL} sudo`);
+    expect(await (await user(wide + rule(denied, 'deny'))).send(request, body)).toBe('denied');
+    expect(await (await user(wide)).send(request, body)).toBe('authorized');
+  });
+
+  it('keeps an entity from being deleted in a batch, or renamed to the denied name', async () => {
+    const { send } = await user(rule('identity/*', ALL) + rule('identity/entity/name/b*', 'deny'));
+    const { id } = (await server.write('identity/entity', { name: 'clerk' })).data;
+    expect(await send('POST identity/entity/batch-delete', { entity_ids: [id, entityId] })).toBe('denied');
+    expect(await send(`POST identity/entity/id/${id}`, { name: 'bigwig' })).toBe('denied');
+    expect(await send('POST identity/entity/batch-delete', { entity_ids: [id] })).toBe('authorized');
+  });
+
+  it("holds against a descendant namespace's grant", async () => {
+    const ann = await user(rule('pay/kv/data/*', 'deny'));
+    await server.write('pay/sys/policies/acl/keys', { policy: rule('kv/subkeys/a', 'read') });
+    await server.write('pay/identity/group', { policies: ['keys'], member_entity_ids: [ann.id] });
+    expect(await ann.send('GET pay/kv/subkeys/a')).toBe('denied');
+  });
+});
+
+describe('which rule wins', () => {
+  const denied = rule('sys/policies/acl/admin', 'deny');
+  it.each([
+    ['an exact rule for the second path', rule('sys/*', ALL) + denied + rule('sys/policy/admin', ALL), 'authorized'],
+    ['no wildcard for the second path', rule('sys/policy/*', ALL) + denied, 'denied'],
+    ['a grant within a wide deny', rule('sys/*', 'deny') + rule('sys/policy/*', ALL), 'authorized'],
+    ['a grant that is as specific', rule('sys/policies/*', 'deny') + rule('sys/policy/*', ALL), 'authorized'],
+    ['a narrower deny', rule('sys/policies/acl/adm*', 'deny') + rule('sys/policy/a*', ALL), 'denied'],
+    ['a narrower grant', rule('sys/policies/acl/a*', 'deny') + rule('sys/policy/adm*', ALL), 'authorized'],
+    ['an exception with fewer capabilities', rule('sys/*', ALL) + rule('sys/policies/acl/admin', 'read'), 'denied'],
+    ['no separate grant', rule('sys/policy/*', ALL) + rule('sys/policies/acl/admin', 'read'), 'authorized'],
+    ['an approval', rule('sys/*', ALL) + rule('sys/policies/acl/*', ALL, approval()), 'approval'],
+    [
+      'CIDR blocks',
+      rule('sys/*', ALL) + rule('sys/policies/*', ALL, 'allowed_client_cidrs = ["10.0.0.0/8"]'),
+      'denied',
+    ],
+    ['wrapping', rule('sys/*', ALL) + rule('sys/policies/*', ALL, 'min_wrapping_ttl = "1m"'), 'denied'],
+    ['parameters', rule('sys/*', ALL) + rule('sys/policies/*', ALL, 'denied_parameters = { policy = [] }'), 'denied'],
+  ])('%s', async (_, policy, expected) => {
+    expect(await (await user(policy)).send('POST sys/policy/admin', POLICY)).toBe(expected);
+  });
+
+  it.each<[string, string, object?]>([
+    [rule('v2/*', 'deny') + rule('v2/metadata/team/*', ALL), 'DELETE v2/metadata/team/a'],
+    [rule('v2/data/*', 'deny') + rule('v2/subkeys/*', 'read'), 'GET v2/subkeys/a'],
+    [rule('v2/*', ALL) + rule('v2/data/*', 'deny'), 'GET v2/metadata/a'],
+    [rule('v2/*', ALL) + rule('v2/metadata/*', 'list'), 'POST v2/destroy/a', { versions: [1] }],
+    [rule('v2/data/team/*', 'create update') + rule('v2/delete/*', 'update'), 'POST v2/delete/team/a', {}],
+    [rule('v2/*', ALL) + rule('v2/data/*', ALL, 'required_parameters = ["data"]'), 'POST v2/undelete/a', {}],
+    [rule('pki/*', ALL) + rule('pki/issuer/*', 'deny'), 'POST pki/issue/web', {}],
+    [rule('auth/approle/role/app', 'deny') + rule('auth/*', ALL), 'POST auth/approle/role/app/secret-id', {}],
+    [rule('identity/*', 'deny') + rule('identity/group/name/admins', 'read'), 'GET identity/group/name/admins'],
+  ])('leaves an ordinary policy its meaning: %s %s', async (policy, request, body = undefined) => {
+    expect(await (await user(policy)).send(request, body)).toBe('authorized');
+  });
+
+  it("does not let the default policy narrow an administrator's rights to their own entity", async () => {
+    const { send, id } = await user(rule('identity/*', ALL));
+    expect(await send('POST identity/entity', { id, metadata: { a: 'b' } })).toBe('authorized');
+  });
+
+  it('checks an algorithm in the URL as the parameter', async () => {
+    const only = 'allowed_parameters = { algorithm = ["sha2-512"], input = [] }';
+    const { send } = await user(rule('transit/hmac/*', 'update', only));
+    expect(await send('POST transit/hmac/app/sha2-224', { input: '' })).toBe('denied');
+    expect(await send('POST transit/hmac/app/sha2-512', { input: '' })).toBe('authorized');
+  });
+});
+
+describe('approval and MFA for writing a secret', () => {
+  const REMOVALS: readonly [string, object?][] = [
+    ['PATCH v2/data/prod/db', { data: {} }],
+    ['DELETE v2/data/prod/db'],
+    ['POST v2/delete/prod/db', { versions: [1] }],
+    ['POST v2/undelete/prod/db', { versions: [1] }],
+    ['POST v2/destroy/prod/db', { versions: [1] }],
+    ['POST v2/metadata/prod/db', { max_versions: 1 }],
+    ['DELETE v2/metadata/prod/db'],
+  ];
+  const sections = ['metadata', 'delete', 'undelete', 'destroy'].map((one) => rule(`v2/${one}/prod/*`, ALL)).join('');
+
+  it.each([
+    [rule('v2/*', ALL) + rule('v2/data/prod/*', ALL, FOR_WRITES), 'approval'],
+    [sections + rule('v2/data/prod/*', ALL, FOR_WRITES), 'approval'],
+    [rule('v2/*', ALL, FOR_WRITES), 'approval'],
+    [sections + rule('v2/data/prod/*', ALL, 'mfa_methods = ["phone"]'), 'denied'],
+    [rule('v2/*', ALL) + rule('v2/data/prod/*', ALL, approval('controlled_capabilities = ["read"]')), 'authorized'],
+    [rule('v2/*', ALL, FOR_WRITES) + rule('v2/data/prod/*', ALL) + sections, 'authorized'],
+  ])('cover deleting and destroying it: %s', async (policy, expected) => {
+    const { send } = await user(policy);
+    for (const [request, body] of REMOVALS) expect([request, await send(request, body)]).toEqual([request, expected]);
+  });
+
+  it('cover deleting in version 1', async () => {
+    expect(await (await user(rule('v1/*', ALL, FOR_WRITES))).send('DELETE v1/a')).toBe('approval');
+  });
+
+  it('yield to an exact rule for the second path', async () => {
+    const { send } = await user(rule('v2/data/prod/db', ALL, FOR_WRITES) + rule('v2/metadata/prod/db', 'delete'));
+    expect(await send('DELETE v2/metadata/prod/db')).toBe('authorized');
+  });
+
+  it('let the deletion run once it is approved', async () => {
+    await server.write('v2/data/prod/held', { data: { a: 'b' } });
+    const { token } = await user(rule('v2/*', ALL) + rule('v2/data/prod/*', ALL, FOR_WRITES));
+    const approver = await user(rule('sys/control-group/authorize', 'update'));
+    await server.write('identity/group/name/managers', { member_entity_ids: [approver.id] });
+    const held = (await server.must({ method: 'DELETE', path: 'v2/metadata/prod/held', token })).wrap_info;
+    expect((await server.call({ path: 'v2/data/prod/held' })).status).toBe(200);
+    await approver.ask('sys/control-group/authorize', { accessor: held.accessor });
+    await server.must({ method: 'POST', path: 'sys/wrapping/unwrap', token: held.token });
+    expect((await server.call({ path: 'v2/data/prod/held' })).status).toBe(404);
+  });
+});
+
+describe('the items of a batch', () => {
+  const [OWN, OTHER] = ['b3du', 'b3RoZXI='];
+  it.each([
+    [`allowed_parameters = { context = ["${OWN}"], "*" = [] }`, [OWN, OWN], 'authorized'],
+    [`allowed_parameters = { context = ["${OWN}"], "*" = [] }`, [OWN, OTHER], 'denied'],
+    [`allowed_parameters = { context = ["${OWN}"], plaintext = [], batch_input = [] }`, [OWN], 'authorized'],
+    ['allowed_parameters = { plaintext = [], batch_input = [] }', [OWN], 'denied'],
+    ['allowed_parameters = { batch_input = [] }', [OWN], 'authorized'],
+    [`denied_parameters = { context = ["${OTHER}"] }`, [OWN, OTHER], 'denied'],
+    [`denied_parameters = { context = ["${OTHER}"] }`, ['b3Ro\nZXJ='], 'denied'],
+    ['required_parameters = ["context"]', [OWN], 'authorized'],
+    ['required_parameters = ["context"]', [OWN, null], 'denied'],
+  ])('are each checked by %s: %j', async (constraint, contexts, expected) => {
+    const { send } = await user(rule('transit/encrypt/app', 'update', constraint));
+    const items = contexts.map((context) => ({ plaintext: 'YQ==', context, reference: 'a' }));
+    expect(await send('POST transit/encrypt/app', { batch_input: items })).toBe(expected);
+  });
+});
+
+interface Row {
+  readonly type: string;
+  readonly path: string;
+  readonly capabilities: readonly string[];
+}
+
+describe('reports', () => {
+  const rowsOf = async (id: string, path = '') =>
+    (await server.must({ path: `sys/access/of?name=${id}&path=${path}` })).data.rows as unknown as readonly Row[];
+  const reviewOf = async (id: string, path = '') => (await rowsOf(id, path)).filter(({ type }) => type === 'token');
+
+  it('name the deny that restricts the grant of a descendant namespace', async () => {
+    const { name, id, ask } = await user(rule('pay/*', 'deny') + rule('pay/kv/*', 'list'));
+    await server.write('pay/sys/policies/acl/reader', { policy: rule('kv/*', 'read') });
+    await server.write('pay/identity/group', { policies: ['reader'], member_entity_ids: [id] });
+    expect(await ask('sys/internal/explain', { path: 'pay/kv/data/a' })).toMatchObject({
+      message: `the rule for "pay/*" denies (policy "${name}", line 1)`,
+      rules: [
+        { line: 1, decides: true },
+        { line: 2, decides: false },
+      ],
+    });
+  });
+
+  it.each([
+    [rule('v2/*', 'deny') + rule('v2/detailed-metadata/*', 'list'), 'v2/detailed-metadata/a', 'list'],
+    [rule('sys/policies/acl/admin', 'deny') + rule('sys/policy/*', 'read'), 'sys/policy/admin', 'read'],
+    [rule('identity/group/name/admins', 'deny') + rule('identity/*', 'read'), `identity/group/id/${groupId}`, 'read'],
+  ])('agree with the decision, and name its rule: %s', async (policy, path, operation) => {
+    const { name, id, ask, send } = await user(policy);
+    expect(await send(`GET ${path}${operation === 'list' ? '?list=true' : ''}`)).toBe('denied');
+    expect(await ask('sys/internal/explain', { path, operation })).toMatchObject({
+      allowed: false,
+      reason: 'deny',
+      message: expect.stringContaining(`(policy "${name}", line 1)`),
+    });
+    expect(await ask('sys/capabilities-self', { path })).toMatchObject({ capabilities: ['deny'] });
+    expect(await reviewOf(id, path)).toMatchObject([{ capabilities: ['deny'], grants: [{ policy: name, line: 1 }] }]);
+  });
+
+  it('keep the approval for writing a secret in a proposal to destroy it', async () => {
+    const { ask } = await user(rule('v2/data/prod/*', 'create read', approval('controlled_capabilities = ["create"]')));
+    const proposalFor = async (path: string) =>
+      (await ask('sys/internal/explain', { path, operation: 'update' })).grant;
+    expect(await proposalFor('v2/destroy/prod/a')).toContain('control_group');
+    expect(await proposalFor('v2/destroy/dev/a')).not.toContain('control_group');
+  });
+
+  it('name the way out', async () => {
+    const { ask } = await user(rule('sys/policies/acl/admin', 'deny') + rule('sys/*', 'read'));
+    const { advice } = await ask('sys/internal/explain', { path: 'sys/policy/admin' });
+    expect(advice).toContain('a rule for exactly "sys/policy/admin"');
+  });
+
+  it('name the rule that asks for approval on another path', async () => {
+    const { id } = await user(rule('v2/*', 'update') + rule('v2/data/prod/*', ALL, FOR_WRITES));
+    expect(await reviewOf(id, 'v2/destroy/prod/db')).toMatchObject([
+      {
+        conditions: expect.arrayContaining([expect.objectContaining({ type: 'approval' })]),
+        grants: [{ line: 1 }, { line: 2 }],
+      },
+    ]);
+  });
+
+  it('list the second paths that a rule restricts, beside the patterns of the policies', async () => {
+    const { id } = await user(
+      rule('v2/*', 'update') +
+        rule('v2/data/prod/*', 'deny') +
+        rule('v2/data/prod/tmp/*', 'update delete') +
+        rule('identity/*', 'read') +
+        rule('identity/group/name/admins', 'deny'),
+    );
+    const rows = Object.fromEntries((await reviewOf(id)).map(({ path, capabilities }) => [path, capabilities]));
+    expect(rows).toMatchObject({
+      'v2/destroy/prod/*': ['deny'],
+      'v2/destroy/prod/tmp/*': ['update'],
+      [`identity/group/id/${groupId}`]: ['deny'],
+    });
+    const plain = await user(rule('v2/data/prod/*', ALL));
+    expect((await reviewOf(plain.id)).filter(({ path }) => path.startsWith('v2/'))).toHaveLength(1);
+  });
+
+  it("name the rule of a token's creator", async () => {
+    await server.write('sys/policies/acl/all-v1', { policy: rule('v1/*', 'read') });
+    await server.write('sys/policies/acl/creator', {
+      policy: rule('auth/token/create', 'update') + rule('v1/a', 'deny'),
+    });
+    const parent = (await server.write('auth/token/create', { policies: ['all-v1', 'creator'] })).auth.client_token;
+    const child = { policies: ['all-v1'], display_name: 'child' };
+    const token = (await server.write('auth/token/create', child, parent)).auth.client_token;
+    const { data } = await server.write('sys/internal/explain', { path: 'v1/a' }, token);
+    expect(data).toMatchObject({
+      allowed: false,
+      rules: [{ policy: 'creator', line: 2, decides: true }, { decides: false }],
+    });
+    expect(await reviewOf('token/token-child', 'v1/a')).toMatchObject([
+      { capabilities: ['deny'], grants: [{ source: 'creator', policy: 'creator', line: 2 }] },
+    ]);
+  });
+});

@@ -1,0 +1,32 @@
+/* Entities and groups are reached by ID and by name. A rule for either path holds for every route to them. */
+import { mapInSlices } from '@coffer/kernel';
+import type { OtherPath, PathLookup } from '@coffer/sdk';
+import { entityById } from './entities.ts';
+import { ofNamespace, transactionOf } from './identity-paths.ts';
+
+/**
+ * Returns the paths by which a request could reach an entity or a group.
+ *
+ * @param found undefined if it does not exist
+ * @param sentName the name in the request. Creating an object, or renaming one, also writes the path of that name.
+ */
+export function pathsOf(
+  kind: 'entity' | 'group',
+  found: { readonly id: string; readonly name: string } | undefined,
+  sentName?: string,
+): readonly OtherPath[] {
+  const paths = new Set(found ? [`${kind}/id/${found.id}`, `${kind}/name/${found.name}`] : []);
+  if (sentName) paths.add(`${kind}/name/${sentName}`);
+  return [...paths].map((path) => ({ path }));
+}
+
+/** For a route that does to an object what another operation does on its own paths, with other parameters. */
+export const asOperation = (
+  operation: 'read' | 'update' | 'delete',
+  paths: readonly OtherPath[],
+): readonly OtherPath[] => paths.map(({ path }) => ({ path, operation, onlyParameters: [] }));
+
+export async function pathsOfEntities(ids: readonly string[], lookup: PathLookup): Promise<readonly OtherPath[]> {
+  const entities = await mapInSlices([...new Set(ids)], async (id) => entityById(transactionOf(lookup), id));
+  return entities.flatMap((entity) => pathsOf('entity', ofNamespace(entity, lookup)));
+}
