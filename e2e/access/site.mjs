@@ -126,9 +126,10 @@ export class Site {
 
   /** @param {import('./model/decide.mjs').Policy} policy */
   writePolicy(policy) {
+    // Scenarios share the names of policies, and a write keeps an expiration unless it clears it.
     return this.root.write(`${policy.namespace}sys/policies/acl/${policy.name}`, {
       policy: hclOf(policy),
-      ...policy.settings,
+      ...(policy.settings ?? { ttl: 0 }),
     });
   }
 

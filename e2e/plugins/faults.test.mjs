@@ -321,7 +321,10 @@ describe('external plugins', { skip: skipWithoutGo }, () => {
     await must(server, 'POST', 'team/db/roles/app', { db_name: 'a' });
     await must(server, 'GET', 'team/db/creds/app');
     const [ofTeam, ofRoot] = [await pidOf('team/app'), await pidOf('shared')];
-    const { warnings } = await register(server, directory, 'secret', 'shared', 'secrets');
+    // Vault's clients cannot send the namespaces.
+    await register(server, directory, 'secret', 'shared', 'secrets');
+    assert.equal(await pidOf('team/app'), ofTeam);
+    const { warnings } = await register(server, directory, 'secret', 'shared', 'secrets', { allowed_namespaces: '' });
     assert.equal(processesOf(directory).includes(ofTeam), false);
     assert.match(warnings.join(), /no longer includes team\//);
     assert.match(await errorOf('GET', 'team/app/echo'), /^500 .*is not running/);

@@ -21,11 +21,37 @@ beforeAll(async () => {
   await write('pki/root/generate/internal', { common_name: 'Root', key_type: 'ec' });
 });
 
-describe('a write that drops a limit', () => {
+describe('a setting that Vault lacks', () => {
+  const CA_ROLE = { key_type: 'ca', allow_user_certificates: true };
+
+  it.each<[string, string, Data, unknown, unknown]>([
+    ['allowed_ip_sans_cidr', 'pki/roles/kept', {}, ['10.0.0.0/8'], ''],
+    ['not_after_bound', 'pki/roles/kept', {}, 'forbid', ''],
+    ['not_before_bound', 'pki/roles/kept', {}, 'forbid', ''],
+    ['not_before', 'pki/roles/kept', {}, '2020-01-01T00:00:00Z', ''],
+    ['allow_globs_in_identity_templates', 'pki/roles/kept', {}, true, false],
+    ['issuer_ref', 'ssh/roles/kept', CA_ROLE, 'contractors', ''],
+    ['allow_commas_in_identity_templates', 'ssh/roles/kept', CA_ROLE, true, false],
+    ['share_per_entity', 'consul/roles/kept', { consul_policies: 'a' }, true, false],
+    ['share_per_entity', 'rabbitmq/roles/kept', { tags: 'a' }, true, false],
+    ['token_strictly_bind_ip', 'auth/approle/role/kept', {}, true, false],
+  ])('is kept until an empty value clears it: %s of %s', async (name, path, base, value, empty) => {
+    const afterWriting = async (body: Data): Promise<unknown> => {
+      expect((await write(path, { ...base, ...body })).warnings).not.toContain('reset');
+      return (await server.must({ path })).data[name];
+    };
+    const initial = await afterWriting({});
+    await afterWriting({ [name]: value });
+    expect([await afterWriting({}), await afterWriting({})]).toEqual([value, value]);
+    expect(await afterWriting({ [name]: empty })).toEqual(initial);
+  });
+});
+
+describe("a write that resets one of Vault's limits", () => {
   const key = generateKeyPairSync('ed25519').publicKey.export({ type: 'spki', format: 'pem' });
 
   it.each<[string, Data, Data]>([
-    ['pki/roles/r', {}, { max_ttl: 60, allow_ip_sans: false, allowed_ip_sans_cidr: '10.0.0.0/8' }],
+    ['pki/roles/r', {}, { max_ttl: 60, allow_ip_sans: false }],
     ['pki/issuer/default', {}, { usage: 'read-only' }],
     ['ssh/roles/ca', { key_type: 'ca', allow_user_certificates: true }, { max_ttl: 60 }],
     [
@@ -42,7 +68,6 @@ describe('a write that drops a limit', () => {
     ['auth/kubernetes/config', { kubernetes_host: 'https://127.0.0.1:9' }, { disable_iss_validation: false }],
     ['sys/quotas/rate-limit/q', { rate: 1000, path: 'nomad/' }, { interval: 60, block_interval: 60 }],
     ['sys/mfa/method/totp/m', { issuer: 'a' }, { max_validation_attempts: 2 }],
-    ['sys/plugins/runtimes/catalog/container/r', {}, { memory_bytes: 1 << 30 }],
   ])('names it once, and keeps the status: %s', async (path, base, limits) => {
     for (let round = 0; round < 2; round++)
       expect((await write(path, { ...base, ...limits })).warnings).not.toContain('reset');

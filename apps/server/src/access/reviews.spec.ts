@@ -277,10 +277,14 @@ describe('a review outside KV', () => {
     expect(await listed(admin, held)).toMatchObject({ status: 'pending', outdated: true });
   });
 
-  it('shows that a write removes the expiration of a policy', async () => {
+  it('shows a change to the expiration of a policy only if the write clears it', async () => {
     await server.write('team/sys/policies/acl/p', { policy: '#', expiration: '2200-01-01T00:00:00Z' });
-    const { data } = await auditor.act('review', await admin.hold(['POST', 'sys/policies/acl/p', { policy: '#' }]));
-    expect(data.field_changes).toEqual([{ field: 'expiration', from: '2200-01-01T00:00:00.000Z', to: null }]);
+    const changesOf = async (body: object) =>
+      (await auditor.act('review', await admin.hold(['POST', 'sys/policies/acl/p', body]))).data.field_changes;
+    expect(await changesOf({ policy: '#' })).toEqual([]);
+    expect(await changesOf({ policy: '#', expiration: '' })).toEqual([
+      { field: 'expiration', from: '2200-01-01T00:00:00.000Z', to: '' },
+    ]);
   });
 
   it('has old values only for a read without conditions, and audits that', async () => {

@@ -59,15 +59,7 @@ export function useTrial(name: string, text: string, isOn: boolean): UseQueryRes
 
 /** Changes only the text, as the preview assumes. @param saved has version -1 for a new policy @throws ApiError */
 export async function savePolicy(name: string, policy: string, saved: Policy): Promise<void> {
-  await ask('POST sys/policies/acl/{name}', {
-    name,
-    policy,
-    cas: saved.version,
-    ...(saved.expiration !== undefined && { expiration: saved.expiration }),
-    ...(saved.cas_required && { cas_required: true }),
-    ...(saved.allow_slashes_in_identity_templates && { allow_slashes_in_identity_templates: true }),
-    ...(saved.allow_wildcards_in_identity_templates && { allow_wildcards_in_identity_templates: true }),
-  });
+  await ask('POST sys/policies/acl/{name}', { name, policy, cas: saved.version });
 }
 
 /** @throws ApiError */

@@ -43,7 +43,9 @@ export const groupIdPath = ({ id }: Pick<Group, 'id'>): string => `identity/grou
 async function planPolicy(send: SendRequest, { name, isOwned, force }: Target, rules: string): Promise<Partial<Plan>> {
   const found = await read<{ policy: string; expiration?: string }>(send, policyPath(name));
   const policy = withChecksum(name, rules);
-  const write = { steps: [writeStep(`policy ${name}`, policyPath(name), found, { policy })] };
+  // A write keeps an expiration unless it clears it.
+  const body = { policy, ...(found.data?.expiration && { ttl: 0 }) };
+  const write = { steps: [writeStep(`policy ${name}`, policyPath(name), found, body)] };
   if (!found.data) return write;
   if (!isOwned) return nameTaken(`policy ${name}`);
   const stored = found.data.policy.trim();

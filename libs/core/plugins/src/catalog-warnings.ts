@@ -72,7 +72,7 @@ export function unpinWarnings(service: PluginService, plugin: Listed): readonly 
   ];
 }
 
-/** A registration replaces the earlier one as a whole, so leaving `allowed_namespaces` out withdraws them all. */
+/** Names the namespaces that a registration no longer allows. */
 export function withdrawalWarnings(before: readonly string[], after: Registration): readonly string[] {
   const withdrawn = before.filter(
     (path) => !after.allowedNamespaces.some((allowed) => allowed === '*' || path.startsWith(allowed)),

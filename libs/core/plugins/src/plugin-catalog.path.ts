@@ -56,9 +56,12 @@ async function register(
   context: RequestContext,
 ): Promise<ResponseWith | undefined> {
   requireRootNamespace(context);
-  const { kind, registration } = await checkRegistration(service, wantedKind, name, fields);
+  const { kind, registration: sent } = await checkRegistration(service, wantedKind, name, fields);
   const view = catalogView(context);
-  const before = findVersion(await readEntry(view, kind, name), registration.version);
+  const before = findVersion(await readEntry(view, kind, name), sent.version);
+  // Vault's clients cannot send the namespaces.
+  const keepsNamespaces = before !== undefined && fields.allowed_namespaces === undefined;
+  const registration = keepsNamespaces ? { ...sent, allowedNamespaces: before.allowedNamespaces } : sent;
   await putRegistration(view, kind, name, registration);
   return {
     // Processes outlive a deregistration, so there may be some to stop without an earlier registration.

@@ -32,7 +32,9 @@ async function check(
   const version =
     context.operation === 'read' ? candidate.version : versionToRegister(name, candidate, reported?.version ?? '');
   const registered = type && findVersion(await readEntry(catalogView(context), type, name), version);
-  const changed = COMPARED.filter((key) => registered && !isDeepStrictEqual(registered[key], candidate[key]));
+  const keepsNamespaces = context.request.data.allowed_namespaces === undefined;
+  const compared = COMPARED.filter((key) => key !== 'allowedNamespaces' || !keepsNamespaces);
+  const changed = compared.filter((key) => registered && !isDeepStrictEqual(registered[key], candidate[key]));
   return {
     type: type ?? 'unknown',
     version,

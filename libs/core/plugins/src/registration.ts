@@ -18,7 +18,7 @@ export const registrationFields = {
   args: field.strings('Arguments of the command.'),
   env: field.strings('Environment variables of the command, as NAME=value. It inherits none.', { secret: true }),
   allowed_namespaces: field.commaStrings(
-    'Namespaces that may use the plugin, with those below them; "*" for all. The root namespace always may.',
+    'Namespaces that may use the plugin, with those below them; "*" for all. The root namespace always may. If omitted, a registered version keeps its list.',
   ),
   oci_image: field.string('OCI image to run instead of a binary.', NO_CONTAINERS),
   runtime: field.string('The plugin runtime of that image.', NO_CONTAINERS),

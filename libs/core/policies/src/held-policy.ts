@@ -31,12 +31,6 @@ export async function reviewPolicy(
   const text = after ?? before;
   return {
     readPath,
-    resets: [
-      'expiration',
-      'cas_required',
-      'allow_slashes_in_identity_templates',
-      'allow_wildcards_in_identity_templates',
-    ],
     policy: { name, text, diff: lineDiff(before, text), textPath: after === undefined ? readPath : undefined },
   };
 }

@@ -71,22 +71,28 @@ describe('sys/policies/acl', () => {
 
   it.each<readonly [string, object, object]>([
     ['expiration', { ttl: '1h' }, { ttl: 0 }],
+    ['expiration', { ttl: '1h' }, { ttl: '' }],
+    ['expiration', { expiration: 7_258_118_400 }, { expiration: '' }],
     ...['cas_required', 'allow_slashes_in_identity_templates', 'allow_wildcards_in_identity_templates'].map(
       (name) => [name, { [name]: true }, { [name]: false }] as const,
     ),
-  ])('warns of a write that drops %s', async (name, set, unset) => {
-    const warningsOf = async (operation: 'update' | 'patch', path: string, sent: object) => {
-      const { ask, asker } = await world();
+  ])('keeps %s, set by %j, until a write sends %j', async (name, set, unset) => {
+    for (const [operation, path] of [
+      ['update', 'policies/acl/p'],
+      ['update', 'policy/p'],
+      ['patch', 'policies/acl/p'],
+    ] as const) {
+      const { ask, tell, asker } = await world();
+      const setting = async (): Promise<unknown> => ((await tell('read', path)) as Record<string, unknown>)[name];
       await ask('update', path, { policy: RULES, cas: -1, ...set });
-      await ask(operation, path, { policy: RULES, cas: 1, ...sent });
-      return asker.warnings;
-    };
-    for (const path of ['policies/acl/p', 'policy/p']) {
-      expect(await warningsOf('update', path, {})).toEqual([expect.stringContaining(`write it with ${name}=`)]);
-      expect(await warningsOf('update', path, set)).toEqual([]);
-      expect(await warningsOf('update', path, unset)).toEqual([expect.stringContaining(name)]);
+      const value = await setting();
+      expect(value).toBeTruthy();
+      await ask(operation, path, { policy: RULES, cas: 1 });
+      expect(await setting()).toBe(value);
+      await ask(operation, path, { policy: RULES, cas: 2, ...unset });
+      expect(await setting()).toBeFalsy();
+      expect(asker.warnings).toEqual([]);
     }
-    expect(await warningsOf('patch', 'policies/acl/p', {})).toEqual([]);
   });
 
   it('warns of rules that are not enforced as written', async () => {

@@ -1,6 +1,7 @@
 import { withEndSlash } from '@coffer/kernel';
 import {
   badRequest,
+  coerce,
   definePath,
   field,
   foldName,
@@ -10,7 +11,15 @@ import {
   returns,
   samePaths,
 } from '@coffer/sdk';
-import type { NamespaceRef, OtherPaths, PathDeclaration, RequestContext, Response, ResponseWith } from '@coffer/sdk';
+import type {
+  FieldValues,
+  NamespaceRef,
+  OtherPaths,
+  PathDeclaration,
+  RequestContext,
+  Response,
+  ResponseWith,
+} from '@coffer/sdk';
 import { coreContext } from '@coffer/core-authorizer';
 import type { CoreRemoval, StoredPolicy } from '@coffer/core-api';
 import { IMMUTABLE } from './built-in-policies.ts';
@@ -31,8 +40,8 @@ const policyFields = {
   cas_required: field.bool('Whether later writes must set cas.'),
   allow_slashes_in_identity_templates: field.bool('Allow slashes in the values of template parameters.'),
   allow_wildcards_in_identity_templates: field.bool('Allow wildcards in the values of template parameters.'),
-  ttl: field.duration('Time until the policy expires.', { newerName: 'expiration', opaque: true }),
-  expiration: field.time('Time at which the policy expires.'),
+  ttl: field.duration('Time until the policy expires. 0: never.', { newerName: 'expiration', opaque: true }),
+  expiration: field.string('Time at which the policy expires, in RFC 3339 or Unix seconds. Empty: never.'),
   detailed: field.bool('Not needed: a read always returns the version and the settings.', {
     inQuery: true,
     usedBy: ['read'],
@@ -148,26 +157,23 @@ const removal = (namespace: NamespaceRef, name: string): CoreRemoval => ({
   targets: [{ kind: 'policy', namespace, name: foldName(name) }],
 });
 
-const limits = (
-  fields: {
-    readonly cas: number | undefined;
-    readonly cas_required: boolean | undefined;
-    readonly allow_slashes_in_identity_templates: boolean | undefined;
-    readonly allow_wildcards_in_identity_templates: boolean | undefined;
-    readonly ttl: number | undefined;
-    readonly expiration: number | undefined;
-  },
-  nowMs: number,
-): Omit<PolicyWrite, 'text'> => {
-  const expiresMs = fields.expiration ?? (fields.ttl ? nowMs + fields.ttl * 1000 : undefined);
-  return {
-    ...(fields.cas === undefined ? {} : { cas: fields.cas }),
-    ...(fields.cas_required === undefined ? {} : { casRequired: fields.cas_required }),
-    allowSlashes: fields.allow_slashes_in_identity_templates ?? false,
-    allowWildcards: fields.allow_wildcards_in_identity_templates ?? false,
-    ...(expiresMs === undefined ? {} : { expiresMs }),
-  };
-};
+type SentSettings = Omit<FieldValues<typeof policyFields>, 'name' | 'policy' | 'rules' | 'detailed'>;
+
+/** Returns 0 for never, and undefined if the request sets no expiration. @throws RequestError `bad-request` */
+function expiresMsOf({ expiration, ttl }: SentSettings, nowMs: number): number | undefined {
+  if (expiration) return Number(coerce('expiration', field.time('The expiration.'), expiration));
+  if (ttl) return nowMs + ttl * 1000;
+  return expiration === undefined && ttl === undefined ? undefined : 0;
+}
+
+/** Vault's clients cannot send these, so a write keeps those that it omits. */
+const settingsOf = (fields: SentSettings, nowMs: number): Omit<PolicyWrite, 'text'> => ({
+  cas: fields.cas,
+  casRequired: fields.cas_required,
+  allowSlashes: fields.allow_slashes_in_identity_templates,
+  allowWildcards: fields.allow_wildcards_in_identity_templates,
+  expiresMs: expiresMsOf(fields, nowMs),
+});
 
 const policyByEitherPath = samePaths('policies/acl/:name', 'policy/:name');
 const listByEitherPath: OtherPaths = () => ['policies/acl/', 'policy/'].map((path) => ({ path, operation: 'list' }));
@@ -230,10 +236,10 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
       handler: async (policies: PolicyService, { name }, context) => listResponse(await below(policies, context, name)),
     },
     update: {
-      summary: 'Write a policy',
+      summary: 'Write a policy; omitted settings are kept',
       response: returns.empty,
       handler: async (policies: PolicyService, fields, context) => {
-        await write(policies, context, fields.name, { text: fields.policy, ...limits(fields, context.nowMs) });
+        await write(policies, context, fields.name, { text: fields.policy, ...settingsOf(fields, context.nowMs) });
         return findingsIn(policies, context, fields.policy);
       },
     },
@@ -243,18 +249,12 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
       handler: async (policies: PolicyService, fields, context) => {
         const before = await policies.get(context.request.namespace, fields.name);
         if (!before) throw badRequest('policy not found');
-        const kept = {
-          casRequired: before.casRequired,
-          expiresMs: before.expiresMs,
-          // The version is asked for from the next write on.
-          ...(fields.cas_required && !before.casRequired ? { cas: before.version } : {}),
-        };
+        // The version is asked for from the next write on.
+        const startsCas = fields.cas_required === true && !before.casRequired;
         await write(policies, context, fields.name, {
-          ...kept,
+          ...settingsOf(fields, context.nowMs),
           text: fields.policy ?? before.text,
-          ...limits(fields, context.nowMs),
-          allowSlashes: fields.allow_slashes_in_identity_templates ?? before.allowSlashes ?? false,
-          allowWildcards: fields.allow_wildcards_in_identity_templates ?? before.allowWildcards ?? false,
+          cas: fields.cas ?? (startsCas ? before.version : undefined),
         });
         return { status: 200 };
       },
@@ -299,14 +299,14 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
       },
     },
     update: {
-      summary: 'Write a policy',
+      summary: 'Write a policy; omitted settings are kept',
       response: returns.empty,
       handler: async (policies: PolicyService, fields, context): Promise<undefined> => {
         if (fields.rules !== undefined && fields.policy === undefined)
           legacy200(context.warn)("'rules' is deprecated, please use 'policy' instead");
         await write(policies, context, fields.name, {
           text: fields.policy ?? fields.rules,
-          ...limits(fields, context.nowMs),
+          ...settingsOf(fields, context.nowMs),
         });
       },
     },

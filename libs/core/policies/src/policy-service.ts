@@ -29,7 +29,6 @@ import { WRAPPING, builtIn, loadChanged, newPolicy, parseLoaded } from './loaded
 import type { LoadedPolicy } from './loaded-policy.ts';
 import { TokenRules } from './token-rules.ts';
 import { CompiledAcl } from './compiled-acl.ts';
-import { droppedSettings } from './dropped-settings.ts';
 import { BARRED_ACL, ROOT_ACL } from './fixed-acls.ts';
 import type { NameRouter } from './compiled-acl.ts';
 import { isRestricting } from './is-restricting.ts';
@@ -96,16 +95,17 @@ interface ResolvedLayers {
 
 type Edit = (acl: CompiledAcl | LayeredAcl, holder: PolicyHolder) => Promise<Acl>;
 
+/** A setting that is undefined keeps its stored value. */
 export interface PolicyWrite {
   readonly text: string;
   /** Undefined: not checked. -1: there is none yet. */
-  readonly cas?: number;
-  readonly casRequired?: boolean;
-  readonly allowSlashes?: boolean;
-  readonly allowWildcards?: boolean;
+  readonly cas?: number | undefined;
+  readonly casRequired?: boolean | undefined;
+  readonly allowSlashes?: boolean | undefined;
+  readonly allowWildcards?: boolean | undefined;
   /** Milliseconds since 1970; 0: never. */
-  readonly expiresMs?: number;
-  /** Is told of rules that are not enforced as written, and of settings that the write removes. */
+  readonly expiresMs?: number | undefined;
+  /** Is told of rules that are not enforced as written. */
   readonly warn?: Warn;
   /** With it, `warn` is also told of protection that does not protect. */
   readonly author?: Principal | undefined;
@@ -219,17 +219,16 @@ export class PolicyService implements PolicyStore {
       namespaceId: namespace.id,
       text: write.text,
       version: (before?.version ?? 0) + 1,
-      casRequired: write.casRequired ?? false,
+      casRequired: write.casRequired ?? before?.casRequired ?? false,
       ...(write.cas !== undefined || before?.usesCas ? { usesCas: true } : {}),
       ...(rules.some(({ mfaMethods }) => mfaMethods) ? { supportsMfa: true } : {}),
       ...(rules.some(({ allowedParameters }) => allowedParameters) ? { allowsListItems: true } : {}),
-      allowSlashes: write.allowSlashes ?? false,
-      allowWildcards: write.allowWildcards ?? false,
-      expiresMs: write.expiresMs ?? 0,
+      allowSlashes: write.allowSlashes ?? before?.allowSlashes ?? false,
+      allowWildcards: write.allowWildcards ?? before?.allowWildcards ?? false,
+      expiresMs: write.expiresMs ?? before?.expiresMs ?? 0,
       modifiedMs: this.#deps.clock.nowMs(),
     };
     putPolicy(tx, after);
-    if (before) for (const warning of droppedSettings(before, after)) write.warn?.(warning);
     for (const { path } of rules.filter(hasIdleParameters).slice(0, WARNINGS_MAX))
       write.warn?.(`path "${path}": parameter rules do not restrict lists, or deletes outside of sys/sync`);
     const warnings = rules.flatMap(({ path, warnings: own = [] }) => own.map((text) => `path "${path}": ${text}`));

@@ -83,6 +83,7 @@ export * from './paths/write-effect.ts';
 export * from './paths/write-preview.ts';
 export type * from './sync-destination.ts';
 export type * from './sync-source.ts';
+export * from './paths/kept-settings.ts';
 export * from './paths/reset-limits.ts';
 export * from './warn.ts';
 export type * from './work/work-kind.ts';

@@ -42,10 +42,6 @@ export class PolicyEdit {
       [...this.before, ...this.after].some(({ path, expiresMs = 0 }) => expiresMs > nowMs && this.editedPaths.has(path))
     )
       this.unknown.add('A changed rule expires. What other rules grant after that was not compared.');
-    if (text !== undefined && (stored.expiresMs || stored.allowSlashes || stored.allowWildcards))
-      this.unknown.add(
-        'The policy is assumed to keep its expiration and template options, which "policy write" resets.',
-      );
   }
 
   /**

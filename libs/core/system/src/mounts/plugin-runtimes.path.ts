@@ -73,7 +73,6 @@ const runtimePath = definePath('plugins/runtimes/catalog/:type/:name', {
   },
   update: {
     summary: 'Register or replace a runtime',
-    resetsLimits: ['cpu_nanos', 'memory_bytes', 'rootless'],
     response: returns.empty,
     handler: (_: unknown, fields, { view }): undefined => {
       checkType(fields.type);

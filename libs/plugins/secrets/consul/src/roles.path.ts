@@ -62,7 +62,7 @@ export const rolePath = definePath('roles/:name', {
     summary: 'Create or replace a role',
     resetsLimits: ['ttl', 'max_ttl', 'local', 'consul_namespace', 'partition'],
     response: returns.empty,
-    handler: (_: Consul, sent, { view, warn }): undefined => {
+    handler: async (_: Consul, sent, { view, warn }): Promise<undefined> => {
       const tokenType = TOKEN_TYPES.find((type) => type === sent.token_type);
       if (!tokenType) throw badRequest('token_type must be "client" or "management"');
       if (sent.policy) legacy200(warn)(NO_LEGACY_TOKENS);
@@ -78,7 +78,7 @@ export const rolePath = definePath('roles/:name', {
         partition: sent.partition,
         ttlSeconds: sent.ttl ?? 0,
         maxTtlSeconds: sent.max_ttl ?? 0,
-        isSharedPerEntity: sent.share_per_entity ?? false,
+        isSharedPerEntity: sent.share_per_entity ?? (await roles.get(view, sent.name))?.isSharedPerEntity ?? false,
       };
       const { policies, consulRoles, serviceIdentities, nodeIdentities } = role;
       const rights = [...policies, ...consulRoles, ...nodeIdentities, ...(serviceIdentities === '' ? [] : ['service'])];

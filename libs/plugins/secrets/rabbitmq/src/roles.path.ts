@@ -45,14 +45,14 @@ export const rolePath = definePath('roles/:name', {
     summary: 'Create or replace a role',
     resetsLimits: ['vhost_topics'],
     response: returns.empty,
-    handler: (_: Rabbitmq, sent, { view, warn }): undefined => {
-      const { name, tags, vhosts, vhost_topics: vhostTopics, share_per_entity: isSharedPerEntity = false } = sent;
+    handler: async (_: Rabbitmq, sent, { view, warn }): Promise<undefined> => {
+      const { name, tags, vhosts, vhost_topics: vhostTopics } = sent;
       if (tags === '' && vhosts === '') throw badRequest('both tags and vhosts not specified');
       roles.put(view, name, {
         tags,
         vhosts: vhostsIn(vhosts, warn),
         vhostTopics: vhostTopics === '' ? undefined : vhostTopicsIn(vhostTopics, warn),
-        isSharedPerEntity,
+        isSharedPerEntity: sent.share_per_entity ?? (await roles.get(view, name))?.isSharedPerEntity ?? false,
       });
     },
   },

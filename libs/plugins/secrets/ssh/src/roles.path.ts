@@ -2,6 +2,7 @@ import {
   badRequest,
   definePath,
   field,
+  keptSettings,
   legacy200,
   listResponse,
   pageFields,
@@ -70,10 +71,9 @@ export const rolePath = definePath('roles/:role', {
       'allowed_critical_options',
       'default_critical_options',
       'allowed_user_key_lengths',
-      'issuer_ref',
     ],
     response: returns.empty,
-    handler: (_: Ssh, { role: name, key_type: type, ...sent }, { view, warn }): undefined => {
+    handler: async (_: Ssh, { role: name, key_type: type, ...sent }, { view, warn, request }): Promise<undefined> => {
       const { cidr_list, exclude_cidr_list, port, allowed_user_key_lengths: lengths } = sent;
       const ca = Object.fromEntries(
         Object.entries(sent).filter(([each]) => Object.hasOwn(caFields, each)),
@@ -84,9 +84,13 @@ export const rolePath = definePath('roles/:role', {
       if (type === 'dynamic') throw badRequest('dynamic key type roles are no longer supported');
       if (type !== 'ca' && type !== 'otp') throw badRequest('invalid key type');
       const { default_user, allowed_users } = sent;
+      const kept = await keptSettings(request, ['issuer_ref', 'allow_commas_in_identity_templates'], async () => {
+        const before = await roles.get(view, name);
+        return before?.key_type === 'ca' ? before : undefined;
+      });
       const role =
         type === 'ca'
-          ? checkedCaRole(ca, lengths)
+          ? checkedCaRole({ ...ca, ...kept }, lengths)
           : checkedOtpRole({ default_user, allowed_users, cidr_list, exclude_cidr_list, port });
       if (type === 'otp' && (port < 0 || port > 65_535))
         legacy200(warn)('port is outside 1 to 65535: no client can connect to it');

@@ -49,8 +49,9 @@ export interface OperationDeclaration<E, F extends Fields> {
    */
   readonly onlyStores?: true;
   /**
-   * Of a write that replaces its object: the fields that restrict something, and get their default if they are omitted.
-   * The response warns of those that the path's `read` then shows changed. Ignored in an external plugin.
+   * Of a write that replaces its object: Vault's fields that restrict something, and get their default if omitted.
+   * The response warns of those that the path's `read` then shows changed. Ignored in an external plugin. Fields that
+   * Vault lacks are never reset: see `keptSettings`.
    */
   readonly resetsLimits?: readonly string[];
   /** @deprecated Has no effect: `handler` serves every request. */

@@ -1,4 +1,4 @@
-import { badRequest, definePath, field, listPath, returns } from '@coffer/sdk';
+import { badRequest, definePath, field, keptSettings, listPath, returns } from '@coffer/sdk';
 import type { RequestContext, ResponseOf } from '@coffer/sdk';
 import { lookUpIssuer } from '../issuers/issuers.ts';
 import type { Pki } from '../pki.ts';
@@ -12,6 +12,15 @@ export const rolesPath = listPath('roles', roles, 'Lists the roles.', 'The roles
 const settingsIn = (sent: Role): Role =>
   Object.fromEntries(Object.entries(sent).filter(([name]) => Object.hasOwn(roleFields, name))) as Role;
 
+/** The settings that Vault lacks. A write keeps those that it omits. */
+const OWN_SETTINGS = [
+  'allow_globs_in_identity_templates',
+  'allowed_ip_sans_cidr',
+  'not_after_bound',
+  'not_before',
+  'not_before_bound',
+] as const;
+
 const roleResponse = returns.settings(roleFields);
 
 async function save(
@@ -24,7 +33,11 @@ async function save(
   const signsWithRsa = isLegacy?.('response-values')
     ? sent.key_type === 'rsa'
     : !issuer || issuer.certificate.publicKey.asymmetricKeyType === 'rsa';
-  const role = checkedRole({ ...sent, policy_identifiers: policies }, signsWithRsa);
+  const bounds = {
+    not_after_bound: sent.not_after_bound || roleFields.not_after_bound.default,
+    not_before_bound: sent.not_before_bound || roleFields.not_before_bound.default,
+  };
+  const role = checkedRole({ ...sent, ...bounds, policy_identifiers: policies }, signsWithRsa);
   roles.put(view, name, role);
   const warnings = warningsOf(sent, role, issuer !== undefined);
   return { data: { ...role }, ...(warnings.length === 0 ? {} : { warnings }) };
@@ -62,12 +75,9 @@ export const rolePath = definePath('roles/:name', {
       'ttl',
       'max_ttl',
       'not_after',
-      'not_after_bound',
-      'not_before_bound',
       'allow_localhost',
       'allow_wildcard_certificates',
       'allow_ip_sans',
-      'allowed_ip_sans_cidr',
       'server_flag',
       'client_flag',
       'key_usage',
@@ -75,7 +85,10 @@ export const rolePath = definePath('roles/:name', {
       'issuer_ref',
     ],
     response: roleResponse,
-    handler: (_: Pki, sent, context) => save(context, sent.name, settingsIn(sent)),
+    handler: async (_: Pki, sent, context) => {
+      const kept = await keptSettings(context.request, OWN_SETTINGS, () => roles.get(context.view, sent.name));
+      return save(context, sent.name, { ...settingsIn(sent), ...kept });
+    },
   },
   patch: {
     summary: 'Patch a role',
