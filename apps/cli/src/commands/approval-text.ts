@@ -1,5 +1,5 @@
 import type { Data, KeyInfo } from '@coffer/api-types';
-import { visibleLine } from '@coffer/kernel';
+import { formatDuration, visibleLine } from '@coffer/kernel';
 import { HIDES_FOLDER, displayJson, displayKey, displayLines } from '@coffer/secret-files';
 import { titledTable } from '../output/table.ts';
 import { dependentLines } from './dependents.ts';
@@ -46,6 +46,25 @@ function policyText({ name, text, diff }: NonNullable<Review['policy']>): string
   return [`${title}, new text (you may not read the current one):`, ...lines].join('\n');
 }
 
+function tokenText(token: NonNullable<Review['token']>): string {
+  const lifetime = (seconds: number): string => (seconds > 0 ? formatDuration(seconds) : 'unlimited');
+  const facts = {
+    Policies: token.policies.join(', ') || 'none',
+    'Identity policies': token.identity_policies.join(', ') || 'none',
+    Access: token.delegated ? "may exceed the requester's" : "at most the requester's",
+    TTL: lifetime(token.ttl),
+    'Maximum lifetime': lifetime(token.max_ttl),
+    Renewable: String(token.renewable),
+    ...(token.period > 0 && { Period: formatDuration(token.period) }),
+    Parent: token.orphan ? "none: it outlives the requester's token" : "it ends with the requester's token",
+    Type: token.type,
+    Uses: token.num_uses > 0 ? String(token.num_uses) : 'unlimited',
+    'Bound CIDRs': token.bound_cidrs.join(', ') || 'none',
+  };
+  const rows = Object.entries(facts).map(([name, value]) => [name, visibleLine(value)]);
+  return titledTable(['Token', 'Value'], rows);
+}
+
 /** A table of requests. */
 export const listText = (requests: readonly Summary[]): string =>
   titledTable(
@@ -83,11 +102,14 @@ export function reviewText(review: Review, withValues: boolean): string {
     Sends: !changes && review.fields.join(', '),
   };
   const rows = Object.entries(facts).flatMap(([name, value]) => (value ? [[name, visibleLine(value)]] : []));
-  const fields = review.field_changes?.map(({ field, from, to }) => [displayKey(field), cell(from), cell(to)]) ?? [];
+  // What was sent for a token's terms may not be what it gets.
+  const parameters = (review.field_changes ?? []).filter(({ field }) => !Object.hasOwn(review.token ?? {}, field));
+  const fields = parameters.map(({ field, from, to }) => [displayKey(field), cell(from), cell(to)]);
   const head = [
     titledTable(['Field', 'Value'], rows),
     ...dependentLines(review),
     ...(review.hides_folder ? [`WARNING! ${HIDES_FOLDER}`] : []),
+    ...(review.token ? [tokenText(review.token)] : []),
     ...(fields.length > 0 ? [titledTable(['Parameter', 'Before', 'After'], fields)] : []),
     ...(review.policy ? [policyText(review.policy)] : []),
   ].join('\n\n');

@@ -59,3 +59,28 @@ it('lets no policy text hide or forge a line', () => {
   expect(shown(null)).toEqual([`>${first}`, '>-c']);
   expect(shown(`+${text.replace('\n', '\n+')}\n`)).toEqual([`+${first}`, '+-c']);
 });
+
+it('prints the token that a request creates in place of the terms that it sent', () => {
+  const token = {
+    policies: ['default', 'prod'],
+    identity_policies: [],
+    delegated: true,
+    type: 'service',
+    orphan: true,
+    renewable: false,
+    ttl: 1800,
+    max_ttl: 1800,
+    period: 0,
+    num_uses: 0,
+    bound_cidrs: [],
+  } as const;
+  const sent = [
+    { field: 'display_name', to: 'deploy' },
+    { field: 'renewable', to: true },
+    { field: 'ttl', to: '0s' },
+  ];
+  const text = reviewText({ ...REVIEW, token, field_changes: sent }, false).replaceAll(/ +/g, ' ');
+  for (const line of ['Policies default, prod', 'TTL 30m', 'Renewable false', 'display_name "deploy"'])
+    expect(text).toContain(line);
+  expect(text).not.toMatch(/"0s"|renewable true/);
+});

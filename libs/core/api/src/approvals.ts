@@ -1,4 +1,4 @@
-import type { JsonObject, NamespaceRef, Operation, WritePreview } from '@coffer/sdk';
+import type { JsonObject, NamespaceRef, Operation, TokenPreview, WritePreview } from '@coffer/sdk';
 import type { RequiredMfa } from './step-up-mfa.ts';
 import type { Capability } from './policies.ts';
 import type { TokenEntry } from './tokens.ts';
@@ -59,6 +59,8 @@ export interface HeldRequest {
   readonly dependencies?: TargetState | undefined;
   /** What it would have changed when it was held. It has no values, and stays with the outcome. */
   readonly summary?: ChangeSummary | undefined;
+  /** The token that it would have created when it was held; null if that would have failed. */
+  readonly token?: TokenPreview | null | undefined;
   /** Of the mount that had its path. */
   readonly mountUuid?: string;
   /** The secret that it changes, and whether its sender could read that without approval. */

@@ -48,6 +48,9 @@ export async function findCreators(
   return [...(token.creators ?? []), ...found];
 }
 
+/** Whether a new token may do more than its creator. */
+export const isDelegated = ({ role }: Created, hasSudo: boolean): boolean => role !== '' || hasSudo;
+
 /**
  * Returns the creators of a token for which a role or `sudo` was used: they no longer limit it.
  *
@@ -84,11 +87,11 @@ export async function withCreators(
   creator: TokenEntry,
   { principal, decision: sudo, verifiedMfa = [] }: Requester,
 ): Promise<NewToken> {
-  const isDelegated = token.role !== '' || sudo !== undefined;
-  assert(isDelegated || narrows(token, creator), "only a role or sudo gives other policies than the creator's");
+  const delegates = isDelegated(token, sudo !== undefined);
+  assert(delegates || narrows(token, creator), "only a role or sudo gives other policies than the creator's");
   const own = asCreator(token, creator).map((one): Creator => ({ ...one, isLimit: true }));
   const inherited = [...(await findCreators(tokens, creator)), ...own];
-  const chain = isDelegated ? delegating(inherited, sudo?.policyNamespace) : inherited;
+  const chain = delegates ? delegating(inherited, sudo?.policyNamespace) : inherited;
 
   // A batch token carries its creators, so it omits them if they restrict nothing.
   const isRestricted = chain.some(({ isLimit, restrictedDownTo }) => isLimit ?? restrictedDownTo !== undefined);

@@ -31,7 +31,7 @@ const changedEntries = (tx: Transaction, state: TargetState | undefined): Promis
 /** Null if only running it can tell. */
 export async function isOutdated(tx: Transaction, held: HeldRequest, route: Route): Promise<boolean | null> {
   const dependencies = await changedEntries(tx, held.dependencies);
-  if (held.summary?.fails || dependencies.includes(true)) return true;
+  if (held.summary?.fails || held.token === null || dependencies.includes(true)) return true;
   const target = await changedEntries(tx, held.target);
   // A folder may have new secrets, which no stored entry shows.
   if (!target.includes(true))

@@ -100,6 +100,21 @@ export const changesShape = {
       diff: schema.string('All lines, each after "-", "+" or a space; null unless the caller may read it.').nullable(),
     })
     .nullable(),
+  token: schema
+    .object('The token that it creates, at most. Null for other requests, and if it would fail.', {
+      policies: schema.strings('Its policies.'),
+      identity_policies: schema.strings('Those of its entity and groups, in its namespace.'),
+      delegated: schema.bool('Whether a token role or sudo lets it do more than the requester.'),
+      type: schema.enum('Its type.', ['service', 'batch']),
+      orphan: schema.bool("Whether it outlives the requester's token."),
+      renewable: schema.bool('Whether it can be renewed.'),
+      ttl: schema.int('Its first TTL in seconds; 0 if it never expires.'),
+      max_ttl: schema.int('Its longest life with renewals, in seconds; 0 for unlimited.'),
+      period: schema.int('Its period in seconds; 0 if it is not periodic.'),
+      num_uses: schema.int('How often it can be used; 0 for unlimited.'),
+      bound_cidrs: schema.strings('The CIDR blocks that it is bound to.'),
+    })
+    .nullable(),
   changes: schema.array('What it does to the keys of a KV secret; null if unknown.', changeShape).nullable(),
   hides_folder: schema.bool('Set if it creates a secret at the path of a folder that the caller may list.').optional(),
   current_version: schema.int('The version that `changes` compares with.').nullable(),

@@ -23,10 +23,28 @@ const NO_CHANGES: Changes = {
   changes: null,
   field_changes: null,
   policy: null,
+  token: null,
   current_version: null,
   versions: null,
   can_read_values: false,
 };
+
+function shownToken({ token }: HeldRequest): Changes['token'] {
+  if (!token) return null;
+  return {
+    policies: token.policies,
+    identity_policies: token.identityPolicies,
+    delegated: token.isDelegated,
+    type: token.type,
+    orphan: token.isOrphan,
+    renewable: token.isRenewable,
+    ttl: token.ttlSeconds,
+    max_ttl: token.maxTtlSeconds,
+    period: token.periodSeconds,
+    num_uses: token.numUses,
+    bound_cidrs: token.boundCidrs,
+  };
+}
 
 /** If neither may read, "unchanged" would let an approver confirm the guesses of a requester. */
 const visibleKeys = (changes: KeyChanges, held: HeldRequest, mayRead: boolean): Changes['changes'] =>
@@ -66,7 +84,7 @@ export async function closedChanges(
   const { fields = [], changes, version = null, versions = null } = held.summary ?? {};
   const route = await routeOf(deps, held);
   const path = route && readPathsOf(held, route)[0];
-  const sent = { ...NO_CHANGES, fields };
+  const sent = { ...NO_CHANGES, fields, token: shownToken(held) };
   if (!changes || !path) return sent;
   const caller = { principal: coreContext(context).principal };
   const read = { namespace: held.namespace, path, operation: 'read' } as const;
@@ -111,6 +129,7 @@ export async function reviewChanges(
     ...NO_CHANGES,
     ...(showsDependents && (await deps.dependents().ofRequest(route, held, caller, true))),
     fields: (preview?.sentKeys ?? Object.keys(held.data)).toSorted(),
+    token: shownToken(held),
     can_read_values: preview !== undefined && mfa !== undefined,
   };
   if (!route) return sent;

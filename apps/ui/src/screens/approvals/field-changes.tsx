@@ -35,7 +35,9 @@ const textBefore = ({ diff }: Policy): string =>
 /** What a request would change in anything but a KV secret. */
 export function FieldChanges({ review }: { readonly review: Review }): ReactElement {
   const { policy } = review;
-  const rows = review.field_changes?.map(({ field, ...values }) => ({ key: field, ...values })) ?? [];
+  // What was sent for a token's terms may not be what it gets.
+  const fields = (review.field_changes ?? []).filter(({ field }) => !Object.hasOwn(review.token ?? {}, field));
+  const rows = fields.map(({ field, ...values }) => ({ key: field, ...values }));
   const isHere = trimNamespace(review.namespace_path) === namespace();
   return (
     <>

@@ -24,6 +24,7 @@ import { useDone } from '../admin/use-done.ts';
 import { Changes } from './changes.tsx';
 import { Approve, Reject } from './dialogs.tsx';
 import { FieldChanges } from './field-changes.tsx';
+import { RequestedToken } from './requested-token.tsx';
 import { RunResult, resultOf } from './run-result.tsx';
 import type { Result } from './run-result.tsx';
 
@@ -78,6 +79,7 @@ const Details = ({ review }: { readonly review: Review }): ReactElement => (
         so it cannot run.
       </p>
     )}
+    {review.token && <RequestedToken token={review.token} />}
     {review.field_changes ? (
       <FieldChanges review={review} />
     ) : (

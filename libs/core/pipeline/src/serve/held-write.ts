@@ -7,6 +7,7 @@ import { RunningTransaction } from '@coffer/storage';
 import type { Transaction } from '@coffer/storage';
 import type { ServingRun } from '../run.ts';
 import { isRead } from '../runs-where.ts';
+import { excessOf, previewToken } from './approved-token.ts';
 import { plainReader, rehearseRead } from './rehearsed-read.ts';
 
 const DEPENDENCY =
@@ -130,6 +131,22 @@ export class HeldWrite {
     const current = await dependencyState(this.#run, tx);
     this.#isUnbound = !dependencies && current !== undefined;
     if (dependencies && dependencies.result !== current?.result) throw new OutdatedError(DEPENDENCY);
+    await this.#compareToken(tx);
+  }
+
+  /** A token also depends on the mount's TTLs, its entity and the token that collects it. */
+  async #compareToken(tx: Transaction): Promise<void> {
+    const approved = this.#run.held?.token;
+    if (approved === undefined) return;
+    const current = await previewToken(this.#run, tx);
+    // Without a token, the handler fails with the reason.
+    if (!current) return;
+    if (approved === null) throw new OutdatedError(DEPENDENCY);
+    const field = excessOf(current, approved);
+    if (field !== undefined)
+      throw new OutdatedError(
+        `the request is out of date: the token would exceed the approved one in ${field}: request approval again`,
+      );
   }
 
   /** A handler may fail first, such as on `cas`, because the secret has changed. Clients still get its message. */

@@ -5,6 +5,7 @@ import type { ControlGroup, HeldRequest } from '@coffer/core-api';
 import type { Answered } from '../outcome.ts';
 import type { CallerRun, ServingRun } from '../run.ts';
 import { isRead } from '../runs-where.ts';
+import { previewToken } from '../serve/approved-token.ts';
 import { dependencyState, targetState } from '../serve/held-write.ts';
 import { writerFor } from '../writer-for.ts';
 import { answer } from './wrap.stage.ts';
@@ -54,9 +55,10 @@ export async function hold(run: ServingRun, controlGroup: ControlGroup): Promise
     await run.conditionalWrite?.check(transaction);
     const target = await targetState(run, transaction);
     const dependencies = await dependencyState(run, transaction);
+    const whole = { ...held, target, dependencies, token: await previewToken(run, transaction) };
     // A held request is only stored, so it is growth even if it would delete.
     setWriter(transaction, { ...writerFor(run), operation: 'create', effect: 'ordinary' });
-    const wrapInfo = await services.wrapping.hold(transaction, { ...held, target, dependencies }, request, run.route);
+    const wrapInfo = await services.wrapping.hold(transaction, whole, request, run.route);
     const response = { wrapInfo, ...(binding && { headers: { [APPROVAL_HEADER]: binding } }) };
     return { ...answer(run, response, [whoseApproval(controlGroup)]), events: ['held'] };
   });

@@ -12,11 +12,11 @@ import {
   returns,
   sameTokenTypes,
 } from '@coffer/sdk';
-import type { FieldValues, PathDeclaration, RequestContext, ResponseWith } from '@coffer/sdk';
-import { coreContext, sudoDecision } from '@coffer/core-authorizer';
+import type { FieldValues, PathDeclaration, RequestContext, ResponseWith, TokenPreview } from '@coffer/sdk';
+import { coreContext, hasSudo, isGrant, sudoDecision } from '@coffer/core-authorizer';
 import { decideTtl } from '@coffer/core-engine-host';
 import type { NewToken, TokenEntry } from '@coffer/core-api';
-import { withCreators } from '../creators.ts';
+import { isDelegated, withCreators } from '../creators.ts';
 import { TOKEN_LENGTH_MAX } from '../salts.ts';
 import { authOf, issuanceWarning } from '../token-auth.ts';
 import { callerOf } from './caller.ts';
@@ -281,16 +281,66 @@ function entityOf(
   return { ...own, ...(first !== undefined && { makerId: first }), ...(later.length > 0 && { laterMakerIds: later }) };
 }
 
-async function create(deps: TokenEngineDeps, asked: Omit<TokenRequest, 'parent' | 'sudo'>): Promise<ResponseWith> {
-  const { context, sent } = asked;
-  const { transaction } = coreContext(context);
-  const tokens = deps.tokens();
+/** What a route says of a token request. */
+type RoutedRequest = Omit<TokenRequest, 'parent' | 'sudo'>;
+
+/** The calling token, as the transaction sees it. @throws RequestError if it cannot create tokens */
+async function parentOf(deps: TokenEngineDeps, context: RequestContext): Promise<TokenEntry> {
   const caller = callerOf(context);
   if (caller.type === 'batch') throw badRequest('batch tokens cannot create more tokens');
   // Read by the transaction: a parent that is revoked meanwhile makes it run again.
-  const parent = await tokens.inTransaction(transaction, caller.saltedId);
+  const parent = await deps.tokens().inTransaction(coreContext(context).transaction, caller.saltedId);
   if (!parent) throw new RequestError('invalid-token');
   if (parent.numUses !== 0) throw badRequest('restricted use token cannot generate child tokens');
+  return parent;
+}
+
+async function identityPoliciesOf(
+  deps: TokenEngineDeps,
+  { entityId, namespace }: NewToken,
+  context: RequestContext,
+): Promise<readonly string[]> {
+  return entityId === '' ? [] : deps.identity().policiesOf(entityId, namespace, coreContext(context).transaction);
+}
+
+/** How long a new token can live with renewals, in seconds; 0 for no limit. */
+function maxTtlOf(token: NewToken, { role, context }: RoutedRequest, periodSeconds: number): number {
+  if (!token.renewable) return token.ttlSeconds;
+  const ofMount = periodSeconds > 0 ? 0 : coreContext(context).mount.context.system.maxLeaseTtlSeconds();
+  const ofRole = role?.parameters.explicitMaxTtlSeconds ?? 0;
+  const limits = [token.explicitMaxTtlSeconds, ofRole, ofMount].filter((limit) => limit > 0);
+  return limits.length > 0 ? Math.min(...limits) : 0;
+}
+
+/** See `PathSpec.previewToken`. */
+async function preview(deps: TokenEngineDeps, asked: RoutedRequest): Promise<TokenPreview> {
+  const { context, role } = asked;
+  const { decision } = coreContext(context);
+  // The decision still waits for its approvals, and a preview runs as a read.
+  const sudo = (decision && isGrant(decision) && decision.sudo) || hasSudo({ ...context, operation: 'update' });
+  const token = await newToken(deps, { ...asked, parent: await parentOf(deps, context), sudo });
+  // Renewals take the period from the role, if there is one.
+  const periodSeconds = token.renewable ? (role?.parameters ?? token).periodSeconds : 0;
+  return {
+    policies: token.policies,
+    identityPolicies: await identityPoliciesOf(deps, token, context),
+    isDelegated: isDelegated(token, sudo),
+    type: token.type,
+    isOrphan: token.parent === undefined,
+    isRenewable: token.renewable,
+    ttlSeconds: token.ttlSeconds,
+    maxTtlSeconds: maxTtlOf(token, asked, periodSeconds),
+    periodSeconds,
+    numUses: token.numUses,
+    boundCidrs: token.boundCidrs,
+  };
+}
+
+async function create(deps: TokenEngineDeps, asked: RoutedRequest): Promise<ResponseWith> {
+  const { context, sent } = asked;
+  const { transaction } = coreContext(context);
+  const tokens = deps.tokens();
+  const parent = await parentOf(deps, context);
   const sudo = sudoDecision(context);
   const token = await newToken(deps, { ...asked, parent, sudo: sudo !== undefined });
   if (sent.id !== '') {
@@ -310,9 +360,7 @@ async function create(deps: TokenEngineDeps, asked: Omit<TokenRequest, 'parent' 
   }
   const warning = issuanceWarning(created.entry, coreContext(context).mount);
   if (warning) context.warn(warning);
-  const { entityId } = created.entry;
-  const identityPolicies =
-    entityId === '' ? [] : await deps.identity().policiesOf(entityId, token.namespace, transaction);
+  const identityPolicies = await identityPoliciesOf(deps, token, context);
   return { auth: authOf(created.entry, created.token.reveal(), token.ttlSeconds, identityPolicies) };
 }
 
@@ -327,11 +375,30 @@ async function dependsOn(
   return role?.allowedPolicies.length ? role.allowedPolicies : caller?.policies;
 }
 
+const withoutRole = (sent: CreateFields, context: RequestContext, orphanPath: boolean): RoutedRequest => ({
+  sent,
+  context,
+  role: undefined,
+  roleName: '',
+  orphanPath,
+});
+
+/** @throws RequestError `bad-request` for an unknown role */
+async function withRole(
+  sent: CreateFields & { readonly role_name: string },
+  context: RequestContext,
+): Promise<RoutedRequest> {
+  const role = await roles.get(context.view, sent.role_name);
+  if (!role) throw badRequest(`unknown role ${sent.role_name}`);
+  return { sent, context, role, roleName: sent.role_name, orphanPath: false };
+}
+
 export function createPaths(deps: TokenEngineDeps): readonly PathDeclaration<null>[] {
   return [
     definePath('create', {
       fields: createFields,
       dependsOn,
+      previewToken: (_: null, sent, context) => preview(deps, withoutRole(sent, context, false)),
       help: { synopsis: 'Creates a child of the calling token.' },
       effect: 'ordinary',
       harmless: true,
@@ -339,13 +406,13 @@ export function createPaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
         summary: 'Create a token',
         onlyStores: true,
         response: returns.auth,
-        handler: (_: null, sent, context) =>
-          create(deps, { sent, context, role: undefined, roleName: '', orphanPath: false }),
+        handler: (_: null, sent, context) => create(deps, withoutRole(sent, context, false)),
       },
     }),
     definePath('create-orphan', {
       fields: createFields,
       dependsOn,
+      previewToken: (_: null, sent, context) => preview(deps, withoutRole(sent, context, true)),
       help: {
         synopsis: 'Creates an orphan token, which has no parent.',
         description: 'Access to this path is sufficient: sudo is not required.',
@@ -356,8 +423,7 @@ export function createPaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
         summary: 'Create an orphan token',
         onlyStores: true,
         response: returns.auth,
-        handler: (_: null, sent, context) =>
-          create(deps, { sent, context, role: undefined, roleName: '', orphanPath: true }),
+        handler: (_: null, sent, context) => create(deps, withoutRole(sent, context, true)),
       },
     }),
     definePath('create/:role_name', {
@@ -367,6 +433,7 @@ export function createPaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
         role_name: field.name('Name of the role.'),
       },
       dependsOn,
+      previewToken: async (_: null, sent, context) => preview(deps, await withRole(sent, context)),
       help: { synopsis: 'Creates a token with the settings of a token role.' },
       effect: 'ordinary',
       harmless: true,
@@ -374,11 +441,7 @@ export function createPaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
         summary: 'Create a token from a role',
         onlyStores: true,
         response: returns.auth,
-        handler: async (_: null, sent, context) => {
-          const role = await roles.get(context.view, sent.role_name);
-          if (!role) throw badRequest(`unknown role ${sent.role_name}`);
-          return create(deps, { sent, context, role, roleName: sent.role_name, orphanPath: false });
-        },
+        handler: async (_: null, sent, context) => create(deps, await withRole(sent, context)),
       },
     }),
   ];

@@ -63,7 +63,8 @@ export function definePath<E, const F extends Fields>(pattern: string, spec: Pat
     // The handler's precise field types are checked where it is declared; the table forgets them.
     if (declared) operations[operation] = declared as unknown as OperationDeclaration<E, Fields>;
   }
-  const { fields, help, exists, target, dependsOn, review, preview, actsAs, otherPaths, storedPaths } = spec;
+  const { fields, help, exists, target, dependsOn, review, previewToken, preview, actsAs, otherPaths, storedPaths } =
+    spec;
   const traits: PathTraits = spec;
   return Object.freeze({
     ...pickTraits(traits),
@@ -75,6 +76,7 @@ export function definePath<E, const F extends Fields>(pattern: string, spec: Pat
     ...(target === undefined ? {} : { target: target as unknown as NonNullable<PathDeclaration<E>['target']> }),
     ...(dependsOn ? { dependsOn: dependsOn as unknown as NonNullable<PathDeclaration<E>['dependsOn']> } : {}),
     ...(review ? { review: review as unknown as NonNullable<PathDeclaration<E>['review']> } : {}),
+    ...(previewToken && { previewToken: previewToken as unknown as NonNullable<PathDeclaration<E>['previewToken']> }),
     ...(preview ? { preview: preview as unknown as NonNullable<PathDeclaration<E>['preview']> } : {}),
     ...(actsAs ? { actsAs: actsAs as unknown as NonNullable<PathDeclaration<E>['actsAs']> } : {}),
     ...(otherPaths ? { otherPaths } : {}),

@@ -12,7 +12,7 @@ import type { CompatibilityRule } from '../compatibility.ts';
 import type { Removal, RemovalContext } from './removal.ts';
 import type { ServerTraits } from './server-traits.ts';
 import type { WriteEffect } from './write-effect.ts';
-import type { Previewer, WriteReview } from './write-preview.ts';
+import type { Previewer, TokenPreview, WriteReview } from './write-preview.ts';
 import type { RequestWork } from '../work/work-kind.ts';
 import type { OtherPath, OtherPaths, PathLookup } from './other-paths.ts';
 
@@ -231,6 +231,11 @@ export interface PathSpec<E, F extends Fields> extends OperationTable<E, F>, Pat
   /** For approvers, where the fields and this path's `read` do not describe a write. Ignored in an external plugin. */
   readonly review?: Reader<E, F, WriteReview | undefined>;
   /**
+   * For the token store: the token that a write would create for its sender. Approvers see it, and the write fails if
+   * it would later create more. What it stores is discarded. Ignored in an external plugin.
+   */
+  readonly previewToken?: Reader<E, F, TokenPreview>;
+  /**
    * Describes a write, patch or delete of a secret to its approvers, who otherwise see its non-secret fields. The
    * path's `target` must read nothing but that secret.
    */
@@ -264,6 +269,7 @@ export interface PathDeclaration<E = never> extends PathTraits {
   readonly target?: false | ((engine: E, fields: FieldValues<Fields>, context: RequestContext) => unknown);
   readonly dependsOn?: Reader<E, Fields, readonly string[] | string | boolean | undefined>;
   readonly review?: Reader<E, Fields, WriteReview | undefined>;
+  readonly previewToken?: Reader<E, Fields, TokenPreview>;
   readonly preview?: Previewer<FieldValues<Fields>>;
   readonly actsAs?: (fields: FieldValues<Fields>, operation: Operation) => readonly OrdinaryAccess[];
   readonly otherPaths?: OtherPaths;

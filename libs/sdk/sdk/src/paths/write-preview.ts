@@ -45,3 +45,24 @@ export interface WriteReview {
     readonly textPath?: string | undefined;
   };
 }
+
+/** The token that a request would create, after its role, inheritance and TTL limits. */
+export interface TokenPreview {
+  readonly policies: readonly string[];
+  /** Those that its entity and that one's groups have in its namespace. */
+  readonly identityPolicies: readonly string[];
+  /** A token role or `sudo` lets it do more than its creator. */
+  readonly isDelegated: boolean;
+  readonly type: 'service' | 'batch';
+  readonly isOrphan: boolean;
+  readonly isRenewable: boolean;
+  /** 0: it never expires. */
+  readonly ttlSeconds: number;
+  /** Its longest life, with renewals; 0: unlimited. */
+  readonly maxTtlSeconds: number;
+  /** 0: it is not periodic. */
+  readonly periodSeconds: number;
+  /** 0: unlimited. */
+  readonly numUses: number;
+  readonly boundCidrs: readonly string[];
+}
