@@ -158,8 +158,7 @@ describe('projects in the web UI', () => {
     const dan = page.getByRole('region', { name: 'Clients' }).getByRole('row', { name: /dan/ });
     await dan.filter({ hasText: /approval/i }).waitFor();
     await press('qa');
-    await press('Secrets below it');
-    await see('with access to secret/data/shop/qa/');
+    await see('with access to secret/data/shop/qa or the secrets below it');
     assert.doesNotMatch(await dan.innerText(), /approval/i);
   });
 

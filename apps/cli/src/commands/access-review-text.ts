@@ -68,11 +68,22 @@ const unknownSection = (unknown: readonly string[]): readonly string[] =>
 
 export function whoText(report: WhoReport, capability?: string): string {
   const direct = report.rows.filter(({ path }) => path === report.path);
-  const related = report.rows.filter(({ path }) => path !== report.path);
+  const { folder } = report;
+  const isBelow = ({ path }: Row): boolean => folder !== undefined && path.startsWith(folder);
+  const related = report.rows.filter((row) => row.path !== report.path && !isBelow(row));
   const lastRead: Column<Row> = ['Last read', (row) => lastReadText(row, report.generated_time)];
   const columns = [CAPABILITIES, lastUse(report.generated_time), lastRead, ...RULES];
   return [
     section(`${accessTitle(capability)} to ${report.path}`, direct, [...CLIENT, ...columns]),
+    ...(folder
+      ? [
+          section(`${accessTitle(capability)} to the secrets in ${folder}`, report.rows.filter(isBelow), [
+            ...CLIENT,
+            PATH,
+            ...columns,
+          ]),
+        ]
+      : []),
     ...(related.length > 0 ? [section('Related paths', related, [...CLIENT, PATH, ...columns])] : []),
     section('Could grant themselves access', report.escalations, [...CLIENT, HOW, PATH, ...RULES]),
     ...copiesSection([report]),

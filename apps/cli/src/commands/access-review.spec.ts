@@ -66,6 +66,13 @@ describe('access who', () => {
     expect(await textOf({ rows: [{ ...ROW, type: 'group', tokens: 0 }] })).not.toContain('!');
   });
 
+  it('lists the readers of the folder apart from related paths', async () => {
+    const rows = [{ ...ROW, name: 'userpass/dba', path: 'kv/data/prod/*' }];
+    const text = await textOf({ path: 'kv/data/prod', folder: 'kv/data/prod/', rows });
+    expect(text).toMatch(/Access to the secrets in kv\/data\/prod\/:\n.*\nuserpass\/dba +kv\/data\/prod\/\*/s);
+    expect(text).not.toContain('Related paths');
+  });
+
   it('rejects a misspelt capability', () => expect(who({}, { capability: 'write' })).rejects.toThrow('-capability'));
 
   it('rejects two formats', () => expect(who({}, { csv: '', format: 'json' })).rejects.toThrow('-csv or -format'));

@@ -63,7 +63,7 @@ const who: Command = {
   name: 'access who',
   synopsis: 'Lists who can access a secret or an API path',
   usage: '[options] PATH',
-  help: 'Lists the people, roles and tokens that can access PATH, with the rule that grants it, and those who could grant themselves access. PATH is a secret as "kv get" takes it, or any API path. Needs sudo.\n\n    $ vault access who secret/shop/prod\n    $ vault access who -capability=read -csv secret/shop/prod > readers.csv',
+  help: 'Lists the people, roles and tokens that can access PATH, with the rule that grants it, and those who could grant themselves access. PATH is a secret as "kv get" takes it, with the folder of that name, or any API path. Needs sudo.\n\n    $ vault access who secret/shop/prod\n    $ vault access who -capability=read -csv secret/shop/prod > readers.csv',
   http: true,
   output: 'format',
   completes: 'kv-path',
@@ -79,7 +79,10 @@ const of: Command = {
   help: 'Lists the logins of NAME and the paths that its policies cover. NAME is MOUNT/NAME of a user or role, entity/NAME, group/NAME or an entity ID. Needs sudo.\n\n    $ vault access of userpass/ann\n    $ vault access of -path=secret/shop/prod approle/ci',
   http: true,
   output: 'format',
-  flags: [...FLAGS, { name: 'path', kind: 'text', value: 'string', help: 'Decide only this secret or API path.' }],
+  flags: [
+    ...FLAGS,
+    { name: 'path', kind: 'text', value: 'string', help: 'Decide only this secret and its folder, or this API path.' },
+  ],
   arguments: { min: 1, max: 1 },
   run(context) {
     const path = context.flags.text('path');

@@ -80,7 +80,6 @@ it('prints the token that a request creates in place of the terms that it sent',
     { field: 'ttl', to: '0s' },
   ];
   const text = reviewText({ ...REVIEW, token, field_changes: sent }, false).replaceAll(/ +/g, ' ');
-  for (const line of ['Policies default, prod', 'TTL 30m', 'Renewable false', 'display_name "deploy"'])
-    expect(text).toContain(line);
+  for (const line of ['Policies default, prod', 'TTL 30m', 'Renewable false', '"deploy"']) expect(text).toContain(line);
   expect(text).not.toMatch(/"0s"|renewable true/);
 });

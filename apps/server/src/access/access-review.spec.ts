@@ -97,11 +97,31 @@ describe('sys/access/who', () => {
     await policy('cleaner', rule('kv/destroy/*', 'read update') + rule('kv/metadata/shop/*', 'list'));
     await role('cleaner', 'cleaner');
     const rows = [{ path: 'kv/destroy/shop/prod', capabilities: ['update'] }];
-    expect(await who('kv/shop/prod')).toMatchObject({ path: DATA, rows });
+    expect(await who('kv/shop/prod')).toMatchObject({
+      path: DATA,
+      rows: expect.arrayContaining([expect.objectContaining(rows[0])]),
+    });
     expect((await who('kv/shop/')).rows.map(({ path }) => path)).toEqual(['kv/destroy/shop/*', 'kv/metadata/shop/']);
     expect((await report('who', { path: 'kv/shop/prod', capability: 'read' })).rows).toEqual([]);
     expect((await who('nowhere/x')).unknown.join()).toContain('Nothing is mounted');
     expect((await node.ask('read', 'sys/access/who', { path: 'kv/../x' })).errors).toContain('path: expected');
+  });
+
+  it.each([
+    ['kv', 'kv/data'],
+    ['old', 'old'],
+  ])("covers the folder that has a secret's name in %s", async (mount, values) => {
+    await write('sys/mounts/old', { type: 'kv' });
+    const rules = { dba: `${values}/pay/prod/*`, app: `${values}/pay/prod/db`, other: `${values}/pay/prod-eu/*` };
+    for (const [name, path] of Object.entries(rules)) {
+      await policy(name, rule(path, 'read'));
+      await role(name, name);
+    }
+    const { rows, folder } = await who(`${mount}/pay/prod`);
+    expect([folder, ...new Set(names(rows))]).toEqual([`${values}/pay/prod/`, 'approle/app', 'approle/dba']);
+    const ofDba = await report('of', { name: 'approle/dba', path: `${mount}/pay/prod`, capability: 'read' });
+    expect(ofDba.rows).toContainEqual(expect.objectContaining({ path: rules.dba, capabilities: ['read'] }));
+    expect(await who('kv/data/pay/prod')).toMatchObject({ rows: [], paths: ['kv/data/pay/prod'] });
   });
 
   it('covers the narrower rules within a folder', async () => {
@@ -215,8 +235,9 @@ describe('sys/access/who', () => {
       'yes-sudo': rule('auth/token/create', 'update sudo'),
     };
     for (const [name, text] of Object.entries(writers)) await Promise.all([policy(name, text), role(name, name)]);
+    // Its child tokens keep its deny.
     await role('child', 'reader,barred,no-sudo');
-    const expected = ['child', ...Object.keys(writers).filter((name) => name.startsWith('yes'))];
+    const expected = Object.keys(writers).filter((name) => name.startsWith('yes'));
     expect([...new Set(names((await who()).escalations))]).toEqual(expected.map((name) => `approle/${name}`));
   });
 

@@ -1389,6 +1389,7 @@ type SysReadAccessOfResult = Envelope & {
 type SysReadAccessWhoResult = Envelope & {
   readonly data: {
     readonly path: string;
+    readonly folder?: string;
     readonly paths: readonly string[];
     readonly generated_time: string;
     readonly rows: readonly {
@@ -2702,6 +2703,19 @@ type SysWriteControlGroupReviewResult = Envelope & {
     readonly fields: readonly string[];
     readonly field_changes: readonly { readonly field: string; readonly from?: unknown; readonly to: unknown }[] | null;
     readonly policy: { readonly name: string; readonly text: string | null; readonly diff: string | null } | null;
+    readonly token: {
+      readonly policies: readonly string[];
+      readonly identity_policies: readonly string[];
+      readonly delegated: boolean;
+      readonly type: 'service' | 'batch';
+      readonly orphan: boolean;
+      readonly renewable: boolean;
+      readonly ttl: number;
+      readonly max_ttl: number;
+      readonly period: number;
+      readonly num_uses: number;
+      readonly bound_cidrs: readonly string[];
+    } | null;
     readonly changes:
       | readonly {
           readonly key: string;

@@ -125,8 +125,9 @@ function remainingRoles(name: string, identity: Identity, kept: readonly Member[
 async function directPolicies(send: SendRequest, project: Project, name: string, { id }: Identity): Promise<string[]> {
   type Rows = readonly { grants: readonly { policy: string; group?: string }[] }[];
   const policies = new Set<string>();
-  for (const environment of project.environments) {
-    const query = { name: id, path: `${project.mount}data/${project.name}/${environment.name}` };
+  const secrets = project.environments.map((environment) => `${project.mount}data/${project.name}/${environment.name}`);
+  for (const path of secrets.flatMap((secret) => [secret, `${secret}/`])) {
+    const query = { name: id, path };
     const report = await optionalRequest<{ rows: Rows }>(send, { method: 'GET', path: 'sys/access/of', query });
     if (!report?.data) return [`Could not check whether policies outside the project give ${name} access.`];
     for (const { policy, group } of report.data.rows.flatMap(({ grants }) => grants))

@@ -14,6 +14,8 @@ interface AccessRow {
 }
 
 interface Report {
+  /** Set if it covers the secrets below the one that was named. */
+  readonly folder?: string;
   readonly rows: readonly AccessRow[];
   readonly unknown: readonly string[];
 }
@@ -51,11 +53,10 @@ export async function checkProtection(
   const groupMembers = new Set<string>();
   for (const environment of project.environments.filter(({ isProtected }) => isProtected)) {
     const path = environmentPath(project, environment.name);
-    const secret = await ask(send, 'who', { path });
-    const folder = secret && (await ask(send, 'who', { path: `${path}/` }));
-    if (!folder || folder.unknown.some((text) => /within the folder|Your policies hide/.test(text)))
+    const report = await ask(send, 'who', { path });
+    if (!report?.folder || report.unknown.some((text) => /within the folder|Your policies hide/.test(text)))
       unknown.push(`who can change ${path} without approval`);
-    const rows = [secret, folder].flatMap((report) => report?.rows ?? []);
+    const rows = report?.rows ?? [];
     for (const { name, grants } of rows) if (grants.some(({ group }) => group)) groupMembers.add(name);
     const wanted = rows.filter((row) => writesAlone(row) && (entityIds?.includes(row.entity_id) ?? true));
     const writers = [...new Set(wanted.map(({ name }) => name))];

@@ -18,11 +18,15 @@ const isDefault = ({ grants }: Row): boolean => grants.length > 0 && grants.ever
 const clients = (rows: readonly Row[]): string =>
   count(new Set(rows.map((row) => row.entity_id || `${row.namespace} ${row.name}`)).size, 'client');
 
+/** Whether a row is for the values in the folder that has the secret's name. */
+const isBelow = ({ path }: Row, folder: string | undefined): boolean => folder !== undefined && path.startsWith(folder);
+
 function summaryOf(report: Report): string {
   if ('path' in report) {
-    const direct = clients(report.rows.filter(({ path }) => path === report.path));
+    const direct = clients(report.rows.filter((row) => row.path === report.path || isBelow(row, report.folder)));
+    const below = report.folder === undefined ? '' : ' or the secrets below it';
     const others = report.escalations.length > 0 ? `, and ${clients(report.escalations)} that could grant it` : '';
-    return `Found ${direct} with access to ${report.path}${others}.`;
+    return `Found ${direct} with access to ${report.path}${below}${others}.`;
   }
   const found = `Found rules on ${count(new Set(report.rows.map(({ path }) => path)).size, 'path')} for ${report.name}.`;
   return report.disabled ? `${found} The entity is disabled: its logins and tokens are rejected.` : found;
@@ -92,11 +96,18 @@ function Tables({ report }: { readonly report: Report }): ReactElement {
         rows={report.rows.filter(({ path }) => path === report.path)}
         columns={[CLIENT, ...RULES, used]}
       />
+      {report.folder !== undefined && (
+        <Section
+          title="Secrets below it"
+          rows={report.rows.filter((row) => isBelow(row, report.folder))}
+          columns={[CLIENT, PATH, ...RULES, used]}
+        />
+      )}
       {escalations}
       <SyncedCopies secrets={[report]} />
       <Section
         title="Related paths"
-        rows={report.rows.filter(({ path }) => path !== report.path)}
+        rows={report.rows.filter((row) => row.path !== report.path && !isBelow(row, report.folder))}
         columns={[CLIENT, PATH, ...RULES, used]}
       />
     </>

@@ -16,20 +16,17 @@ const ROLES = {
   'reader.ENV': 'Reads one environment, even a protected one.',
 };
 /** An environment is both, and other policies may grant only one. */
-const SCOPES = ['The secret', 'Secrets below it'] as const;
 
 export const Roles = (): ReactElement => <Facts facts={ROLES} />;
 
 export function ProjectAccess({ project }: { readonly project: Project }): ReactElement {
   const names = project.environments.map(({ name }) => name);
   const [environment, setEnvironment] = useState(names.at(-1) ?? '');
-  const [scope, setScope] = useState<string>(SCOPES[0]);
-  const path = environmentPath(project, environment) + (scope === SCOPES[0] ? '' : '/');
+  const path = environmentPath(project, environment);
   return useMayUse(WHO) ? (
     <>
       <div className="bar">
         <ChoiceBar label="Environment" choices={names} chosen={environment} choose={setEnvironment} />
-        <ChoiceBar label="Scope" choices={SCOPES} chosen={scope} choose={setScope} />
       </div>
       <AccessReport subject={{ path }} />
     </>

@@ -78,6 +78,9 @@ const REPORT = {
 
 export const WHO_REPORT = {
   path: schema.string('The API path. For a KV version 2 secret, its data path.'),
+  folder: schema
+    .string('If a KV secret was named: how the paths of the values below it begin. The report covers them too.')
+    .optional(),
   paths: schema.strings('All API paths that were decided, such as those that destroy the secret.'),
   ...REPORT,
   synced_copies: schema.array('Copies of the secret in external stores.', SYNCED_COPY),

@@ -10,7 +10,16 @@ export interface Target extends Located {
   /** With its namespace and its wildcards. */
   readonly pattern: string;
   readonly capabilities: readonly ReviewedCapability[];
+  /** It stands for the values of all secrets below the one that was named. */
+  readonly isFolderOfSecret?: boolean;
 }
+
+type Targets = readonly [Target, ...Target[]];
+
+const INCOMPLETE_FOLDER =
+  "In a folder, the report lacks the secrets' synced copies, and can lack rules for single secrets and subfolders, such as templated ones. Ask for those paths.";
+
+const isFolder = (name: string): boolean => name === '' || name.endsWith('/');
 
 /** The other paths that change a KV version 2 secret. */
 const KV_PLACES = ['metadata', 'delete', 'undelete', 'destroy'];
@@ -27,30 +36,42 @@ export function targetAt(router: Router, { namespace, path: written }: Located):
   return { namespace, path, pattern: namespace.path + written, capabilities: REVIEWED.filter(isServed) };
 }
 
-/** The API paths that a user means, the one with the value first. */
-export function targetsOf(router: Router, sent: Located, unknown: Set<string>): readonly [Target, ...Target[]] {
-  const { namespace } = sent;
+/** The API paths of a secret, or of a folder if the name is empty or ends with a slash. The one with values is first. */
+function targetsInStore(router: Router, { namespace }: Located, mount: LiveMount, name: string): Targets {
   const at = (path: string): Target => targetAt(router, { namespace, path });
-  const mount = router.mount(namespace, `${sent.path}/`);
-  if (!mount) unknown.add('Nothing is mounted at the path. The rows show what the policies would allow.');
-  if (router.route(namespace, sent.path)?.path?.unauthenticated)
-    unknown.add('The path is unauthenticated: anybody can use it, whatever the rows say.');
-  const name = sent.path.slice(mount?.prefix.length);
-  const tree = mount?.type.secrets;
-  const isFolder = tree !== undefined && /(^|\/)$/.test(name);
-  if (isFolder || samplePath(name) !== name)
-    unknown.add('Rules for single secrets and subfolders can be missing, such as templated ones. Ask for those paths.');
-  if (!tree) return [at(sent.path)];
-  const secret = isFolder ? `${name}*` : name;
+  const secret = isFolder(name) ? `${name}*` : name;
   const data = secretPlace(ROOT_ACL, { namespace, path: mount.prefix + secret }, 'read', router);
   const item = (path: string): Target => {
     const { capabilities } = at(samplePath(path));
     return { ...at(path), capabilities: capabilities.filter((one) => one !== 'list' && one !== 'scan') };
   };
-  const list = at(mount.prefix + (data ? tree.listPath(name) : name));
-  const folder: Target[] = isFolder ? [{ ...list, capabilities: ['list', 'scan'] }] : [];
-  if (!data) return [at(mount.prefix + secret), ...folder];
-  return [item(data), ...KV_PLACES.map((place) => item(`${mount.prefix}${place}/${secret}`)), ...folder];
+  const listPath = (data && mount.type.secrets?.listPath(name)) ?? name;
+  const list: Target[] = isFolder(name) ? [{ ...at(mount.prefix + listPath), capabilities: ['list', 'scan'] }] : [];
+  if (!data) return [at(mount.prefix + secret), ...list];
+  return [item(data), ...KV_PLACES.map((place) => item(`${mount.prefix}${place}/${secret}`)), ...list];
+}
+
+/**
+ * The API paths that a user means, the one with the value first. As for `run` and for projects, the name of a secret
+ * also means the folder of that name.
+ */
+export function targetsOf(router: Router, sent: Located, unknown: Set<string>): Targets {
+  const { namespace } = sent;
+  const mount = router.mount(namespace, `${sent.path}/`);
+  if (!mount) unknown.add('Nothing is mounted at the path. The rows show what the policies would allow.');
+  if (router.route(namespace, sent.path)?.path?.unauthenticated)
+    unknown.add('The path is unauthenticated: anybody can use it, whatever the rows say.');
+  const name = sent.path.slice(mount?.prefix.length);
+  if (samplePath(name) !== name) unknown.add(INCOMPLETE_FOLDER);
+  if (!mount?.type.secrets) return [targetAt(router, sent)];
+
+  const named = targetsInStore(router, sent, mount, name);
+  const isSecretName =
+    named[0].pattern === namespace.path + mount.prefix + (mount.type.secrets.readPaths(name)[0] ?? '');
+  if (isFolder(name) || isSecretName) unknown.add(INCOMPLETE_FOLDER);
+  if (isFolder(name) || !isSecretName || name.endsWith('*')) return named;
+  const [values, ...related] = targetsInStore(router, sent, mount, `${name}/`);
+  return [...named, { ...values, isFolderOfSecret: true }, ...related];
 }
 
 /** The name of the secret whose value a read of the path returns. */

@@ -92,6 +92,8 @@ export async function who(report: ReportBuilder, path: string): Promise<WhoRepor
   const [reads] = await Promise.all([searchReads(report, targets[0]), addClients(report, homes, targets)]);
   const copies = await copiesOf(report, targets[0]);
   const paths = targets.map((target) => report.relative(target));
-  const data = { path: report.relative(targets[0]), paths, ...report.finish(), synced_copies: copies };
+  const below = asked.find(({ isFolderOfSecret }) => isFolderOfSecret);
+  const folder = below && { folder: report.relative(below).replace(/\*$/, '') };
+  const data = { path: report.relative(targets[0]), ...folder, paths, ...report.finish(), synced_copies: copies };
   return reads ? withLastReads(data, reads) : data;
 }

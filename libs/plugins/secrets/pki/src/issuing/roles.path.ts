@@ -34,8 +34,8 @@ async function save(
     ? sent.key_type === 'rsa'
     : !issuer || issuer.certificate.publicKey.asymmetricKeyType === 'rsa';
   const bounds = {
-    not_after_bound: sent.not_after_bound || roleFields.not_after_bound.default,
-    not_before_bound: sent.not_before_bound || roleFields.not_before_bound.default,
+    not_after_bound: sent.not_after_bound || String(roleFields.not_after_bound.default),
+    not_before_bound: sent.not_before_bound || String(roleFields.not_before_bound.default),
   };
   const role = checkedRole({ ...sent, ...bounds, policy_identifiers: policies }, signsWithRsa);
   roles.put(view, name, role);
