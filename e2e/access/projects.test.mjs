@@ -272,18 +272,6 @@ it('names the pending requests before a deletion', async () => {
   assert.match((await planDeletion(root, project)).warnings.join(), /pending request for \S+shop\/prod/);
 });
 
-it("warns when a role overrides a wider rule's restriction", async () => {
-  await createProject(root, SHOP);
-  await write('identity/mfa/method/totp', { issuer: 'Coffer', method_name: 'phone' });
-  const rules = { mfa: '["read"], mfa_methods = ["phone"]', deny: '["deny"]' };
-  for (const [name, rule] of Object.entries(rules)) {
-    await write(`sys/policies/acl/${name}`, { policy: `path "secret/data/*" { capabilities = ${rule} }` });
-    await write(`auth/userpass/users/${name}`, { password: 'example', token_policies: name });
-    const { warnings } = await add(root, 'reader.prod', `userpass/${name}`);
-    assert.match(warnings.join(), new RegExp(`: ${name} on secret/shop/prod\\.`));
-  }
-});
-
 it('does not know the writers of a folder with a templated rule', async () => {
   await createProject(root, SHOP);
   const policy = 'path "secret/data/shop/prod/{{identity.entity.name}}" { capabilities = ["update"] }';

@@ -38,6 +38,66 @@ beforeAll(async () => {
   }
 });
 
+describe("a member's other policies", () => {
+  const READ = 'capabilities = ["read"]';
+  const WRITE = 'capabilities = ["read", "create", "update"]';
+  let count = 0;
+
+  /** Adds somebody who has this policy, for the requests of one test. */
+  async function asMember<T>(role: string, text: string, work: (env: object) => Promise<T>): Promise<T> {
+    const name = `member-${String(count++)}`;
+    await server.write(`sys/policies/acl/${name}`, { policy: text });
+    const env = await person(name, [name]);
+    await must(`project add -role=${role} shop entity/${name}`);
+    const result = await work(env);
+    await must(`project remove shop entity/${name}`);
+    await server.write(`sys/policies/acl/${name}`, { policy: '# nothing' });
+    return result;
+  }
+
+  const isServed = async (line: string, env: object): Promise<boolean> => (await coffer(line, env)).code === 0;
+
+  it.each([
+    'capabilities = ["deny"]',
+    'capabilities = []',
+    `${READ}\nallowed_client_cidrs = ["192.0.2.0/24"]`,
+    `${READ}\nmfa_methods = ["phone"]`,
+    `${READ}\nmin_wrapping_ttl = 60`,
+    `${READ}\nrequired_parameters = ["version"]`,
+  ])('still restrict the project: %s', async (body) => {
+    for (const path of ['secret/*', 'secret/data/shop/*', 'secret/data/shop/dev']) {
+      const reads = (env: object) => isServed('read secret/data/shop/dev', env);
+      expect([path, await asMember('developer', `path "${path}" {\n${body}\n}`, reads)]).toEqual([path, false]);
+    }
+  });
+
+  it('can exempt the project from their own deny', async () => {
+    const text = `path "secret/*" { capabilities = ["deny"] }\npath "secret/data/shop/*" { ${READ} }`;
+    expect(await asMember('viewer', text, (env) => isServed('read secret/data/shop/dev', env))).toBe(true);
+  });
+
+  it.each([
+    ['developer', READ],
+    ['viewer', WRITE],
+  ])('add up with the role %s: %s', async (role, body) => {
+    const capabilities = await asMember(role, `path "secret/*" { ${body} }`, async (env) => {
+      await must('kv put secret/shop/dev/added A=1', env);
+      return must('token capabilities secret/data/shop/dev/added', env);
+    });
+    expect(capabilities).toMatch(/create.*read.*update/);
+  });
+
+  it("do not lift a protected environment's approval", async () => {
+    await asMember('developer', `path "secret/*" { ${WRITE} }`, (env) => coffer('kv put secret/shop/prod A=own', env));
+    expect(await must('kv get -field=A secret/shop/prod')).not.toContain('own');
+  });
+
+  it("still let an administrator who is an owner change a role's group", async () => {
+    const line = 'write identity/group/name/project.shop.viewer policies=project.shop.viewer';
+    expect(await asMember('owner', `path "identity/*" { ${WRITE} }`, (env) => isServed(line, env))).toBe(true);
+  });
+});
+
 describe('the roles', () => {
   it.each([
     ['read secret/data/shop/dev', 'viewer developer approver owner'],
@@ -116,15 +176,6 @@ describe('members', () => {
   it('get the alias that their login will have, with a warning if the user is missing', async () => {
     expect(await must('project add -role=viewer shop userpass/Bob')).toMatch(
       /userpass\/bob as viewer.*does not exist/s,
-    );
-  });
-
-  it('come with a warning if their role lifts a wider deny', async () => {
-    await server.write('sys/policies/acl/barred', { policy: 'path "secret/*" { capabilities = ["deny"] }' });
-    await person('eve');
-    await server.write('identity/entity/name/eve', { policies: ['barred'] });
-    expect(await must('project add -role=viewer shop entity/eve')).toMatch(
-      /overrides a wider rule.*deny on secret\/shop\/dev/,
     );
   });
 

@@ -6,7 +6,7 @@ import { invalid, rolesOf, settingsName } from './names.ts';
 import type { Role } from './names.ts';
 import { USER_METHODS } from './policies.ts';
 import type { Project } from './project.ts';
-import { checkProtection, restrictionsOf } from './protection.ts';
+import { checkProtection } from './protection.ts';
 import { ProjectError, optionalRequest } from './request.ts';
 import type { SendRequest } from './request.ts';
 import { changeMembers, listMembers, readIdentity, readRoleGroup } from './role-groups.ts';
@@ -34,28 +34,6 @@ const mayBeWorkload = ({ login, found }: Candidate): boolean =>
   [login?.method, ...(found?.aliases ?? []).map((alias) => alias.mount_type)].some(
     (method) => method !== undefined && (method === 'jwt' || !USER_METHODS.includes(method)),
   );
-
-/** A role's rules are more specific than most, so they replace a wider rule with its MFA or `deny`. */
-async function watchRestrictions(
-  send: SendRequest,
-  project: Project,
-  entities: readonly Member[],
-): Promise<() => Promise<readonly string[]>> {
-  const before = new Map<Member, ReadonlySet<string>>();
-  for (const member of entities) before.set(member, await restrictionsOf(send, project, member.id));
-  return async () => {
-    const warnings: string[] = [];
-    for (const [{ id, name }, restrictions] of before) {
-      const after = restrictions.size > 0 ? await restrictionsOf(send, project, id) : restrictions;
-      const lost = [...restrictions].filter((each) => !after.has(each)).join(', ');
-      if (lost)
-        warnings.push(
-          `The role overrides a wider rule of ${name}: ${lost}. To keep that, repeat it for the project's paths.`,
-        );
-    }
-    return warnings;
-  };
-}
 
 /** Checks all names before it writes. @throws ProjectError */
 export async function addMembers(
@@ -85,14 +63,13 @@ export async function addMembers(
     const add: Member[] = [];
     for (const each of added.values()) add.push({ ...each, role, id: (await ensureIdentity(send, each)).id });
     const entities = add.filter(({ type }) => type === 'entity');
-    const overridden = await watchRestrictions(send, project, entities);
     await changeMembers(send, project, role, { add });
     const protection = await checkProtection(
       send,
       project,
       entities.map(({ id }) => id),
     );
-    warnings.push(...(await overridden()), ...protection.warnings);
+    warnings.push(...protection.warnings);
     warnings.push(...(await repositoryWarnings(send, protection.groupMembers, connections)));
   }
   return { changed: [...added.values()].map(({ name }) => ({ name, role })), warnings };

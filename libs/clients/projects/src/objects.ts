@@ -37,7 +37,7 @@ export const writeStep = (
   request: { method: 'POST', path, body, ifMatch: found.etag },
 });
 
-/** For an administrator who is also a member, the project's exact rules on group names hide their wider rule. */
+/** In Vault, a member's exact rules on the names of the project's groups hide an administrator's wider rule. */
 export const groupIdPath = ({ id }: Pick<Group, 'id'>): string => `identity/group/id/${id}`;
 
 async function planPolicy(send: SendRequest, { name, isOwned, force }: Target, rules: string): Promise<Partial<Plan>> {

@@ -26,14 +26,9 @@ interface Protection extends Record<'warnings' | 'unknown', readonly string[]> {
 }
 
 const NAMES_MAX = 10;
-const RESTRICTIONS = ['deny', 'mfa', 'approval', 'cidr', 'wrapping', 'parameters'];
 
-const ask = async (
-  send: SendRequest,
-  route: 'who' | 'of',
-  query: Record<string, string>,
-): Promise<Report | undefined> =>
-  (await optionalRequest<Report>(send, { method: 'GET', path: `sys/access/${route}`, query }))?.data;
+const whoCanAccess = async (send: SendRequest, path: string): Promise<Report | undefined> =>
+  (await optionalRequest<Report>(send, { method: 'GET', path: 'sys/access/who', query: { path } }))?.data;
 
 const writesAlone = ({ capabilities, conditions }: AccessRow): boolean =>
   WRITES.some(
@@ -53,7 +48,7 @@ export async function checkProtection(
   const groupMembers = new Set<string>();
   for (const environment of project.environments.filter(({ isProtected }) => isProtected)) {
     const path = environmentPath(project, environment.name);
-    const report = await ask(send, 'who', { path });
+    const report = await whoCanAccess(send, path);
     if (!report?.folder || report.unknown.some((text) => /within the folder|Your policies hide/.test(text)))
       unknown.push(`who can change ${path} without approval`);
     const rows = report?.rows ?? [];
@@ -65,22 +60,4 @@ export async function checkProtection(
       warnings.push(`${path} can be changed without approval by: ${writers.slice(0, NAMES_MAX).join(', ')}${more}.`);
   }
   return { warnings, unknown, groupMembers: [...groupMembers] };
-}
-
-/** Such as `mfa on secret/shop/prod`, for each environment that the entity may use or is denied. */
-export async function restrictionsOf(
-  send: SendRequest,
-  project: Project,
-  entityId: string,
-): Promise<ReadonlySet<string>> {
-  const found = new Set<string>();
-  for (const { name } of project.environments) {
-    const report = await ask(send, 'of', { name: entityId, path: `${project.mount}data/${project.name}/${name}` });
-    if (!report) break;
-    // A row also says `deny` where no rule matches.
-    for (const { capabilities, conditions } of report.rows.filter(({ grants }) => grants.length > 0))
-      for (const type of [...capabilities, ...conditions.map((each) => each.type)])
-        if (RESTRICTIONS.includes(type)) found.add(`${type} on ${environmentPath(project, name)}`);
-  }
-  return found;
 }

@@ -4,7 +4,8 @@ import { foldName, foldPath } from '@coffer/sdk';
 import type { Fields, FoldedPlaces, NamespaceRef, Operation } from '@coffer/sdk';
 import { isDeniedByOtherPath, isGrant } from '@coffer/core-authorizer';
 import { AddressKeys, ruleAt } from './client-address.ts';
-import { restrictedBy } from './combine.ts';
+import { restrictedBy, usable } from './combine.ts';
+import { decideWithProjectGrants } from './project-grants.ts';
 import { ruleBytes } from './rule-bytes.ts';
 import { UNRESTRICTED, decideByRules, isFinal, restrictionsOf } from './rule-decision.ts';
 import { RuleTable } from './rule-table.ts';
@@ -76,6 +77,9 @@ export class CompiledAcl implements Acl {
   readonly #base: CompiledAcl | undefined;
   /** With the rules that have an unusable template value, which its own tables omit. Each must allow a request too. */
   readonly #variants: readonly CompiledAcl[];
+  readonly #hasProjectGrants: boolean;
+  /** The same rules without those grants, once a decision has needed them. */
+  #ordinary: CompiledAcl | undefined;
   readonly #clock: Clock;
   readonly #router: NameRouter;
   readonly #address: string | undefined;
@@ -109,6 +113,9 @@ export class CompiledAcl implements Acl {
     this.#own = policies;
     this.#base = base;
     this.#variants = variantsOf(policies).map((variant) => new CompiledAcl(variant, clock, router, address, base));
+    this.#hasProjectGrants =
+      (base !== undefined && base.#hasProjectGrants) ||
+      policies.some(({ rules }) => rules.some(({ isProjectGrant }) => isProjectGrant));
     this.#clock = clock;
     this.#router = router;
     this.#address = address;
@@ -133,7 +140,7 @@ export class CompiledAcl implements Acl {
     let sum = EMPTY_BYTES + this.#tableBytes + (this.#tableBytes + ofBase) * this.#folded.size;
     for (const there of this.#elsewhere.values()) sum += there.bytes + ofBase;
     for (const variant of this.#variants) sum += variant.bytes;
-    return sum;
+    return sum + (this.#ordinary?.bytes ?? 0);
   }
 
   /** When time alone may first change what is decided, in milliseconds since 1970. */
@@ -240,10 +247,24 @@ export class CompiledAcl implements Acl {
     return [this, ...this.#variants].flatMap((acl) => permissionsOf(acl.deciding(namespace, path, operation)));
   }
 
+  #withoutProjectGrants(): CompiledAcl {
+    if (!this.#hasProjectGrants) return this;
+    if (this.#ordinary) return this.#ordinary;
+    const own = this.#own.map((policy) => ({ ...policy, rules: policy.rules.filter((rule) => !rule.isProjectGrant) }));
+    const base = this.#base && this.#base.#withoutProjectGrants();
+    this.#ordinary = new CompiledAcl(own, this.#clock, this.#router, this.#address, base);
+    return this.#ordinary;
+  }
+
   decide(access: Access): Decision {
+    if (!this.#hasProjectGrants) return this.#decideByAll(access);
+    return decideWithProjectGrants({ decide: (one) => this.#decideByAll(one) }, this.#withoutProjectGrants(), access);
+  }
+
+  #decideByAll(access: Access): Decision {
     const decision = access.withFolder ? this.#decideWithFolder(access) : this.#decide(access);
     if (this.#variants.length === 0) return decision;
-    const others = this.#variants.map((variant) => variant.decide(access));
+    const others = this.#variants.map((variant) => variant.#decideByAll(access));
     return strictest(decision, others, access);
   }
 
@@ -294,11 +315,17 @@ export class CompiledAcl implements Acl {
   }
 
   capabilities(namespace: NamespaceRef, asked: string): readonly Capability[] {
+    const byAll = this.#capabilitiesByAll(namespace, asked);
+    if (!this.#hasProjectGrants) return byAll;
+    return usable(this, namespace, asked, [...byAll, ...this.#withoutProjectGrants().capabilities(namespace, asked)]);
+  }
+
+  #capabilitiesByAll(namespace: NamespaceRef, asked: string): readonly Capability[] {
     this.#refresh();
     const [path, table] = this.#spelled(namespace, asked.startsWith('/') ? asked.slice(1) : asked);
     const permission = table.find(path, true, this.#router.isLegacy);
     if (!permission || permission.denied) return ['deny'];
-    const others = this.#variants.map((variant) => variant.capabilities(namespace, asked));
+    const others = this.#variants.map((variant) => variant.#capabilitiesByAll(namespace, asked));
     const granted = [...permission.capabilities].filter((one) => others.every((other) => other.includes(one)));
     const usable = granted.filter((one) => !isDeniedByOtherPath(this, { namespace, path: asked }, one));
     return usable.length > 0 ? usable.sort() : ['deny'];

@@ -3,6 +3,7 @@ import type { StoredPolicy } from '@coffer/core-api';
 import { DEFAULT_POLICY, RESPONSE_WRAPPING_POLICY } from './built-in-policies.ts';
 import { parseStoredPolicy } from './parse-policy.ts';
 import type { ParsedPolicy } from './parse-policy.ts';
+import { withProjectGrants } from './project-grants.ts';
 import { DENY } from './rule.ts';
 import type { PathRule } from './rule.ts';
 import { isTemplated } from './templates.ts';
@@ -45,7 +46,7 @@ let readings = 0;
 
 export function load(stored: StoredPolicy): LoadedPolicy {
   const written = parseStoredPolicy(stored.name, stored.text);
-  const rules = stored.supportsMfa ? written.rules : written.rules.map(denyIfMfa);
+  const rules = withProjectGrants(stored, stored.supportsMfa ? written.rules : written.rules.map(denyIfMfa));
   const parsed = { ...written, rules: stored.allowsListItems ? rules : rules.map(withWholeLists) };
   return Object.freeze({
     reading: ++readings,

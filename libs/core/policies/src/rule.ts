@@ -39,6 +39,8 @@ export interface PathRule {
   readonly mfaMethods?: readonly string[];
   /** What the rule says that is not enforced as written, and what happens instead. */
   readonly warnings?: readonly string[];
+  /** It only adds access: see `decideWithProjectGrants`. */
+  readonly isProjectGrant?: true;
   /** Where the policy says it. */
   readonly line?: number;
 }
