@@ -1,4 +1,6 @@
 /* Whatever a token creates can do no more than the token, unless a token role or `sudo` delegates it. */
+import { jest } from '@jest/globals';
+import { systemClock } from '@coffer/kernel';
 import { SeededRandom } from '@coffer/testing';
 import { TestServer } from './test-server.fixture.ts';
 import type { Call } from './test-server.fixture.ts';
@@ -181,4 +183,22 @@ describe('a creator with a deny', () => {
 it.each([1, 2])('lets no token with %d uses create one', async (uses) => {
   const { auth } = await server.write('auth/token/create', { policies: ['wide'], num_uses: uses });
   await expect(create(auth.client_token, 'auth/token/create-orphan', {})).rejects.toThrow('restricted use token');
+});
+
+it("counts an OIDC client's max_age from the login, and not from a child's creation", async () => {
+  const redirect = 'https://app.example.com/callback';
+  await server.write('identity/oidc/client/app', { redirect_uris: [redirect], assignments: ['allow_all'] });
+  const { client_id } = (await server.must({ path: 'identity/oidc/client/app' })).data;
+  const { token } = await logIn('', 'stale', [], rule('other', ['read']));
+  const nowMs = systemClock.nowMs.bind(systemClock);
+  const later = jest.spyOn(systemClock, 'nowMs').mockImplementation(() => nowMs() + 20_000);
+  const child = await create(token, 'auth/token/create', {});
+  const authorize = async (maxAge: number): Promise<string> => {
+    const body = { client_id, redirect_uri: redirect, scope: 'openid', response_type: 'code', max_age: maxAge };
+    const path = 'identity/oidc/provider/default/authorize';
+    return (await server.call({ method: 'POST', path, body, token: child })).text;
+  };
+  const replies = [await authorize(10), await authorize(600)];
+  later.mockRestore();
+  expect(replies).toEqual([expect.stringContaining('max_age_violation'), expect.stringContaining('"code"')]);
 });

@@ -30,12 +30,12 @@ export const identity = definePart({
   dependents: (_, search) => aliasDependents(search),
   conditions: [duplicateEntities],
   paths: issuerProfilePaths,
-  mount: (service, { policies, router, apiAddress }) => ({
+  mount: (service, { policies, router, tokens, apiAddress }) => ({
     table: 'secret',
     path: 'identity/',
     type: 'identity',
     description: 'identity store',
-    engine: createIdentityEngine({ service, policies, router, apiAddress }),
+    engine: createIdentityEngine({ service, policies, router, tokens, apiAddress }),
     // Access tokens of the OIDC provider come as clients' tokens do.
     seesToken: true,
     tuning: { passthroughRequestHeaders: ['Authorization'] },

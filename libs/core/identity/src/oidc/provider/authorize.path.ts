@@ -8,6 +8,7 @@ import { entityOfToken } from '../../entities.ts';
 import { markGone } from '../../gone.ts';
 import { transactionOf } from '../../identity-paths.ts';
 import type { IdentityPathDeps } from '../../identity-paths.ts';
+import { loginMsOf } from './login-time.ts';
 import { checkClient, checkProvider } from './check-client.ts';
 import { ProtocolRefusal, answerProtocol } from './protocol-answer.ts';
 import { OPENID, grants, isAssigned } from './records.ts';
@@ -83,10 +84,15 @@ export function challengeOf(sent: Omit<Sent, 'max_age'>, client: OidcClient): Pi
 }
 
 /** When the user logged in, where the client wants that to be recent. @throws ProtocolRefusal */
-function authTimeOf({ max_age: maxAge }: Sent, context: RequestContext): Pick<Grant, 'authTimeSeconds'> {
+async function authTimeOf(
+  deps: IdentityPathDeps,
+  { max_age: maxAge }: Sent,
+  context: RequestContext,
+): Promise<Pick<Grant, 'authTimeSeconds'>> {
   if (maxAge === undefined) return {};
   if (maxAge < 1) throw new ProtocolRefusal('invalid_request', 'max_age must be greater than zero');
-  const authTimeSeconds = Math.floor((coreContext(context).token?.createdMs ?? 0) / 1000);
+  const loginMs = await loginMsOf(deps.tokens(), coreContext(context).token);
+  const authTimeSeconds = Math.floor((loginMs ?? 0) / 1000);
   if (context.nowMs / 1000 - authTimeSeconds > maxAge)
     throw new ProtocolRefusal('max_age_violation', 'active re-authentication is required by max_age');
   return { authTimeSeconds };
@@ -117,7 +123,7 @@ async function authorize(
     scopes,
     nonce: sent.nonce,
     ...challengeOf(sent, client),
-    ...authTimeOf(sent, context),
+    ...(await authTimeOf(deps, sent, context)),
     expiresMs: context.nowMs + CODE_MS,
   };
   const code = deps.service().newClientId();
