@@ -15,6 +15,7 @@ const POLICIES = {
     path "secret/data/prod" { capabilities = ["patch"], ${held('patch')} }
     path "secret/metadata/prod" { capabilities = ["read"] }
     path "sys/policies/acl/*" { capabilities = ["update"], ${held('update')} }
+    path "auth/token/create/deploy" { capabilities = ["update"], ${held('update')} }
     path "old/*" { capabilities = ["read"], ${held('read')} }
     path "secret/data/bank" { capabilities = ["read"], ${held('read')} }`,
   bob: `path "sys/control-group/authorize" { capabilities = ["update"] }
@@ -175,6 +176,19 @@ it('shows the diff of a policy, and who gains access', async () => {
   await see(bob.getByRole('deletion'), 'secret/data/app');
   await see(bob, 'Who gains access');
   await picture(bob, 'approval-policy');
+});
+
+it('shows the policies and the lifetime of a requested token', async () => {
+  const role = { allowed_policies: 'production', renewable: false, token_explicit_max_ttl: '30m' };
+  await write('team/auth/token/roles/deploy', role);
+  const accessor = await request('token', 'create', '-reason=Release', '-role=deploy');
+  const { stdout } = await cli('bob', 'approval', 'show', accessor);
+  assert.match(stdout, /Policies +default, production\n[^]*Maximum lifetime +30m0s\nRenewable +false/);
+  const bob = await inboxOf('bob');
+  await bob.getByRole('row', { name: 'Release' }).getByRole('link').click();
+  await see(bob, 'default, production');
+  await see(bob, '30 minutes');
+  await picture(bob, 'approval-token');
 });
 
 it('requests an outdated patch again, and records its approval with the version', async () => {
