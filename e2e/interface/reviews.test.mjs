@@ -187,7 +187,7 @@ it('shows the policies and the lifetime of a requested token', async () => {
   const bob = await inboxOf('bob');
   await bob.getByRole('row', { name: 'Release' }).getByRole('link').click();
   await see(bob, 'default, production');
-  await see(bob, '30 minutes');
+  await see(bob, '30 min');
   await picture(bob, 'approval-token');
 });
 

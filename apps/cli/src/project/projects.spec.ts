@@ -39,12 +39,13 @@ beforeAll(async () => {
 });
 
 describe("a member's other policies", () => {
+  type Env = Awaited<ReturnType<typeof person>>;
   const READ = 'capabilities = ["read"]';
   const WRITE = 'capabilities = ["read", "create", "update"]';
   let count = 0;
 
   /** Adds somebody who has this policy, for the requests of one test. */
-  async function asMember<T>(role: string, text: string, work: (env: object) => Promise<T>): Promise<T> {
+  async function asMember<T>(role: string, text: string, work: (env: Env) => Promise<T>): Promise<T> {
     const name = `member-${String(count++)}`;
     await server.write(`sys/policies/acl/${name}`, { policy: text });
     const env = await person(name, [name]);
@@ -55,7 +56,7 @@ describe("a member's other policies", () => {
     return result;
   }
 
-  const isServed = async (line: string, env: object): Promise<boolean> => (await coffer(line, env)).code === 0;
+  const isServed = async (line: string, env: Env): Promise<boolean> => (await coffer(line, env)).code === 0;
 
   it.each([
     'capabilities = ["deny"]',
@@ -66,7 +67,7 @@ describe("a member's other policies", () => {
     `${READ}\nrequired_parameters = ["version"]`,
   ])('still restrict the project: %s', async (body) => {
     for (const path of ['secret/*', 'secret/data/shop/*', 'secret/data/shop/dev']) {
-      const reads = (env: object) => isServed('read secret/data/shop/dev', env);
+      const reads = (env: Env) => isServed('read secret/data/shop/dev', env);
       expect([path, await asMember('developer', `path "${path}" {\n${body}\n}`, reads)]).toEqual([path, false]);
     }
   });
