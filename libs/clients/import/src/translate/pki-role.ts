@@ -39,6 +39,8 @@ export function pkiRole(old: Readonly<Record<string, unknown>>): Readonly<Record
   const fields: [string, unknown][] = [];
   for (const [name, value] of Object.entries(old)) {
     if (value === null || OLDER.has(name) || name === HIDDEN) continue;
+    // OpenBao stores its default in every role, and that default lets a request exceed max_ttl.
+    if (name === 'not_after_bound' && (value === 'permit' || value === '')) continue;
     if (name in DURATIONS) fields.push([DURATIONS[name] ?? name, secondsOf(value)]);
     else if (name === 'allowed_ip_sans_cidr') fields.push([name, (value as readonly Block[]).map(cidrOf)]);
     else fields.push([RENAMED[name] ?? name, isRawJson(value) ? Number(value.rawJSON) : value]);

@@ -20,7 +20,7 @@ import { trustedNames } from '../names/subject.ts';
 import type { Subject } from '../names/subject.ts';
 import { urlExtensions, urlsFor } from '../issuers/urls.ts';
 import { usageExtensions } from './usages.ts';
-import type { Validity } from './validity.ts';
+import type { TimeRules, Validity } from './validity.ts';
 import {
   EMPTY_NAME_BYTES,
   OTHER_NAMES_ID,
@@ -31,7 +31,7 @@ import {
 
 /** What a certificate is to say, but for its times and its number. */
 export interface Wanted {
-  readonly role: Role;
+  readonly role: Role & TimeRules;
   readonly issuer: FoundIssuer & { readonly key: Key };
   readonly subject: Uint8Array;
   /** SubjectPublicKeyInfo. */
@@ -80,7 +80,7 @@ export function wantedFor(
  * @param others SANs that are added to those of the request
  */
 export function wantedVerbatim(
-  role: Role,
+  role: Wanted['role'],
   usages: Parameters<typeof usageExtensions>[0],
   issuer: Wanted['issuer'],
   sent: CertificateRequest,

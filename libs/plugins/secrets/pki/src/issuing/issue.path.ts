@@ -292,7 +292,7 @@ export const issuePaths = (['', 'issuer/:issuer_ref/'] as const).flatMap((place)
 ]);
 
 /** Of a role only times count where a request is signed as it is. */
-const timesOf = (role: Role | undefined): Partial<Role> =>
+const timesOf = (role: Role | undefined): Partial<Wanted['role']> =>
   role
     ? {
         ttl: role.ttl,
@@ -303,5 +303,6 @@ const timesOf = (role: Role | undefined): Partial<Role> =>
         not_before_duration: role.not_before_duration,
         not_before_bound: role.not_before_bound,
         not_after_bound: role.not_after_bound,
+        latestEnd: role.not_after,
       }
     : {};

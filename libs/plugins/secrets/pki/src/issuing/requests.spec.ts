@@ -104,10 +104,29 @@ describe('a request that is signed as it is', () => {
     });
   });
 
-  it('ends within the bounds of its role', async () => {
-    await ask('roles/r', { max_ttl: '1h', not_after_bound: 'ttl-limited' });
-    const not_after = new Date(authority.engine.clock.nowMs() + 86_400_000).toISOString();
-    await expect(ask('sign-verbatim/r', { csr: csrOf('/CN=a'), not_after })).rejects.toThrow('this role allows');
+  const inHours = (hours: number): string => new Date(authority.engine.clock.nowMs() + hours * 3_600_000).toISOString();
+
+  it.each(['issue', 'sign', 'sign-verbatim'].flatMap((path) => [`${path}/r`, `issuer/default/${path}/r`]))(
+    'ends within the max_ttl of its role at %s',
+    async (path) => {
+      await ask('roles/r', { max_ttl: '1h', allow_any_name: true, key_type: 'any' });
+      const key = path.includes('issue/') ? { common_name: 'a', key_type: 'ec' } : { csr: csrOf('/CN=a') };
+      await expect(ask(path, { ...key, not_after: inHours(24) })).rejects.toThrow("the role's max_ttl");
+    },
+  );
+
+  it("ends within the mount's maximum without a role", async () => {
+    const sent = { csr: csrOf('/CN=a'), not_after: inHours(24 * 365) };
+    await expect(ask('sign-verbatim', sent)).rejects.toThrow("the mount's max_lease_ttl");
+  });
+
+  it("ends no later than its role's own not_after", async () => {
+    await ask('roles/r', { not_after: inHours(2) });
+    const csr = csrOf('/CN=a');
+    const endOf = async (sent: object) => (await ask('sign-verbatim/r', { csr, ...sent })).expiration;
+    expect(await endOf({ ttl: '24h' })).toBe(Math.floor(Date.parse(inHours(2)) / 1000));
+    expect(await endOf({ ttl: '1h' })).toBe(Math.floor(Date.parse(inHours(1)) / 1000));
+    await expect(endOf({ not_after: inHours(3) })).rejects.toThrow('this role allows');
   });
 });
 

@@ -1,6 +1,6 @@
-import { parseIsoTime } from '@coffer/kernel';
+import { onceForEach, parseIsoTime, whenReady } from '@coffer/kernel';
 import { badRequest, collection, field, parseCidr } from '@coffer/sdk';
-import type { FieldValues } from '@coffer/sdk';
+import type { Collection, FieldValues } from '@coffer/sdk';
 import { der } from '@coffer/x509';
 import { checkHashBits, checkedBits } from '../issuers/keys.ts';
 import { otherName } from '../names/other-name.ts';
@@ -92,10 +92,8 @@ export const roleFields = {
   not_before_duration: field.duration('How far to backdate the start of validity.', { default: 30 }),
   not_after: field.string('Fixed expiry time in RFC 3339 format.', { default: '' }),
   not_after_bound: field.string(
-    'Whether requests may set not_after: permit, forbid, ttl-limited, or the latest allowed time.',
-    {
-      default: 'permit',
-    },
+    'Which not_after requests may set: ttl-limited (within max_ttl), permit (any), forbid, or a time (within max_ttl, and no later).',
+    { default: 'ttl-limited' },
   ),
 };
 
@@ -106,7 +104,26 @@ export const ANY_ROLE = Object.fromEntries(
   Object.entries(roleFields).map(([name, { default: value }]) => [name, value]),
 ) as Role;
 
-export const roles = collection<Role>('role/');
+interface StoredRole extends Role {
+  /** Releases up to 0.6 stored `not_after_bound=permit` as their default, so it counts only together with this. */
+  readonly isPermitChosen?: true;
+}
+
+const storedRoles = collection<StoredRole>('role/');
+
+const fromStored = onceForEach(({ isPermitChosen, ...role }: StoredRole): Role => {
+  const isFormerDefault = role.not_after_bound === 'permit' && !isPermitChosen;
+  return Object.freeze(isFormerDefault ? { ...role, not_after_bound: 'ttl-limited' } : role);
+});
+
+const toStored = (role: Role): StoredRole =>
+  role.not_after_bound === 'permit' ? { ...role, isPermitChosen: true } : role;
+
+export const roles: Collection<Role> = {
+  ...storedRoles,
+  get: (view, name) => whenReady(storedRoles.get(view, name), (stored) => stored && fromStored(stored)),
+  put: (view, name, role) => storedRoles.put(view, name, toStored(role)),
+};
 
 /** @throws RequestError */
 export function checkUsageIds(oids: readonly string[]): void {

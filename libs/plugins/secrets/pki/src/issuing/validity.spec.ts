@@ -31,13 +31,43 @@ describe('the times of certificates', () => {
     await expect(issue(role, { ttl: '2h' })).rejects.toThrow('Either ttl or not_after');
   });
 
-  it.each([
-    ['ttl-limited', 0.5, 3],
-    ['a latest end', 5, 7],
-  ])('end within what the role allows by %s', async (bound, within, beyond) => {
-    const role = { not_after_bound: bound === 'ttl-limited' ? bound : at(6) };
-    expect(time((await issue(role, { not_after: at(within) })).validTo)).toBe(at(within));
-    await expect(issue(role, { not_after: at(beyond) })).rejects.toThrow('this role allows');
+  it('may end as late as a ttl could, and no later', async () => {
+    expect(time((await issue({}, { not_after: at(2) })).validTo)).toBe(at(2));
+    await expect(issue({}, { not_after: at(2.01) })).rejects.toThrow(/^not_after: .*max_ttl.*not_after_bound=permit/);
+  });
+
+  it("end within the mount's maximum if the role has none", async () => {
+    await engine.update('issuer/default', { leaf_not_after_behavior: 'permit' });
+    const hours = engine.mount.system.maxLeaseTtlSeconds() / 3600;
+    expect(time((await issue({ max_ttl: 0 }, { not_after: at(hours) })).validTo)).toBe(at(hours));
+    await expect(issue({ max_ttl: 0 }, { not_after: at(hours + 1) })).rejects.toThrow("the mount's max_lease_ttl");
+  });
+
+  it('end within both max_ttl and a latest end', async () => {
+    await expect(issue({ not_after_bound: at(6) }, { not_after: at(5) })).rejects.toThrow('max_ttl');
+    await expect(issue({ not_after_bound: at(1.5) }, { not_after: at(2) })).rejects.toThrow('this role allows');
+  });
+
+  it('may end later with not_after_bound=permit, which a patch of another field keeps', async () => {
+    expect(time((await issue({ not_after_bound: 'permit' }, { not_after: at(90) })).validTo)).toBe(at(90));
+    const patched = await engine.patch('roles/r', { ttl: '30m' });
+    expect(patched?.data).toMatchObject({ not_after_bound: 'permit' });
+    expect((await engine.read('roles/r'))?.data).toEqual(patched?.data);
+    await engine.patch('roles/r', { not_after_bound: 'ttl-limited' });
+    await expect(engine.update('issue/r', { common_name: 'a.example', not_after: at(90) })).rejects.toThrow('max_ttl');
+  });
+
+  it('end within max_ttl in a role that was stored when permit was the default', async () => {
+    await issue({}, {});
+    const role = (await engine.read('roles/r'))?.data;
+    await engine.mount.transact((view) => view.putJson('role/r', { ...role, not_after_bound: 'permit' }));
+    const issueLate = () => engine.update('issue/r', { common_name: 'a.example', not_after: at(90) });
+    expect((await engine.read('roles/r'))?.data).toEqual({ ...role, not_after_bound: 'ttl-limited' });
+    await expect(issueLate()).rejects.toThrow('max_ttl');
+    await engine.patch('roles/r', { ttl: '30m' });
+    await expect(issueLate()).rejects.toThrow('max_ttl');
+    await engine.patch('roles/r', { not_after_bound: 'permit' });
+    expect((await issueLate())?.data?.expiration).toBe(Date.parse(at(90)) / 1000);
   });
 
   it('may lack their zone in a role that an earlier version stored', async () => {

@@ -23,6 +23,8 @@ export interface TimeRules {
   readonly not_after: string;
   readonly not_before_bound: string;
   readonly not_after_bound: string;
+  /** The role's `not_after`, where it is only a limit: `sign-verbatim` lets the request choose an earlier end. */
+  readonly latestEnd?: string;
 }
 
 /** @param field that the text came in. @returns wall-clock milliseconds. @throws RequestError */
@@ -36,8 +38,7 @@ export function timeOf(field: string, text: string): number {
 }
 
 /** Roles from before may have a time without its zone: that is UTC on every node. @throws RequestError */
-const roleTime = (rules: TimeRules, field: 'not_before' | 'not_after' | 'not_after_bound'): number =>
-  parseIsoTime(`${rules[field]}Z`) ?? timeOf(field, rules[field]);
+const roleTime = (field: string, stored: string): number => parseIsoTime(`${stored}Z`) ?? timeOf(field, stored);
 
 /** So that clocks may differ a little, also where a role says 0. */
 const EARLIER_SECONDS = 30;
@@ -45,7 +46,7 @@ const EARLIER_SECONDS = 30;
 /** Where the role says nothing, the caller may, as far as the role lets it. @throws RequestError */
 function beginOf(rules: TimeRules, sent: TimeWish, nowMs: number): number {
   const usualMs = nowMs - (rules.not_before_duration || EARLIER_SECONDS) * 1000;
-  if (rules.not_before) return roleTime(rules, 'not_before');
+  if (rules.not_before) return roleTime('not_before', rules.not_before);
   if (!sent.not_before) return usualMs;
   if (rules.not_before_bound === 'forbid') throw badRequest('not_before is not allowed by this role');
   const wantedMs = timeOf('not_before', sent.not_before);
@@ -54,31 +55,38 @@ function beginOf(rules: TimeRules, sent: TimeWish, nowMs: number): number {
   return wantedMs;
 }
 
+const text = (ms: number): string => new Date(ms).toISOString();
+
 /**
  * The end that role or caller name; undefined where neither does.
  *
+ * @param maxTtlEndMs the latest end that a `ttl` could ask for
  * @throws RequestError
  */
-function namedEnd(rules: TimeRules, sent: TimeWish, latestMs: number): number | undefined {
+function namedEnd(rules: TimeRules, sent: TimeWish, maxTtlEndMs: number): number | undefined {
   const end = rules.not_after || sent.not_after;
   if (!end) return undefined;
   if (sent.ttl)
     throw badRequest('Either ttl or not_after should be provided. Both should not be provided in the same request.');
-  if (rules.not_after) return roleTime(rules, 'not_after');
+  if (rules.not_after) return roleTime('not_after', rules.not_after);
   const endMs = timeOf('not_after', end);
   if (rules.not_after_bound === 'forbid') throw badRequest('not_after is not allowed by this role');
-  if (rules.not_after_bound === 'ttl-limited' && endMs > latestMs)
-    throw badRequest(`not_after: this role allows no time after ${new Date(latestMs).toISOString()}`);
+  if (rules.not_after_bound !== 'permit' && endMs > maxTtlEndMs) {
+    const limit = rules.max_ttl > 0 ? "the role's max_ttl" : "the mount's max_lease_ttl";
+    throw badRequest(
+      `not_after: ${limit} allows no time after ${text(maxTtlEndMs)}. Request an earlier time, raise that limit, or use a role with not_after_bound=permit`,
+    );
+  }
   return endMs;
 }
 
 export const BEFORE_BOUNDS = ['permit', 'forbid', 'duration'];
-/** Other values of `not_after_bound` are the latest end that a role allows. */
+/** Any other value of `not_after_bound` is a time: the latest end that a role allows, on top of `ttl-limited`. */
 export const AFTER_BOUNDS = ['permit', 'forbid', 'ttl-limited'];
 
 /**
  * How long a certificate lives: as the caller says, else the role, else the mount. A `ttl` is cut to what role and
- * mount allow.
+ * mount allow, and a `not_after` beyond that is rejected.
  *
  * @param warn told where it is shorter than the caller wants
  * @throws RequestError
@@ -93,15 +101,17 @@ export function validityFor(
   const notBeforeMs = beginOf(rules, sent, nowMs);
   const maxSeconds = rules.max_ttl || mount.system.maxLeaseTtlSeconds();
   const wanted = sent.ttl || rules.ttl || mount.system.defaultLeaseTtlSeconds();
+  const latestMs = rules.latestEnd ? roleTime('not_after', rules.latestEnd) : Infinity;
   const byTtlMs = nowMs + Math.min(wanted, maxSeconds) * 1000;
-  const named = namedEnd(rules, sent, byTtlMs);
-  const notAfterMs = named ?? byTtlMs;
-  const text = (ms: number): string => new Date(ms).toISOString();
+  const named = namedEnd(rules, sent, nowMs + maxSeconds * 1000);
+  const notAfterMs = named ?? Math.min(byTtlMs, latestMs);
+  if (notAfterMs > latestMs)
+    throw badRequest(`not_after: this role allows no time after ${text(latestMs)}, which is its own not_after`);
   if (notAfterMs <= notBeforeMs)
     throw badRequest(
       `not_after: the certificate would expire at ${text(notAfterMs)}, before it becomes valid at ${text(notBeforeMs)}`,
     );
-  if (!AFTER_BOUNDS.includes(rules.not_after_bound) && notAfterMs > roleTime(rules, 'not_after_bound'))
+  if (!AFTER_BOUNDS.includes(rules.not_after_bound) && notAfterMs > roleTime('not_after_bound', rules.not_after_bound))
     throw badRequest(`the certificate would expire at ${text(notAfterMs)}: this role allows ${rules.not_after_bound}`);
   if (named === undefined && wanted > maxSeconds)
     warn(`TTL "${String(wanted)}s" is longer than permitted maxTTL "${String(maxSeconds)}s", so maxTTL is being used`);
@@ -112,7 +122,6 @@ export function validityFor(
 export function withinIssuer(validity: Validity, { issuer, certificate }: FoundIssuer, nowMs: number): Validity {
   const { notAfterMs: end } = certificate;
   if (validity.notAfterMs <= end || issuer.leafNotAfterBehavior === 'permit') return validity;
-  const text = (ms: number): string => new Date(ms).toISOString();
   if (issuer.leafNotAfterBehavior === 'truncate') {
     if (end <= nowMs) throw badRequest(`cannot satisfy request, as the issuer's NotAfter ${text(end)} is in the past`);
     if (end <= validity.notBeforeMs)
