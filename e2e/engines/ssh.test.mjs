@@ -185,6 +185,25 @@ describe('a host that trusts the ssh engine', () => {
     assert.match(login(sign('valid_principals=somebody')).stderr, /Permission denied/);
   });
 
+  it("runs the role's command, whatever options the request adds, unless the role lets it be overridden", async () => {
+    const role = {
+      key_type: 'ca',
+      allow_user_certificates: true,
+      allowed_users: user,
+      default_user: user,
+      default_critical_options: { 'force-command': 'echo forced' },
+    };
+    const public_key = readFileSync(at('user.pub'), 'utf8');
+    const loginWith = async (critical_options) =>
+      login((await must(server, 'POST', 'ssh/sign/forced', { public_key, critical_options })).data.signed_key);
+    await must(server, 'POST', 'ssh/roles/forced', role);
+    assert.equal((await loginWith({ 'source-address': '127.0.0.1/32' })).stdout, 'forced\n');
+    assert.match((await loginWith({ 'source-address': '10.0.0.0/8' })).stderr, /Permission denied/);
+    await assert.rejects(loginWith({ 'force-command': 'echo mine' }), /allowed_critical_options/);
+    await must(server, 'POST', 'ssh/roles/forced', { ...role, allowed_critical_options: 'force-command' });
+    assert.equal((await loginWith({ 'force-command': 'echo mine' })).stdout, 'mine\n');
+  });
+
   it('refuses one whose time is over', async () => {
     const certificate = sign('ttl=1s');
     await pause(2500);

@@ -24,8 +24,11 @@ export const caFields = {
   ttl: field.duration("Default TTL of certificates; 0 for the mount's default.", { default: 0 }),
   max_ttl: field.duration("Maximum TTL of certificates; 0 for the mount's maximum.", { default: 0 }),
   not_before_duration: field.duration('How far to backdate the start of validity.', { default: 30 }),
-  allowed_critical_options: field.string('Critical options that requests may set; any if empty.', { default: '' }),
-  default_critical_options: field.keyValues('Critical options to use if the request sets none.', { default: none }),
+  allowed_critical_options: field.string(
+    'Critical options that requests may set or override. If empty, they may add any, and override none.',
+    { default: '' },
+  ),
+  default_critical_options: field.keyValues('Critical options of every certificate.', { default: none }),
   allowed_extensions: field.string('Extensions that requests may set; * for any.', { default: '' }),
   default_extensions: field.keyValues('Extensions to use if the request sets none.', { default: none }),
   default_extensions_template: field.bool('Expand identity templates in default_extensions.', { default: false }),

@@ -95,6 +95,57 @@ describe('ssh certificates', () => {
     expect(text).toMatch(/Extensions: \s+permit-pty\n/);
   });
 
+  describe('of a role with default critical options', () => {
+    const default_critical_options = { 'force-command': 'backup', 'verify-required': '' };
+    async function optionsOf(allowed: string, critical_options: object): Promise<string | undefined> {
+      const engine = await world({ default_critical_options, allowed_critical_options: allowed });
+      const answer = await engine.update('sign/r', { public_key: keygen('-t', 'ed25519').line, critical_options });
+      return /Critical Options:([^]*)Extensions/
+        .exec(shown(answer?.data?.signed_key))?.[1]
+        ?.replace(/\s+/g, ' ')
+        .trim();
+    }
+
+    it.each(['', 'source-address'])('keep them beside the requested ones, where %j is allowed', async (allowed) => {
+      const options = await optionsOf(allowed, { 'source-address': '10.0.0.0/8', 'force-command': 'backup' });
+      expect(options).toBe('force-command backup source-address 10.0.0.0/8 verify-required');
+    });
+
+    it.each([
+      ['', 'sh'],
+      ['', ''],
+      ['source-address', 'sh'],
+    ])('have no other value where %j is allowed: %j', async (allowed, command) => {
+      const signed = optionsOf(allowed, { 'force-command': command });
+      await expect(signed).rejects.toThrow(/^critical_options: .*"force-command".*allowed_critical_options/);
+    });
+
+    it('have another value for an option that the role names', async () => {
+      expect(await optionsOf('force-command', { 'force-command': 'id' })).toBe('force-command id verify-required');
+    });
+  });
+
+  it('have another value for a templated extension only if the role names it', async () => {
+    const login = 'login@github.com';
+    const role = {
+      default_extensions: { [login]: '{{identity.entity.metadata.login}}' },
+      default_extensions_template: true,
+    };
+    const caller = { entity: () => entityWith({ login: 'ann' }) };
+    const sign = async (allowed_extensions: string, extensions: object) => {
+      const engine = await world({ ...role, allowed_extensions });
+      const answer = await engine.update(
+        'sign/r',
+        { public_key: keygen('-t', 'ed25519').line, extensions },
+        { caller },
+      );
+      return shown(answer?.data?.signed_key);
+    };
+    await expect(sign('*', { [login]: 'bob' })).rejects.toThrow(/^extensions: .*login@github.com.*allowed_extensions/);
+    expect(await sign('*', { [login]: 'ann', 'permit-pty': '' })).toContain(Buffer.from('ann').toString('hex'));
+    expect(await sign(login, { [login]: 'bob' })).toContain(Buffer.from('bob').toString('hex'));
+  });
+
   it('are refused by OpenSSH if a byte is changed', async () => {
     const engine = await world();
     const answer = await engine.update('sign/r', { public_key: keygen('-t', 'ed25519').line });

@@ -15,7 +15,9 @@ export const termFields = {
   valid_principals: field.commaStrings("Usernames or host names. Default: the role's default_user."),
   cert_type: field.string('Certificate type: user or host.', { default: 'user' }),
   key_id: field.string('Key ID, which sshd logs. Default: generated from the role.', { default: '' }),
-  critical_options: field.keyValues('Critical options, such as force-command.', { default: none }),
+  critical_options: field.keyValues("Critical options, such as force-command, in addition to the role's.", {
+    default: none,
+  }),
   extensions: field.keyValues('Extensions, such as permit-pty.', { default: none }),
 };
 
@@ -83,7 +85,7 @@ function principalsFor(
   identity: IdentityTexts,
   isLegacy = false,
 ): readonly string[] {
-  const [allowed, isTemplate] =
+  const [allowed, hasTemplates] =
     kind === 'user'
       ? [role.allowed_users, role.allowed_users_template]
       : [role.allowed_domains, role.allowed_domains_template];
@@ -100,7 +102,7 @@ function principalsFor(
       'refusing to issue a certificate without principals, which may be valid for anybody: set valid_principals, or default_user or allow_empty_principals in the role',
     );
   if (principals.length === 0 || allowed === '*') return principals;
-  const names = namesIn(allowed).flatMap((name) => (isTemplate ? filledNames(role, name, identity) : name));
+  const names = namesIn(allowed).flatMap((name) => (hasTemplates ? filledNames(role, name, identity) : name));
   if (names.length === 0) throw badRequest('role is not configured to allow any principals');
   const known = new DomainSet(names);
   const isAllowed = (name: string): boolean =>
@@ -153,28 +155,51 @@ function ttlFor(role: CaRole, sent: number | undefined, system: MountContext['sy
 
 type Options = Readonly<Record<string, string>>;
 
+/** Critical options restrict, so the role's defaults stay beside those of the request. @throws RequestError */
 function optionsFor(role: CaRole, sent: Options): Options {
-  const names = Object.keys(sent);
-  if (names.length === 0) return role.default_critical_options;
+  const defaults = role.default_critical_options;
   const allowed = new Set(namesIn(role.allowed_critical_options));
-  const odd = allowed.size === 0 ? [] : names.filter((name) => !allowed.has(name));
-  if (odd.length > 0) throw badRequest(`critical options not on allowed list: [${odd.join(' ')}]`);
-  return sent;
+  const unlisted = Object.keys(sent).filter((name) => !allowed.has(name) && sent[name] !== defaults[name]);
+  const overridden = unlisted.find((name) => Object.hasOwn(defaults, name));
+  if (overridden !== undefined)
+    throw badRequest(
+      `critical_options: the role sets "${overridden}". Omit it, or name it in the role's allowed_critical_options`,
+    );
+  if (allowed.size > 0 && unlisted.length > 0)
+    throw badRequest(`critical options not on allowed list: [${unlisted.join(' ')}]`);
+  return { ...defaults, ...sent };
 }
 
+/** Extensions grant, so those of a request replace the role's defaults. @throws RequestError */
 function extensionsFor(role: CaRole, sent: Options, identity: IdentityTexts, warn: Warn): Options {
   const names = Object.keys(sent);
   if (names.length === 0)
     return role.default_extensions_template ? filledExtensions(role, identity, warn) : role.default_extensions;
+  if (role.allowed_extensions === '*') {
+    if (role.default_extensions_template) checkTemplatedExtensions(role, sent, identity);
+    return sent;
+  }
   const allowed = new Set(namesIn(role.allowed_extensions));
-  const odd = role.allowed_extensions === '*' ? [] : names.filter((name) => !allowed.has(name));
+  const odd = names.filter((name) => !allowed.has(name));
   if (odd.length > 0) throw badRequest(`extensions [${odd.join(' ')}] are not on allowed list`);
   return sent;
 }
 
+const isTemplate = (value: string): boolean => value.includes('{{');
+
+/** A templated extension, such as `login@github.com`, says who the caller is. `*` does not let them choose that. */
+function checkTemplatedExtensions(role: CaRole, sent: Options, identity: IdentityTexts): void {
+  for (const [name, value] of Object.entries(role.default_extensions)) {
+    if (!isTemplate(value) || !Object.hasOwn(sent, name) || sent[name] === identity.fill(value, true)) continue;
+    throw badRequest(
+      `extensions: the role takes "${name}" from the caller's identity. Omit it, or name it in the role's allowed_extensions instead of *`,
+    );
+  }
+}
+
 function filledExtensions(role: CaRole, identity: IdentityTexts, warn: Warn): Options {
   const filled = Object.entries(role.default_extensions).flatMap(([name, value]) => {
-    const text = value.includes('{{') ? identity.fill(value, true) : value;
+    const text = isTemplate(value) ? identity.fill(value, true) : value;
     return text === undefined ? [] : [[name, text] as const];
   });
   if (filled.length < Object.keys(role.default_extensions).length)
