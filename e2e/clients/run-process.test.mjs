@@ -227,7 +227,7 @@ it('names all protected and unexpected variables, in "run" and "kv export"', asy
       const { code, stderr } = await startCoffer(command.replace('NONE', allowed).split(' '), options).ended;
       return [code, String(stderr.match(/(?<=sets ")\w+/g))];
     };
-    assert.deepEqual(await namedWith('NONE'), [1, 'BROWSER,NODE_OPTIONS,OTHER']);
-    assert.deepEqual(await namedWith('BROWSER,NODE_OPTIONS,OTHER'), [0, 'BUNDLE_PATH']);
+    assert.deepEqual(await namedWith('NONE'), [1, 'BROWSER,BUNDLE_PATH,NODE_OPTIONS,OTHER']);
+    assert.deepEqual(await namedWith('BROWSER,BUNDLE_PATH,NODE_OPTIONS,OTHER'), [0, 'null']);
   }
 });

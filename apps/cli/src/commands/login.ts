@@ -40,7 +40,7 @@ const login: Command = {
     { name: 'no-store', kind: 'bool', help: 'Do not store the token in the token helper.' },
     { name: 'no-print', kind: 'bool', help: 'Do not print the token.' },
     { name: 'token-only', kind: 'bool', help: 'Print only the token; short for -field=token -no-store.' },
-    { name: 'yes', kind: 'bool', help: 'Approve the server of the project file without a prompt.' },
+    { name: 'yes', kind: 'bool', help: 'Approve the server and the allow_env of the project file without a prompt.' },
     { name: 'no-verify', kind: 'bool', help: 'Store the token without looking it up on the server.', hidden: true },
   ],
   arguments: { min: 0, max: Number.POSITIVE_INFINITY },
@@ -61,7 +61,11 @@ async function runLogin(context: CommandContext): Promise<number> {
         `Unknown auth method: ${name}. Use "${context.program} auth list" to see the complete list of auth methods. Additionally, some auth methods are only available via the HTTP API.`,
       ),
     );
-  if (project) await (await import('../project/approve-login.ts')).approveLogin(context, project, defaults);
+  if (project) {
+    const { approveAllowedVariables, approveLogin } = await import('../project/approve-login.ts');
+    await approveLogin(context, project, defaults);
+    await approveAllowedVariables(context, project);
+  }
   const { mount, ...config }: Config = {
     ...(defaults?.role && { role: defaults.role }),
     ...configOf(context, name, args),

@@ -3,7 +3,7 @@ import { confirm } from '../commands/operator/import-confirm.ts';
 import { StoreError } from '../token-helper.ts';
 import type { ActiveProject } from './project-connection.ts';
 import type { Project, ProjectLogin } from './project-file.ts';
-import { approve, isApproved } from './saved-logins.ts';
+import { approve, approveVariables, isApproved, unapprovedVariables } from './saved-logins.ts';
 
 /**
  * Asks once before a project file decides where credentials go.
@@ -36,10 +36,28 @@ export async function approveLogin(
   saveApproval(context, project, login);
 }
 
+/** Asks once before a project file lets secrets set protected variables. @throws CommandError unless the user agrees */
+export async function approveAllowedVariables(context: CommandContext, project: Project): Promise<void> {
+  const names = unapprovedVariables(project).map((name) => JSON.stringify(name));
+  if (names.length === 0) return;
+  const list = names.join(', ');
+  await confirm(
+    context,
+    `let ${project.file} and its secrets set ${list}`,
+    'Allow these variables?',
+    `${project.file} allows ${list}. Whoever can change that file or its secrets could then run code as you.`,
+  );
+  trySaving(context, project, () => approveVariables(project));
+}
+
+export function saveApproval(context: CommandContext, project: Project, login: ProjectLogin | undefined): void {
+  trySaving(context, project, () => approve(project, login));
+}
+
 /** A read-only home directory does not stop the command. */
-export function saveApproval({ print }: CommandContext, project: Project, login: ProjectLogin | undefined): void {
+function trySaving({ print }: CommandContext, project: Project, save: () => void): void {
   try {
-    approve(project, login);
+    save();
   } catch (error) {
     if (!(error instanceof StoreError)) throw error;
     print.error(`WARNING! The approval of ${project.address} was not saved: ${error.message}`);

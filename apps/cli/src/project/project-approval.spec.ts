@@ -51,6 +51,23 @@ describe('a login', () => {
   });
 });
 
+it('counts allow_env once a login has approved it, and only for that file and those names', async () => {
+  server.routes['GET sys/internal/ui/mounts/kv/a'] = { data: { path: 'kv/', type: 'kv', options: { version: '1' } } };
+  server.routes['GET kv/a'] = { data: { DOCKER_HOST: 'tcp://build' } };
+  const exported = (env = {}) => coffer('kv export -target=docker kv/a', { ...UNSET, ...env });
+  write({ ...USERPASS, allow_env: ['CFLAGS'] });
+  await logIn(' -yes');
+  write({ ...USERPASS, allow_env: ['CFLAGS', 'DOCKER_HOST'] });
+  expect(await exported()).toMatchObject({ code: 1, err: expect.stringContaining('run "coffer login" to approve') });
+  expect((await logIn()).err).toMatch(/-yes to let .* set "DOCKER_HOST"\./);
+  await logIn(' -yes');
+  expect(await exported()).toMatchObject({ code: 0, out: 'DOCKER_HOST=tcp://build\n', err: '' });
+  expect((await logIn()).code).toBe(0);
+  expect((await exported({ COFFER_PROJECT: fileWith('clone.json', readFileSync(FILE, 'utf8')) })).code).toBe(1);
+  write(USERPASS);
+  expect((await exported()).code).toBe(1);
+});
+
 describe('project init', () => {
   beforeEach(() => void jest.spyOn(process, 'cwd').mockReturnValue(home));
   afterEach(() => jest.restoreAllMocks());

@@ -16,7 +16,7 @@ it.each([
   ['login.path', { login: { method: 'ldap', path: '../secret/public' } }],
   ['login.token_path', { login: { method: 'kubernetes', token_path: '~/.vault-token' } }],
   ['expected_variables', { expected_variables: 'PORT' }],
-  ['allow_env', { allow_env: ['PATH'] }],
+  ['allow_env', { allow_env: 'PATH' }],
   ['default_environment', { default_environment: 'constructor' }],
   ['resolve_references', { resolve_references: 'no' }],
   ['environments.dev.paths', { environments: { dev: { paths: 'secret/app' } } }],

@@ -13,6 +13,8 @@ export interface Project {
   readonly environments: ReadonlyMap<string, ProjectEnvironment>;
   readonly resolvesReferences: boolean;
   readonly expectedVariables?: readonly string[] | undefined;
+  /** The protected variables of `allow_env`. Each counts only once the user has approved it. */
+  readonly allowedVariables: readonly string[];
   /** These three change values. While one is undefined, commands warn where it would matter. */
   readonly referenceScope?: 'secret' | 'environment' | undefined;
   readonly exportResolvesReferences?: boolean | undefined;
@@ -33,7 +35,7 @@ export interface ProjectEnvironment {
 }
 
 const FIELDS = ['address', 'namespace', 'login', 'default_environment', 'environments', 'resolve_references'];
-const SETTINGS = ['reference_scope', 'export_resolves_references', 'recursive', 'expected_variables'];
+const SETTINGS = ['reference_scope', 'export_resolves_references', 'recursive', 'expected_variables', 'allow_env'];
 
 /** One form for all spellings of an address. */
 export const canonicalAddress = (address: string): string => (URL.parse(address)?.href ?? address).replace(/\/+$/, '');
@@ -71,6 +73,7 @@ export function parseProject(text: string, file: string): Project {
       environments,
       resolvesReferences,
       expectedVariables: optionalNamesAt('expected_variables', fields.expected_variables),
+      allowedVariables: optionalNamesAt('allow_env', fields.allow_env) ?? [],
       referenceScope: choiceAt(fields, 'reference_scope', ['secret', 'environment'] as const),
       exportResolvesReferences: choiceAt(fields, 'export_resolves_references', [true, false]),
       isRecursive: choiceAt(fields, 'recursive', [true, false]),

@@ -2,7 +2,7 @@
 import { hash } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import { homedir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import type { Environment } from '../http-flags.ts';
 import { reason } from '../key-values.ts';
 import { StoreError, externalHelper, fileHelper, helperProgram } from '../token-helper.ts';
@@ -39,6 +39,22 @@ export const isApproved = (server: Server, login?: ProjectLogin): boolean =>
 /** @throws StoreError */
 export function approve(server: Server, login?: ProjectLogin): void {
   for (const key of new Set([keyOf(server), keyOf(server, login)])) entry('approved', key).store(key);
+}
+
+/** The key names the file, so that another repository for the same server does not inherit the approval. */
+const variableKeyOf = ({ file, address, namespace }: Project, variable: string): string =>
+  JSON.stringify({ file: resolve(file), address, namespace, variable });
+
+/** The names of the file's `allow_env` that the user has not agreed to. */
+export const unapprovedVariables = (project: Project): readonly string[] =>
+  project.allowedVariables.filter((name) => entry('approved', variableKeyOf(project, name)).get() === undefined);
+
+/** @throws StoreError */
+export function approveVariables(project: Project): void {
+  for (const name of project.allowedVariables) {
+    const key = variableKeyOf(project, name);
+    entry('approved', key).store(key);
+  }
 }
 
 /** Returns no token but that of a login to this server. @throws SetupError */

@@ -1,4 +1,4 @@
-import { displayJson, protectionOf } from '@coffer/secret-files';
+import { displayJson, isProtectedVariable } from '@coffer/secret-files';
 import { CommandError } from '../command-error.ts';
 
 export interface VariableToSet {
@@ -9,30 +9,34 @@ export interface VariableToSet {
 }
 
 export interface VariableRules {
-  /** The names of `-allow-env`. */
+  /** The names of `-allow-env`, and those of the project file's `allow_env` that the user has approved. */
   readonly allowed: readonly string[];
+  /** The other names of `allow_env`. */
+  readonly unapproved?: readonly string[];
   /** The project file's `expected_variables`. A cloned file is not trusted, so the list only ever refuses more. */
   readonly expected?: readonly string[] | undefined;
 }
 
-/** @returns warnings @throws CommandError that names every variable that is refused */
-export function checkVariables(variables: readonly VariableToSet[], { allowed, expected }: VariableRules): string[] {
-  const groups = Object.groupBy(variables, ({ name, value }) => {
-    if (allowed.includes(name)) return 'ordinary';
-    const protection = protectionOf(name, value) ?? 'ordinary';
-    return protection !== 'refuse' && expected?.includes(name) === false ? 'unexpected' : protection;
-  });
-  const errors = [
-    ...describe(groups.refuse, 'which controls how programs run'),
-    ...describe(groups.unexpected, 'which is not in "expected_variables" of the project file'),
-  ];
-  if (errors.length > 0) throw new CommandError(errors.join('\n'), 1);
-  return describe(groups.warn, 'which may change what a build tool or runtime runs');
+const REMEDY = 'If you trust everyone who can change it, name the variable in -allow-env';
+
+function refusalOf({ name, value }: VariableToSet, rules: VariableRules): string | undefined {
+  if (rules.allowed.includes(name)) return undefined;
+  if (isProtectedVariable(name, value)) {
+    const inProject = rules.unapproved?.includes(name)
+      ? 'run "coffer login" to approve "allow_env" of the project file'
+      : 'in "allow_env" of the project file';
+    return `which controls how programs run. ${REMEDY}, or ${inProject}.`;
+  }
+  if (rules.expected?.includes(name) === false)
+    return `which is not in "expected_variables" of the project file. ${REMEDY}.`;
+  return undefined;
 }
 
-const describe = (variables: readonly VariableToSet[] | undefined, reason: string): string[] =>
-  (variables ?? []).map(
-    ({ name, origin }) =>
-      `${origin} sets ${displayJson(name)}, ${reason}. ` +
-      'If you trust everyone who can change it, name the variable in -allow-env.',
-  );
+/** @throws CommandError that names every variable that is refused */
+export function checkVariables(variables: readonly VariableToSet[], rules: VariableRules): void {
+  const errors = variables.flatMap((variable) => {
+    const refusal = refusalOf(variable, rules);
+    return refusal === undefined ? [] : [`${variable.origin} sets ${displayJson(variable.name)}, ${refusal}`];
+  });
+  if (errors.length > 0) throw new CommandError(errors.join('\n'), 1);
+}

@@ -22,7 +22,7 @@ export async function readVariables(
     variables.push({ name, value, origin });
   };
   for (const [key, secret] of owners) add(key, await resolve(secret, key), secret.path);
-  for (const warning of checkVariables(variables, sources)) warn(warning);
+  checkVariables(variables, sources);
   return new Map(variables.map(({ name, value }) => [name, value]));
 }
 

@@ -2,6 +2,7 @@ import type { CommandContext } from '../command.ts';
 import { DryClient } from '../dry-run.ts';
 import { UsageError } from '../flags.ts';
 import type { Project, ProjectEnvironment } from '../project/project-file.ts';
+import { unapprovedVariables } from '../project/saved-logins.ts';
 import { looksForFolders, recursiveOption } from './environment-path.ts';
 import type { VariableRules } from './protected-variables.ts';
 
@@ -46,10 +47,11 @@ export function referenceScope({ flags, project }: CommandContext): Project['ref
   throw new UsageError('-reference-scope must be "secret" or "environment".');
 }
 
-export const variableRules = ({ flags, project }: CommandContext): VariableRules => ({
-  allowed: flags.commaTexts('allow-env'),
-  expected: project?.expectedVariables,
-});
+export function variableRules({ flags, project }: CommandContext): VariableRules {
+  const unapproved = project ? unapprovedVariables(project) : [];
+  const approved = project?.allowedVariables.filter((name) => !unapproved.includes(name)) ?? [];
+  return { allowed: [...flags.commaTexts('allow-env'), ...approved], unapproved, expected: project?.expectedVariables };
+}
 
 /** @param morePaths override those of the project file @throws UsageError */
 export function variableSources(

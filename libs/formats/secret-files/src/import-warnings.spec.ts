@@ -13,7 +13,7 @@ it.each([
   ['A=encrypted:hunter2', /ciphertext/],
   ['A: op://hunter2/b', /reference/],
   ['BROWSER=hunter2', /refuse it without -allow-env/],
-  ['BUNDLE_PATH=/hunter2', /warn without -allow-env/],
+  ['BUNDLE_PATH=/hunter2', /refuse it without -allow-env/],
   [JSON.stringify({ request_id: '1', data: VERSIONED }), /"kv get".*"data\.data"/],
   [JSON.stringify(VERSIONED), /metadata/],
   ['apiVersion: v1\nkind: Secret\ndata: {A: hunter2}', /Kubernetes/],

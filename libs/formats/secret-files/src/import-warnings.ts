@@ -1,6 +1,6 @@
 import { variableProblem, variableText } from './env-writers.ts';
 import type { Format } from './import-file.ts';
-import { protectionOf } from './protected-variables.ts';
+import { isProtectedVariable } from './protected-variables.ts';
 import { displayJson, isObject, versionedSecretIn } from './values.ts';
 import type { Values } from './values.ts';
 
@@ -18,10 +18,7 @@ const DOTENV_SYNTAX: readonly (readonly [RegExp, string])[] = [
 const WRAPPED_VALUE =
   /^(encrypted:|ENC[[(]|\{cipher\}|\$ANSIBLE_VAULT;|op:\/\/|ref\+\w+:\/\/|vault:\S+#|@Microsoft\.KeyVault\(|\{\{resolve:)/;
 
-const PROTECTION_WARNINGS = {
-  refuse: 'it controls how programs run, so "run" and "kv export" refuse it without -allow-env',
-  warn: 'it may change what a build tool or runtime runs, so "run" and "kv export" warn without -allow-env',
-};
+const PROTECTED_WARNING = 'it controls how programs run, so "run" and "kv export" refuse it without -allow-env';
 
 function wrapperWarning(values: Values): string | undefined {
   const { data, apiVersion, kind } = values;
@@ -38,10 +35,9 @@ function wrapperWarning(values: Values): string | undefined {
 
 function valueWarnings(key: string, value: unknown, format: Format): readonly string[] {
   const text = variableText(value);
-  const protection = protectionOf(key, text);
   return [
     variableProblem(key, text),
-    protection && PROTECTION_WARNINGS[protection],
+    isProtectedVariable(key, text) && PROTECTED_WARNING,
     value === null && 'it has no value, so a program gets the word null. For an empty value, write ""',
     WRAPPED_VALUE.test(text) && "it looks like another tool's ciphertext or reference, and is stored as written",
     ...DOTENV_SYNTAX.map(([pattern, warning]) => format === '.env' && pattern.test(text) && warning),

@@ -44,7 +44,7 @@ async function readValues(context: CommandContext, target: Target): Promise<Valu
   const exported = await exportedValues(context);
   if (target !== 'json' && target !== 'yaml') {
     const variables = exported.map((each) => ({ ...each, value: variableText(each.value) }));
-    for (const warning of checkVariables(variables, variableRules(context))) context.print.error(`WARNING! ${warning}`);
+    checkVariables(variables, variableRules(context));
   }
   return Object.fromEntries(exported.map(({ name, value }) => [name, value]));
 }
