@@ -214,7 +214,12 @@ async function kubernetes({ mount, write }, { kubernetes: cluster }) {
   const role = { allowed_kubernetes_namespaces: 'shop', token_default_ttl: '1h' };
   const rules = '{"rules":[{"apiGroups":[""],"resources":["pods"],"verbs":["list"]}]}';
   await write('kubernetes/roles/own', { ...role, generated_role_rules: rules, extra_labels: { team: 'shop' } });
-  await write('kubernetes/roles/wide', { ...role, generated_role_rules: rules, kubernetes_role_type: 'ClusterRole' });
+  await write('kubernetes/roles/wide', {
+    ...role,
+    allowed_kubernetes_namespaces: '*',
+    generated_role_rules: rules,
+    kubernetes_role_type: 'ClusterRole',
+  });
   await write('kubernetes/roles/viewer', { ...role, service_account_name: 'viewer' });
   const creds = (name, more) => write(`kubernetes/creds/${name}`, { kubernetes_namespace: 'shop', ...more });
   return { leases: [await creds('own'), await creds('wide', { cluster_role_binding: true }), await creds('viewer')] };

@@ -3,9 +3,10 @@ import { join } from 'node:path';
 import { httpClient } from '@coffer/http-client';
 import { messageOf } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';
-import type { CloudAccess } from '../cloud-client.ts';
+import type { CloudAccess, Connect } from '../cloud-client.ts';
+import { textOf } from '../json-members.ts';
 import type { CredentialsFile } from './credentials-file.ts';
-import { fileAccess, metadataUrl, readCredentials } from './google-access.ts';
+import { CLOUD_PLATFORM, fileAccess, metadataUrl, readCredentials } from './google-access.ts';
 import type { GoogleService } from './google-access.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -57,14 +58,42 @@ function gcloudFile(env: Environment): string | undefined {
   return path && existsSync(path) ? path : undefined;
 }
 
-/** The ID of this machine's project. @param field the setting that would name one @throws RequestError */
-export async function machineProject(field: string, env: Environment, signal: AbortSignal): Promise<string> {
-  const url = new URL('/computeMetadata/v1/project/project-id', metadataUrl(env.GCE_METADATA_HOST)).href;
-  const client = httpClient({ direct: true });
+/** @param field the setting that would make the request unnecessary @returns undefined for 404 @throws RequestError */
+async function readMetadata(
+  url: string,
+  field: string,
+  signal: AbortSignal,
+  connect: Connect,
+): Promise<string | undefined> {
+  const client = connect({ direct: true });
   const request = client.send({ url, headers: HEADERS, signal }).finally(() => client.close());
   const { status, body } = await request.catch((error: unknown) => {
     throw new RequestError('outside-failed', `${field} is required outside Google Cloud: ${messageOf(error)}`);
   });
+  if (status === 404) return undefined;
   if (status !== 200) throw badRequest(`${field} is required`);
   return Buffer.from(body).toString();
+}
+
+/** The ID of this machine's project. @param field the setting that would name one @throws RequestError */
+export async function machineProject(field: string, env: Environment, signal: AbortSignal): Promise<string> {
+  const url = new URL('/computeMetadata/v1/project/project-id', metadataUrl(env.GCE_METADATA_HOST)).href;
+  const project = await readMetadata(url, field, signal, httpClient);
+  if (project === undefined) throw badRequest(`${field} is required`);
+  return project;
+}
+
+/**
+ * The address of the service account that the server acts as.
+ *
+ * @returns '' if it acts as none, as with a person's credentials
+ * @throws RequestError
+ */
+export async function serverAccount(env: Environment, signal: AbortSignal, connect: Connect): Promise<string> {
+  const refuse = (reason: string): Error => new RequestError('outside-failed', `credentials: ${reason}`);
+  const { file } = googleAccess({ service: 'Google Cloud', scope: CLOUD_PLATFORM }, { refuse }, env);
+  if (!file)
+    return (await readMetadata(`${metadataUrl(env.GCE_METADATA_HOST)}/email`, 'credentials', signal, connect)) ?? '';
+  const impersonated = /\/serviceAccounts\/([^/:]+):/.exec(textOf(file['service_account_impersonation_url']))?.[1];
+  return impersonated?.replace('%40', '@') ?? textOf(file['client_email']);
 }

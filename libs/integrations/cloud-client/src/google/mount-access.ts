@@ -16,6 +16,14 @@ export interface GoogleMountSettings {
   readonly endpoints?: object;
 }
 
+/** The service account that a mount's settings name; undefined if the mount acts as the server. */
+export const configuredAccount = ({
+  key,
+  identityToken,
+  serviceAccountEmail,
+}: GoogleMountSettings): string | undefined =>
+  key?.client_email ?? (identityToken.audience === '' ? undefined : serviceAccountEmail);
+
 const unusable = (reason: string): Error => new RequestError('outside-failed', `credentials: ${reason}`);
 
 /**

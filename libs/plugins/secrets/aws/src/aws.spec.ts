@@ -692,9 +692,60 @@ describe('the aws engine', () => {
     for (const username of ['taken', `steward-${String(stewards)}`]) {
       const keys = await keysOf(username);
       await expect(engine.update('static-roles/mine', { username, rotation_period: '1h' })).rejects.toThrow(
-        'is already used by config/root or by another static role',
+        username === 'taken' ? 'is already used by config/root or by another static role' : "the mount's own user",
       );
       expect(await keysOf(username)).toEqual(keys);
+    }
+  });
+
+  it("neither takes nor serves a static role's key as its own, and rotates no key of its own user away", async () => {
+    await iam.send(new CreateUserCommand({ UserName: 'shared' }));
+    const engine = await open();
+    await engine.update('static-roles/shared', { username: 'shared', rotation_period: '1h' });
+    const { access_key, secret_key } = (await engine.read('static-creds/shared'))?.data ?? {};
+    await expect(engine.update('config/root', { access_key, secret_key })).rejects.toThrow('static role "shared"');
+    await engine.mount.transact(async (view) => {
+      const stored = await root.get(view);
+      if (stored) root.put(view, { ...stored, accessKey: String(access_key), secretKey: String(secret_key) });
+    });
+    await expect(engine.read('static-creds/shared')).rejects.toThrow("the mount's own user");
+    await engine.clock.advance(3_600_000);
+    await whileTimePasses(engine, engine.idle());
+    expect(await keysOf('shared')).toEqual([access_key]);
+    await engine.update('config/root', await newRoot());
+    expect((await engine.read('static-creds/shared'))?.data).toMatchObject({ access_key });
+  });
+
+  it('opens a session of its own role only with a policy, also if the role came first', async () => {
+    const engine = await open();
+    const role = { credential_type: 'assumed_role', role_arns: ROLE };
+    await engine.update('roles/earlier', role);
+    await engine.update('config/root', { role_arn: ROLE.replace('role/MyRole', 'role/team/myrole') });
+    await expect(engine.update('roles/later', role)).rejects.toThrow("the mount's own role");
+    await expect(engine.update('sts/earlier')).rejects.toThrow("the mount's own role");
+    await engine.update('roles/earlier', { policy_document: DOCUMENT });
+    expect((await engine.update('sts/earlier'))?.data?.arn).toContain('assumed-role/MyRole/');
+  });
+
+  it("opens no session of the server's role, if the mount uses the server's credentials", async () => {
+    const engine = await open();
+    await engine.update('roles/own', { credential_type: 'assumed_role', role_arns: ROLE });
+    await engine.update('roles/other', { credential_type: 'assumed_role', role_arns: `${ROLE}2` });
+    const session = (await engine.update('sts/own'))?.data ?? {};
+    const environment = process.env;
+    process.env = {
+      ...process.env,
+      AWS_EC2_METADATA_DISABLED: 'true',
+      AWS_ACCESS_KEY_ID: String(session.access_key),
+      AWS_SECRET_ACCESS_KEY: String(session.secret_key),
+      AWS_SESSION_TOKEN: String(session.session_token),
+    };
+    try {
+      await engine.update('config/root', { access_key: '' });
+      await expect(engine.update('sts/own')).rejects.toThrow("the mount's own role");
+      expect((await engine.update('sts/other'))?.data?.arn).toContain('assumed-role/MyRole2/');
+    } finally {
+      process.env = environment;
     }
   });
 

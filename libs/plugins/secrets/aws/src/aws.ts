@@ -1,4 +1,5 @@
 import { IAMClient } from '@aws-sdk/client-iam';
+import { GetCallerIdentityCommand } from '@aws-sdk/client-sts';
 import type { STSClient } from '@aws-sdk/client-sts';
 import { askAws, authenticateKey, awsEndpoint, awsSettings, stsClient } from '@coffer/aws-client';
 import type { AccessKey, AskOptions, IamAsker, MountAccess } from '@coffer/aws-client';
@@ -31,6 +32,7 @@ export class Aws implements IamAsker {
   /** A root rotation would delete the key that another rotation is about to store. */
   readonly keyChanges = new SerialQueue();
   #open: { readonly config: string; readonly clients: Clients } | undefined;
+  readonly #callerArns = new WeakMap<Clients, string>();
 
   constructor(mount: MountContext) {
     this.mount = mount;
@@ -82,6 +84,22 @@ export class Aws implements IamAsker {
       }
     }
     return askAt(client);
+  }
+
+  /** Asks STS whose credentials the mount has. @throws RequestError */
+  async askCallerArn(signal: AbortSignal): Promise<string | undefined> {
+    const { Arn: arn } = await this.sts('Error getting the caller identity', signal, (sts, options) =>
+      sts.send(new GetCallerIdentityCommand({}), options),
+    );
+    return arn;
+  }
+
+  /** The same, asked once for each configuration. @throws RequestError */
+  async callerArn(signal: AbortSignal): Promise<string> {
+    const clients = await this.#clients();
+    const arn = this.#callerArns.get(clients) ?? (await this.askCallerArn(signal)) ?? '';
+    this.#callerArns.set(clients, arn);
+    return arn;
   }
 
   /** Ends the connections. */

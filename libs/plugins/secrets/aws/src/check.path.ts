@@ -1,4 +1,3 @@
-import { GetCallerIdentityCommand } from '@aws-sdk/client-sts';
 import { definePath, returns, schema } from '@coffer/sdk';
 import type { Aws } from './aws.ts';
 
@@ -13,11 +12,6 @@ export const checkPath = definePath('check', {
   update: {
     summary: 'Test the credentials',
     response: checkResponse,
-    handler: async (aws: Aws, _fields, { request }) => {
-      const { Arn: arn } = await aws.sts('Error getting the caller identity', request.signal, (sts, options) =>
-        sts.send(new GetCallerIdentityCommand({}), options),
-      );
-      return { data: { arn } };
-    },
+    handler: async (aws: Aws, _fields, { request }) => ({ data: { arn: await aws.askCallerArn(request.signal) } }),
   },
 });

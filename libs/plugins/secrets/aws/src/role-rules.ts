@@ -59,7 +59,7 @@ export function checkRole(role: Role): readonly string[] {
 export const POLICY_REQUIRED =
   'must specify at least one of policy_arns, policy_document or iam_groups with federation_token';
 
-const hasPolicy = ({ policyDocument, policyArns, iamGroups }: Role): boolean =>
+export const hasPolicy = ({ policyDocument, policyArns, iamGroups }: Role): boolean =>
   policyDocument !== '' || policyArns.length > 0 || iamGroups.length > 0;
 
 /** By the names that clients know. */

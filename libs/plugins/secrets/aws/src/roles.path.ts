@@ -1,9 +1,11 @@
 import { badRequest, definePath, field, listPath, refuseLargeJson, returns, sharingFields } from '@coffer/sdk';
 import type { FieldValues } from '@coffer/sdk';
 import type { Aws } from './aws.ts';
+import { refuseSameRole } from './own-identity.ts';
 import { CREDENTIAL_TYPES, NEW_ROLE, roles } from './role.ts';
 import type { CredentialType, Role } from './role.ts';
-import { checkRole, fieldsOf } from './role-rules.ts';
+import { checkRole, fieldsOf, hasPolicy } from './role-rules.ts';
+import { root } from './root.ts';
 
 export const rolesPath = listPath('roles', roles, 'Lists the roles.', 'The roles');
 
@@ -53,6 +55,8 @@ export const rolePath = definePath('roles/:name', {
     handler: async (_: Aws, sent, { view }) => {
       const role = roleOf(modern(sent), await roles.get(view, sent.name));
       const warnings = [...(sent.arn || sent.policy ? [OLD_FORM] : []), ...checkRole(role)];
+      const ownArn = (await root.get(view))?.roleArn ?? '';
+      if (!hasPolicy(role)) for (const arn of role.roleArns) refuseSameRole(ownArn, arn);
       roles.put(view, sent.name, role);
       return warnings.length === 0 ? undefined : { warnings };
     },

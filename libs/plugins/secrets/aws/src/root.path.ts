@@ -25,6 +25,7 @@ import {
 import type { FieldValues, Response } from '@coffer/sdk';
 import { makingKey } from './access-key.ts';
 import type { Aws } from './aws.ts';
+import { refuseStaticKey } from './own-identity.ts';
 import { NO_ROOT, root, tokenSettingsOf } from './root.ts';
 import type { Root } from './root.ts';
 import { DEFAULT_TEMPLATE, nameBy } from './user-name.ts';
@@ -93,6 +94,7 @@ export const rootPath = definePath('config/root', {
       const wanted = rootOf(sent, aws.mount.system.isLegacy?.('aws-root-config') ? NO_ROOT : before);
       const after = await new RetiredAccessKeys(aws.mount, view).withValidKey(context, before, wanted);
       checkEndpoints(after);
+      await refuseStaticKey(view, before, after);
       checkFederation(tokenSettingsOf(after), after);
       guardTokenEndpoints(tokenEndpointsOf(before), tokenEndpointsOf(after), guard);
       if (after.usernameTemplate !== '')

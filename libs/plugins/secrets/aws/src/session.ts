@@ -10,6 +10,7 @@ import type { AskOptions } from '@coffer/aws-client';
 import { badRequest, defineIntent, defineSecretType } from '@coffer/sdk';
 import type { RequestContext } from '@coffer/sdk';
 import type { Aws } from './aws.ts';
+import { refuseOwnRole } from './own-identity.ts';
 import { combinedPolicies } from './policies.ts';
 import type { Role } from './role.ts';
 import { POLICY_REQUIRED } from './role-rules.ts';
@@ -90,6 +91,7 @@ async function askFor(
     return (sts, options) => sts.send(new GetFederationTokenCommand({ Name, DurationSeconds, ...limits }), options);
   }
   const RoleArn = chosenRole(roleName, role, roleArn);
+  if (!limits.Policy && !limits.PolicyArns) await refuseOwnRole(aws, RoleArn, signal);
   const RoleSessionName = sessionName || (await newName(aws.mount, 'IAM', roleName, caller));
   const tags = Object.entries(role.sessionTags).map(([Key, Value]) => ({ Key, Value }));
   const command = new AssumeRoleCommand({

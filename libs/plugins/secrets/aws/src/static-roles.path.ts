@@ -1,10 +1,10 @@
-import { ListAccessKeysCommand } from '@aws-sdk/client-iam';
 import { replaceAccessKey } from '@coffer/aws-client';
 import type { AccessKey } from '@coffer/aws-client';
 import { badRequest, definePath, field, listPath, returns } from '@coffer/sdk';
 import type { RequestContext, Response } from '@coffer/sdk';
 import { makingKey, storedKeys } from './access-key.ts';
 import type { Aws } from './aws.ts';
+import { keysOfOtherUser, refuseOwnKey } from './own-identity.ts';
 import { retireKey, staticRoles } from './static-role.ts';
 import type { StaticRole } from './static-role.ts';
 import { rotatingKey } from './static-rotation.ts';
@@ -78,13 +78,7 @@ export const staticRolePath = definePath('static-roles/:name', {
 /** Not of a user who has a key of this mount: it would be given out, or removed to make room. @throws RequestError */
 function takeOver(aws: Aws, username: string, context: RequestContext): Promise<AccessKey> {
   return context.outside(makingKey, async (begin, signal) => {
-    const ids = await aws.iam(`unable to validate username "${username}"`, signal, async (iam, options) => {
-      const { AccessKeyMetadata: keys = [] } = await iam.send(
-        new ListAccessKeysCommand({ UserName: username }),
-        options,
-      );
-      return keys.map(({ AccessKeyId: id = '' }) => id);
-    });
+    const ids = await keysOfOtherUser(aws, username, signal);
     const stored = await storedKeys(aws);
     if (ids.some((id) => stored.includes(id)))
       throw badRequest(`username: "${username}" is already used by config/root or by another static role`);
@@ -103,6 +97,7 @@ export const staticCredsPath = definePath('static-creds/:name', {
     handler: async (_: Aws, { name }, { view, nowMs }): Promise<Response | undefined> => {
       const role = await staticRoles.get(view, name);
       if (!role) return undefined;
+      await refuseOwnKey(view, role);
       const { key, nextMs } = role;
       const ttl = Math.max(0, Math.ceil((nextMs - nowMs) / 1000));
       return {

@@ -3,6 +3,7 @@ import { defineTask } from '@coffer/sdk';
 import type { RecordedIntent } from '@coffer/sdk';
 import { makingKey } from './access-key.ts';
 import type { Aws } from './aws.ts';
+import { keysOfOtherUser } from './own-identity.ts';
 import { retireKey, staticRoles } from './static-role.ts';
 
 /** Gives a user who stays another key when its time has come. */
@@ -12,6 +13,8 @@ export const rotatingKey = defineTask('static-role', {
     const { mount } = aws;
     const role = await staticRoles.get(mount.view, name);
     if (!role) return;
+    // The configuration may have changed to this user, and the rotation would then delete the mount's key.
+    await keysOfOtherUser(aws, role.username, signal);
     let begun: RecordedIntent | undefined;
     const key = await replaceAccessKey(
       aws,

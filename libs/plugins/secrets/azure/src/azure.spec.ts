@@ -80,6 +80,63 @@ describe('azure', () => {
     await waited(engine.idle());
   }
 
+  describe("the mount's own application", () => {
+    const addOwn = (): string => {
+      const own = Object.assign(azure.addApplication({ displayName: 'own' }), { appId: azure.config.client_id });
+      return own.id;
+    };
+
+    it('cannot be that of a role', async () => {
+      const write = engine.update('roles/own', { application_object_id: addOwn() });
+      await expect(write).rejects.toThrow(/^application_object_id: .* the mount's own application/);
+      expect(await engine.read('roles/own')).toBeUndefined();
+    });
+
+    it('gets no secret by a stored role, and the configuration stays writable', async () => {
+      const application_id = azure.config.client_id.toUpperCase();
+      await engine.update('import/roles/own', { application_object_id: addOwn(), application_id });
+      const state = azure.state();
+      await expect(engine.read('creds/own')).rejects.toThrow("the mount's own application");
+      expect(azure.state()).toEqual(state);
+      await engine.update('config', azure.engineConfig);
+      await engine.update('roles/own', { application_object_id: [...azure.applications.keys()][0] });
+      expect((await engine.read('creds/own'))?.data?.client_secret).toEqual(expect.any(String));
+    });
+
+    it('cannot become that of a role', async () => {
+      const { client_id, client_secret } = (await engine.read('creds/existing'))?.data ?? {};
+      await expect(engine.update('config', { client_id, client_secret })).rejects.toThrow("client_id: role 'existing'");
+      expect((await engine.read('config'))?.data).toMatchObject({ client_id: azure.config.client_id });
+      await engine.delete('roles/existing');
+      await engine.update('config', { client_id, client_secret });
+    });
+  });
+
+  it.each([
+    ['azure_roles', 'role_name', 'Contributor', 'role_id'],
+    ['azure_groups', 'group_name', QUOTED, 'object_id'],
+  ])('rejects a name in %s that contradicts its ID', async (list, nameField, name, idField) => {
+    const stored = (await engine.read('roles/dynamic'))?.data;
+    const [entry] = stored?.[list] as Record<string, string>[];
+    const write = (changes: object) =>
+      engine.update('roles/dynamic', { [list]: JSON.stringify([{ ...entry, ...changes }]) });
+    await expect(write({ [nameField]: name })).rejects.toThrow(`${nameField}: '${name}' contradicts ${idField}`);
+    expect((await engine.read('roles/dynamic'))?.data).toEqual(stored);
+    await write({ [nameField]: entry?.[nameField]?.toUpperCase() });
+    await write({ [nameField]: name, [idField]: '' });
+    expect((await engine.read('roles/dynamic'))?.data?.[list]).toMatchObject([{ [nameField]: name }]);
+  });
+
+  it('follows a group that was renamed in Azure', async () => {
+    const azure_groups = JSON.stringify((await engine.read('roles/dynamic'))?.data?.azure_groups);
+    const [group = {}] = azure.groups;
+    Object.assign(group, { displayName: 'crew' });
+    await engine
+      .update('roles/dynamic', { azure_groups })
+      .finally(() => Object.assign(group, { displayName: 'staff' }));
+    expect((await engine.read('roles/dynamic'))?.data?.azure_groups).toMatchObject([{ group_name: 'crew' }]);
+  });
+
   it.each([
     ['dynamic', 'denied', '/applications', /POST \/v1.0\/applications: .*403/],
     ['dynamic', 'denied', '/roleAssignments', /roleAssignments.*403: AuthorizationFailed/],

@@ -19,6 +19,8 @@ export interface Tenant {
   /** Names the tenant in leases and messages. */
   readonly server: string;
   readonly subscriptionId: string;
+  /** Of the mount's own application. Empty for a system-assigned managed identity, which has none. */
+  readonly clientId: string;
   readonly graph: Api;
   readonly resourceManager: Api;
   readonly signal: AbortSignal;
@@ -40,6 +42,11 @@ export class Azure extends BaseAzureMount<Config> {
     return `${cloudOf(environment).authority}/${tenantId.toLowerCase()}`;
   }
 
+  /** See `Tenant.clientId`. */
+  clientIdOf(config: Config | undefined): string {
+    return config ? this.withDefaults(config).clientId : '';
+  }
+
   /** @throws RequestError `bad-request` if the configuration is incomplete */
   async tenant(signal: AbortSignal): Promise<Tenant> {
     const stored = await configs.get(this.mount.view);
@@ -55,6 +62,7 @@ export class Azure extends BaseAzureMount<Config> {
       azure: this,
       server: this.serverOf(config),
       subscriptionId: config.subscriptionId || (this.environment.AZURE_SUBSCRIPTION_ID ?? ''),
+      clientId: config.clientId,
       graph: new Api(graph, `${cloud.graph}/v1.0`, signal),
       resourceManager: new Api(manager, cloud.resourceManager, signal, 'api-version=2022-04-01'),
       signal,

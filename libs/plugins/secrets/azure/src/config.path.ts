@@ -9,6 +9,7 @@ import {
 import { definePath, field, returns, rolePaths, schema, warnOfLeases } from '@coffer/sdk';
 import { configs } from './azure.ts';
 import type { Azure, Config } from './azure.ts';
+import { refuseRoleApplication } from './own-application.ts';
 import { roles } from './role.ts';
 
 const NO_CONFIG: Config = { ...DEFAULT_ROOT_CONFIG, subscriptionId: '', secretTtlSeconds: 0 };
@@ -46,6 +47,8 @@ export const configPath = definePath('config', {
       const subscriptionId = sent.subscription_id ?? before?.subscriptionId ?? '';
       await writeRootConfig(azure, sent, { subscriptionId }, context);
       const after = await configs.get(context.view);
+      const clientId = azure.clientIdOf(after);
+      if (clientId !== azure.clientIdOf(before)) await refuseRoleApplication(context.view, clientId);
       await warnOfLeases(azure.mount, context, {
         before: before && azure.serverOf(before),
         after: after && azure.serverOf(after),

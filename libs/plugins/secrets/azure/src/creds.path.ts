@@ -1,8 +1,10 @@
 import { badRequest, definePath, defineSecretType, field, revokeOnServer } from '@coffer/sdk';
 import type { ReadableView } from '@coffer/sdk';
 import type { AzureObject, OwnedObjects } from './azure-object.ts';
+import { configs } from './azure.ts';
 import type { Azure } from './azure.ts';
 import { Creation } from './creation.ts';
+import { refuseOwnApplication } from './own-application.ts';
 import { pendingRemoval, removeObjects } from './removal.ts';
 import { roles } from './role.ts';
 import type { Role } from './role.ts';
@@ -28,8 +30,9 @@ async function roleOf(view: ReadableView, name: string): Promise<Role> {
 }
 
 export const clientSecret = defineSecretType('client-secret', {
-  async renew(_: Azure, { role: name, endMs = Infinity }: Lease, { view, incrementSeconds, issuedMs }) {
+  async renew(azure: Azure, { role: name, endMs = Infinity }: Lease, { view, incrementSeconds, issuedMs }) {
     const role = await roleOf(view, name);
+    refuseOwnApplication(role, azure.clientIdOf(await configs.get(view)));
     const validSeconds = Math.max(1, Math.round((endMs - issuedMs) / 1000));
     return {
       ttlSeconds: incrementSeconds || role.ttlSeconds,
@@ -65,6 +68,7 @@ export const credsPath = definePath('creds/:role', {
       const { ttlSeconds, maxTtlSeconds, explicitMaxTtlSeconds, isPermanentlyDeleted } = role;
       return context.outside(pendingRemoval, async (begin, signal) => {
         const tenant = await azure.tenant(signal);
+        refuseOwnApplication(role, tenant.clientId);
         const endMs = context.nowMs + (explicitMaxTtlSeconds || SECRET_TTL_SECONDS) * 1000;
         const { clientId, secret, objects } = await issue(new Creation(tenant, name, role, begin), role, endMs);
         const lease = { role: name, server: tenant.server, objects, isPermanentlyDeleted, endMs };

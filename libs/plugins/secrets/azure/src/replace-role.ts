@@ -5,6 +5,7 @@ import { without } from './azure-object.ts';
 import type { Azure, Tenant } from './azure.ts';
 import { Creation } from './creation.ts';
 import type { Begin } from './creation.ts';
+import { refuseOwnApplication } from './own-application.ts';
 import { pendingRemoval, removePending } from './removal.ts';
 import { lookUpRole } from './role-lookup.ts';
 import { roles } from './role.ts';
@@ -19,7 +20,8 @@ interface Write {
 }
 
 async function provision(tenant: Tenant, { name, before, wanted, warn }: Write, begin: Begin): Promise<Role> {
-  const role = await lookUpRole(tenant, wanted);
+  const role = await lookUpRole(tenant, wanted, before);
+  refuseOwnApplication(role, tenant.clientId);
   if (!role.persistsApp) return role;
   const creation = new Creation(tenant, name, role, begin);
   if (role.persistent) {

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { objectOf, textOf } from '@coffer/cloud-client';
 import type { JsonObject } from '@coffer/cloud-client';
 import { badRequest } from '@coffer/sdk';
@@ -48,8 +49,20 @@ async function lookUpGroup({ graph }: Tenant, { group_name: name, object_id: id 
   return { group_name: textOf(found.displayName), object_id: textOf(found.id) };
 }
 
+/** An ID takes precedence, so an edited name beside the former ID would keep the former access. @throws RequestError */
+function checkName(nameField: string, idField: string, sent: string, found: string): void {
+  if (sent === '' || sent.toLowerCase() === found.toLowerCase()) return;
+  throw badRequest(
+    `${nameField}: '${sent}' contradicts ${idField}, which is that of '${found}'. Send only one of them`,
+  );
+}
+
+/** A stored name goes out of date when it is changed in Azure, which is no contradiction. */
+const isStored = <T>(entry: T, stored: readonly T[] | null | undefined): boolean =>
+  stored?.some((other) => isDeepStrictEqual(other, entry)) ?? false;
+
 /** The role with the IDs and names that Azure has for its application, roles and groups. @throws RequestError */
-export async function lookUpRole(tenant: Tenant, role: Role): Promise<Role> {
+export async function lookUpRole(tenant: Tenant, role: Role, before: Role | undefined): Promise<Role> {
   const id = role.persistsApp ? (role.persistent?.application ?? '') : role.application;
   const application = id
     ? only([await tenant.graph.call('GET', ['applications', id])], 'application', 'application_object_id', id)
@@ -57,6 +70,8 @@ export async function lookUpRole(tenant: Tenant, role: Role): Promise<Role> {
   const azureRoles: AzureRole[] = [];
   for (const entry of role.azureRoles ?? []) {
     const found = await lookUpDefinition(tenant, entry);
+    if (entry.role_id && !isStored(entry, before?.azureRoles))
+      checkName('role_name', 'role_id', entry.role_name, found.role_name);
     if (azureRoles.some((other) => grantOf(other) === grantOf(found)))
       throw badRequest(`duplicate role_id and scope: '${found.role_id}', '${found.scope}'`);
     azureRoles.push(found);
@@ -64,6 +79,8 @@ export async function lookUpRole(tenant: Tenant, role: Role): Promise<Role> {
   const azureGroups: AzureGroup[] = [];
   for (const entry of role.azureGroups ?? []) {
     const found = await lookUpGroup(tenant, entry);
+    if (entry.object_id && !isStored(entry, before?.azureGroups))
+      checkName('group_name', 'object_id', entry.group_name, found.group_name);
     if (azureGroups.some((other) => other.object_id === found.object_id))
       throw badRequest(`duplicate object_id '${found.object_id}'`);
     azureGroups.push(found);

@@ -9,6 +9,7 @@ import { creating, scheduleCleanup, tryCleanup } from './cleanup.ts';
 import type { Gcp } from './gcp.ts';
 import { describeGrant, grantRoles, grantsOf, ownGrants, without } from './grants.ts';
 import type { Grant } from './grants.ts';
+import { refuseOwnAccount } from './own-account.ts';
 import { requireResource } from './resource.ts';
 import { createAccount, createStoredKey, lookUpAccount } from './service-accounts.ts';
 import type { Attempt } from './service-accounts.ts';
@@ -41,6 +42,7 @@ async function provision(
   if (kind === 'roleset' && needsRoles)
     account = { ...account, ...(await createAccount(attempt, wanted.project, name)) };
   else if (!before) account = { ...account, ...(await lookUpAccount(attempt, wanted.email)) };
+  await refuseOwnAccount(gcp, kind, account.email, signal);
   let unlisted: Grant[] = [];
   if (resources.length > 0) {
     await begin(bindingsItem(account));

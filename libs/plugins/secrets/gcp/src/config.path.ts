@@ -19,6 +19,7 @@ import { creating, scheduleCleanup } from './cleanup.ts';
 import { configOf, configs, isMoved } from './config.ts';
 import type { Config } from './config.ts';
 import type { Gcp } from './gcp.ts';
+import { refuseIssuedAccount } from './own-account.ts';
 import { createStoredKey } from './service-accounts.ts';
 
 export const { rootRotation, rotateRootPath } = defineKeyRotation({
@@ -83,6 +84,7 @@ export const configPath = definePath('config', {
         ...applyRootRotationFields(sent, before),
       };
       checkFederation(config);
+      await refuseIssuedAccount(context.view, before, config);
       if (sent.service_account_email && config.identityToken.audience === '')
         context.warn('service_account_email has no effect without identity_token_audience');
       await rootRotation.reschedule(gcp, context, before, config);

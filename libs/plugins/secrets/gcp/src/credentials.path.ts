@@ -9,6 +9,7 @@ import { creating } from './cleanup.ts';
 import { configOf } from './config.ts';
 import type { Gcp } from './gcp.ts';
 import { keySecret } from './key-lease.ts';
+import { refuseOwnAccount } from './own-account.ts';
 import { DEFAULT_KEY, createKey } from './service-accounts.ts';
 
 const TOKEN_SECONDS = 3600;
@@ -41,6 +42,7 @@ function keyPath(kind: Kind, pattern: `${Kind}/:name/key` | 'key/:name'): PathDe
   ): Promise<ResponseOf<typeof keyResponse>> {
     const { name, key_algorithm, key_type } = sent;
     const account = await requireAccount(context.view, kind, name, 'service_account_key');
+    await refuseOwnAccount(gcp, kind, account.email, context.request.signal);
     const { ttlSeconds, maxTtlSeconds } = await configOf(context.view);
     const key = await context.outside(creating, (begin, signal) =>
       createKey({ gcp, begin, signal }, account, { keyAlgorithm: key_algorithm, privateKeyType: key_type }),
@@ -93,6 +95,7 @@ function tokenPath(kind: Kind, pattern: `${Kind}/:name/token` | 'token/:name'): 
     context: RequestContext,
   ): Promise<ResponseOf<typeof tokenResponse>> {
     const account = await requireAccount(context.view, kind, name, 'access_token');
+    await refuseOwnAccount(gcp, kind, account.email, context.request.signal);
     const { text, endMs } = await issueToken(gcp, account, context);
     const ttl = Math.floor((endMs - gcp.mount.clock.nowMs()) / 1000);
     return { data: { token: text, token_ttl: ttl, expires_at_seconds: Math.floor(endMs / 1000) } };

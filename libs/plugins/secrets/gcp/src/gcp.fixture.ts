@@ -16,12 +16,16 @@ export class MockedMount extends GoogleIam {
   readonly root: GoogleAccount = this.createAccount('root');
   readonly app: GoogleAccount = this.createAccount('app');
   declare engine: OpenEngine;
+  /** The address that the metadata server reports for this machine. */
+  machineAccount = '';
 
   readonly connect: Connect = () => ({
     close: () => undefined,
     send: ({ method = 'GET', headers = {}, body = '', ...rest }) => {
       const url = new URL(rest.url);
       this.asked.push(`${method} ${url.href}`);
+      if (url.pathname === '/computeMetadata/v1/instance/service-accounts/default/email')
+        return Promise.resolve({ status: 200, headers: {}, body: Buffer.from(this.machineAccount) });
       const fault = this.faults.take(`${method} ${url.href}`);
       const rejection = fault && { ...this.faultResponses(url), denied: this.refusal, lost: undefined }[fault];
       const [status, json] = rejection ?? this.serve({ method, url, headers, body: String(body) });

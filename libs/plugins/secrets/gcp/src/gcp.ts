@@ -1,6 +1,6 @@
 import { ClientCache, CloudClient } from '@coffer/cloud-client';
 import type { AccessToken, CloudCall, Connect, JsonObject } from '@coffer/cloud-client';
-import { CLOUD_PLATFORM, googleMountAccess } from '@coffer/cloud-client/google';
+import { CLOUD_PLATFORM, googleMountAccess, serverAccount } from '@coffer/cloud-client/google';
 import { keyCredential } from '@coffer/schedule/google';
 import { BoundedCache, KeyedLock, retryWhile, trustedMs } from '@coffer/kernel';
 import { FallbackCredentials, singleConfig } from '@coffer/schedule';
@@ -27,6 +27,7 @@ export class Gcp {
   readonly reserved = new Map<string, Pick<Account, 'email' | 'bindings'>>();
   readonly #connect: Connect;
   readonly #client = new ClientCache<CloudClient>();
+  #serverAccount: string | undefined;
 
   constructor(mount: MountContext, connect: Connect) {
     this.mount = mount;
@@ -62,6 +63,14 @@ export class Gcp {
       .issueToken(signal)
       .catch(failedTo('get an access token'))
       .finally(() => client.close());
+  }
+
+  /** The service account of a mount without credentials; '' if it has none. @throws RequestError */
+  async serverAccount(signal: AbortSignal): Promise<string> {
+    if (this.mount.system.nodeIdentity() === 'never') return '';
+    this.#rejectIfPaused();
+    this.#serverAccount ??= await serverAccount(process.env, signal, this.#connect);
+    return this.#serverAccount;
   }
 
   /** Whether Google may not know of an object yet. */

@@ -4,6 +4,7 @@ import type { Kind } from './account.ts';
 import { configOf } from './config.ts';
 import type { Gcp } from './gcp.ts';
 import { ignoreMissing } from './google-error.ts';
+import { refuseOwnAccount } from './own-account.ts';
 import { deleteObject, iamUrl } from './service-accounts.ts';
 
 export interface KeyLease {
@@ -20,6 +21,7 @@ export const keySecret = defineSecretType('service_account_key', {
     const { email, bindingsHash } = await requireAccount(view, kind, name);
     if (bindingsHash !== lease.bindingsHash || !keyName.includes(`/${email}/`))
       throw badRequest(`the bindings or the service account of ${nounOf(kind)} "${name}" changed; request a new key`);
+    await refuseOwnAccount(gcp, kind, email, signal);
     const key = await gcp.call(`read ${keyName}`, { url: iamUrl(keyName), signal }).catch(ignoreMissing);
     if (!key && !gcp.isNew(lease)) throw badRequest(`${keyName} no longer exists`);
     const { ttlSeconds, maxTtlSeconds } = await configOf(view);

@@ -33,6 +33,16 @@ export async function allowedNamespace(
   );
 }
 
+/** A ClusterRoleBinding grants access in every namespace, so the role must allow them all. @throws RequestError */
+export function checkClusterWide({ roleType, namespaces, serviceAccountName }: Role): void {
+  if (roleType === 'Role') throw badRequest('a ClusterRoleBinding cannot ref a Role');
+  // An existing service account gets no binding.
+  if (serviceAccountName !== '' || namespaces.includes('*')) return;
+  throw badRequest(
+    "cluster_role_binding: it grants access in all namespaces. Omit it, or add * to the role's allowed_kubernetes_namespaces",
+  );
+}
+
 async function hasLabels(
   cluster: Cluster,
   namespace: string,

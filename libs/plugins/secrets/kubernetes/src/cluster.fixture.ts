@@ -2,9 +2,6 @@ import { createServer } from 'node:http';
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
-/** Of the one service account that may do all. */
-export const STEWARD = 'steward-token';
-
 const DRY_RUN = '?dryRun=All';
 
 interface Metadata {
@@ -19,6 +16,9 @@ interface Stored {
 }
 
 const part = (value: unknown): string => Buffer.from(JSON.stringify(value)).toString('base64url');
+
+/** Of the one service account that may do all. */
+export const STEWARD = `${part({ alg: 'RS256' })}.${part({ sub: 'system:serviceaccount:coffer:steward' })}.c2ln`;
 
 /** Keeps objects and makes tokens as a real API server does, and refuses in its words. */
 export class FakeCluster {

@@ -51,15 +51,14 @@ export class Cluster {
   async ask(doing: string, request: Omit<ApiRequest, 'token'>): Promise<Json> {
     const found = await config.get(this.mount.view);
     if (!found) throw badRequest('could not load backend configuration: write config first');
-    const { host, caCert, token, disableLocalCaJwt } = found;
+    const { host, caCert, disableLocalCaJwt } = found;
     const url = host || ownClusterUrl(this.environment);
     if (url === '')
       throw badRequest('kubernetes_host was unset and could not be determined from environment variables');
     if (caCert !== '' && !caCert.includes(CERTIFICATE))
       throw badRequest(`kubernetes_ca_cert holds no certificate: expected PEM with ${CERTIFICATE}`);
     const server = this.#servers.at(url, caCert || (disableLocalCaJwt ? '' : await this.#pod.caCert()));
-    const ownToken = token || (disableLocalCaJwt ? '' : await this.#podToken(host));
-    const answer = await server.send({ ...request, token: ownToken });
+    const answer = await server.send({ ...request, token: await this.ownToken(found) });
     const body = membersIn(answer);
     // A proxy without a way to the cluster says 404, too. All that the API server says has a kind, but for its version.
     if (typeof (body.kind ?? body.gitVersion) !== 'string')
@@ -70,6 +69,11 @@ export class Cluster {
     if (answer.status >= 200 && answer.status < 300) return body;
     const message = typeof body.message === 'string' ? body.message : `status ${String(answer.status)}`;
     throw new ApiFailure(doing, answer.status, message);
+  }
+
+  /** The token with which the mount calls the API server; '' for none. Secret. @throws RequestError */
+  async ownToken({ host, token, disableLocalCaJwt }: Config): Promise<string> {
+    return token || (disableLocalCaJwt ? '' : this.#podToken(host));
   }
 
   /** The address of the API server; undefined without a configuration. */

@@ -1,11 +1,12 @@
 import { badRequest, collection, defineIntent, definePath, defineSecretType, field, revokeOnServer } from '@coffer/sdk';
 import type { LeaseServer, Response } from '@coffer/sdk';
-import { allowedNamespace } from './allowed-namespace.ts';
+import { allowedNamespace, checkClusterWide } from './allowed-namespace.ts';
 import type { Cluster } from './cluster.ts';
 import { config } from './config.ts';
 import { makeObjects, plannedObjects, refuseTakenName, removeObjects } from './made-objects.ts';
 import type { MadeObject } from './made-objects.ts';
 import { newObjectName } from './object-name.ts';
+import { refuseOwnAccount } from './own-account.ts';
 import { roles } from './role.ts';
 import { requestToken } from './token.ts';
 
@@ -50,7 +51,7 @@ export const credsPath = definePath('creds/:name', {
     name: field.lowerCaseString('Name of the role.', { default: '', word: true }),
     kubernetes_namespace: field.string('Namespace of the service account. Optional if the role allows only one.'),
     cluster_role_binding: field.bool(
-      'Create a ClusterRoleBinding instead of a RoleBinding. Requires kubernetes_role_type ClusterRole.',
+      'Create a ClusterRoleBinding instead of a RoleBinding. Requires kubernetes_role_type ClusterRole, and * in allowed_kubernetes_namespaces.',
       {
         default: false,
       },
@@ -73,8 +74,9 @@ export const credsPath = definePath('creds/:name', {
       const audiences = sent.audiences?.length ? sent.audiences : (role.audiences ?? []);
       const made = await outside(makingAccess, async (begin, signal) => {
         const namespace = await allowedNamespace(cluster, role, sent.kubernetes_namespace, signal);
+        if (role.serviceAccountName !== '') await refuseOwnAccount(cluster, namespace, role.serviceAccountName);
         const isClusterWide = sent.cluster_role_binding;
-        if (isClusterWide && role.roleType === 'Role') throw badRequest('a ClusterRoleBinding cannot ref a Role');
+        if (isClusterWide) checkClusterWide(role);
         const parts = { DisplayName: caller?.displayName ?? '', RoleName: sent.name };
         const name = role.serviceAccountName || newObjectName(role.nameTemplate, parts, cluster.mount);
         const access = { name, namespace, isClusterWide, attempt: cluster.mount.random.uuid() };

@@ -44,6 +44,18 @@ describeEngine('kubernetes', new KubernetesEngine(), {
 });
 
 describe('tokens of a service account that is there', () => {
+  it("are never those of the mount's own account, but of its namesake in another namespace", async () => {
+    const engine = await open();
+    for (const namespace of ['coffer', 'apps']) cluster.put(`/api/v1/namespaces/${namespace}/serviceaccounts/steward`);
+    const role = { service_account_name: 'steward', allowed_kubernetes_namespaces: 'coffer' };
+    await expect(engine.update('roles/own', role)).rejects.toThrow("coffer/steward is the mount's own account");
+    await engine.update('roles/own', { ...role, allowed_kubernetes_namespaces: '*' });
+    await expect(engine.update('creds/own', { kubernetes_namespace: 'coffer' })).rejects.toThrow("mount's own account");
+    expect(cluster.tokenSpecs).toEqual([]);
+    const other = await engine.update('creds/own', { kubernetes_namespace: 'apps' });
+    expect(other?.data).toMatchObject({ service_account_namespace: 'apps' });
+  });
+
   it('live as long as their lease, for the audiences of the role or of the request', async () => {
     const engine = await open({ conflicts: true });
     await engine.update('roles/web', { ...WEB, token_default_audiences: 'vault' });
@@ -131,6 +143,19 @@ describe('accounts that are made for a token', () => {
     await engine.revoke(answer);
     await engine.revoke(answer);
     expect(cluster.kinds).toEqual(['serviceaccounts']);
+  });
+
+  it('are bound in all namespaces only if their role allows them all', async () => {
+    const engine = await open();
+    const role = { kubernetes_role_name: 'admin', kubernetes_role_type: 'ClusterRole' };
+    await engine.update('roles/admin', { ...role, allowed_kubernetes_namespaces: 'apps' });
+    const bindEverywhere = () =>
+      engine.update('creds/admin', { kubernetes_namespace: 'apps', cluster_role_binding: true });
+    await expect(bindEverywhere()).rejects.toThrow(/^cluster_role_binding: .*allowed_kubernetes_namespaces/);
+    expect(cluster.kinds).toEqual(['serviceaccounts']);
+    await engine.update('roles/admin', { allowed_kubernetes_namespaces: '*' });
+    await bindEverywhere();
+    expect(cluster.kinds).toContain('clusterrolebindings');
   });
 
   it('are bound to a role that is there, in one namespace or in all', async () => {

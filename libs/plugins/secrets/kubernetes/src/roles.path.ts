@@ -2,7 +2,9 @@ import { parseSelector } from '@coffer/kubernetes-api/objects';
 import { badRequest, definePath, field, listPath, returns, schema } from '@coffer/sdk';
 import type { FieldValues } from '@coffer/sdk';
 import type { Cluster } from './cluster.ts';
+import { config } from './config.ts';
 import { newObjectName } from './object-name.ts';
+import { refuseAccountOf } from './own-account.ts';
 import { ROLE_TYPES, roles } from './role.ts';
 import type { Role, RoleType } from './role.ts';
 import { parseRules } from './role-rules.ts';
@@ -81,6 +83,10 @@ export const rolePath = definePath('roles/:name', {
     handler: async ({ mount }: Cluster, sent, { view }): Promise<undefined> => {
       const role = roleOf(sent, (await roles.get(view, sent.name)) ?? NEW_ROLE);
       check(role);
+      // With several namespaces the role has other uses, and only a request for that one is rejected.
+      const [namespace, ...others] = role.namespaces;
+      if (namespace !== undefined && others.length === 0 && role.namespaceSelector === '')
+        refuseAccountOf((await config.get(view))?.token ?? '', namespace, role.serviceAccountName);
       newObjectName(role.nameTemplate, { DisplayName: 'name', RoleName: sent.name }, mount);
       roles.put(view, sent.name, role);
     },

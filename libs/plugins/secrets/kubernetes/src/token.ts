@@ -1,6 +1,7 @@
 import { apiPath } from '@coffer/kubernetes-api';
 import { RequestError } from '@coffer/sdk';
 import { decodeJwt } from 'jose';
+import type { JWTPayload } from 'jose';
 import type { Cluster } from './cluster.ts';
 
 export interface AccountToken {
@@ -33,11 +34,16 @@ export async function requestToken(
 
 /** By its own claims, since the clock of the cluster may be another. */
 function lifetimeOf(token: string): number | undefined {
+  const { iat, exp } = claimsOf(token);
+  return iat === undefined || exp === undefined ? undefined : Math.floor(exp - iat);
+}
+
+/** The claims of a token, which is not verified. */
+export function claimsOf(token: string): JWTPayload {
   try {
-    const { iat, exp } = decodeJwt(token);
-    return iat === undefined || exp === undefined ? undefined : Math.floor(exp - iat);
+    return decodeJwt(token);
   } catch {
     // A cluster may have tokens of another form.
-    return undefined;
+    return {};
   }
 }

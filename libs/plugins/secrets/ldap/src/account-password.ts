@@ -2,10 +2,11 @@ import { escapeFilterValue } from '@coffer/ldap-client';
 import type { Directory } from '@coffer/ldap-client';
 import { badRequest, defineIntent } from '@coffer/sdk';
 import type { RequestContext } from '@coffer/sdk';
+import { refuseBoundEntry } from './bind-account.ts';
 import { configOf, newPassword } from './config.ts';
 import type { Config } from './config.ts';
 import type { Ldap } from './ldap.ts';
-import { isSameEntry, manageEntry, refuseManaged } from './managed-accounts.ts';
+import { manageEntry, refuseManaged } from './managed-accounts.ts';
 
 /** An account that is there already. */
 export interface Account {
@@ -38,7 +39,9 @@ export async function entryOf(directory: Directory, { search }: Config, { userna
 /** Sets a password in the directory alone. @throws RequestError */
 export function setPassword(ldap: Ldap, account: Account, password: string, signal: AbortSignal): Promise<void> {
   return ldap.ask(signal, async (directory, config) => {
-    await directory.setPassword(await dnOf(directory, config, account), password, config.schema, config.credentialType);
+    const dn = await dnOf(directory, config, account);
+    await refuseBoundEntry(directory, config, account.username, dn);
+    await directory.setPassword(dn, password, config.schema, config.credentialType);
   });
 }
 
@@ -69,8 +72,7 @@ async function availableEntry(
   account: Account,
 ): Promise<string> {
   const dn = await entryOf(directory, config, account);
-  if (isSameEntry(dn, config.directory.bindDn))
-    throw badRequest(`"${account.username}" is the binddn: use rotate-root to rotate its password`);
+  await refuseBoundEntry(directory, config, account.username, dn);
   await refuseManaged(mount.view, account.username, dn);
   return dn;
 }

@@ -1,5 +1,6 @@
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { ReadableView, Response } from '@coffer/sdk';
+import { refuseBindPassword } from './bind-account.ts';
 import { directoryUrlOf } from './config.ts';
 import type { Ldap } from './ldap.ts';
 import { borrowerOf, checkOutSecret, libraries, libraryAccounts } from './library.ts';
@@ -29,6 +30,7 @@ export const checkOutPath = definePath('library/:name+/check-out', {
         const account = await libraryAccounts.get(view, key);
         // An account whose password is being changed is about to be checked in.
         if (!account || account.borrower || account.nextPassword !== undefined) continue;
+        await refuseBindPassword(view, account);
         const id = mount.random.uuid();
         libraryAccounts.put(view, key, { ...account, borrower: { id, ...borrowerOf(caller) } });
         const { ttlSeconds: most, maxTtlSeconds } = library;

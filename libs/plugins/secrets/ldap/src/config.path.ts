@@ -29,6 +29,7 @@ import {
   schema,
   warnOfLeases,
 } from '@coffer/sdk';
+import { refuseManagedBindDn } from './bind-account.ts';
 import { CONFIG, CREDENTIAL_TYPES, bindNameOf, configs } from './config.ts';
 import type { Config, CredentialType } from './config.ts';
 import type { Ldap } from './ldap.ts';
@@ -141,6 +142,7 @@ export const configPath = definePath('config', {
         ...rotationState(sent, before),
       };
       await checkSelfManaged(view, before, config, guard);
+      await refuseManagedBindDn(view, before, config);
       if (config.search.password_policy !== '' && config.passwordLength > 0)
         throw badRequest("cannot set both 'password_policy' and 'length'");
       if (config.passwordLength < 0 || config.passwordLength > 1000)

@@ -302,6 +302,42 @@ describe('static roles', () => {
     await engine.update('static-role/mine', { username: 'mine', dn: dn('one'), rotation_period: 60 });
   });
 
+  it.each([
+    ['static-role/own', { username: 'steward', rotation_period: 3600 }],
+    ['library/own', { service_account_names: 'steward' }],
+  ])(
+    '%s keeps its account from becoming binddn, and does not hand out that of a stored binddn',
+    async (path, fields) => {
+      const engine = await open();
+      await engine.update(path, fields);
+      const handOut = () =>
+        path === 'library/own' ? engine.update(`${path}/check-out`) : engine.read('static-cred/own');
+      const bindpass = 'steward-pw';
+      await asked(SLAPD_ADMIN.dn, SLAPD_ADMIN.password, (directory) => directory.setPassword(dn('steward'), bindpass));
+      await expect(engine.update('config', { binddn: dn('steward'), bindpass })).rejects.toThrow(
+        'binddn: a static role',
+      );
+      await engine.mount.transact(async (view) => {
+        const config = await configOf(view);
+        const directory = { ...config.directory, bindDn: dn('steward'), bindPassword: bindpass };
+        configs.put(view, CONFIG, { ...config, directory });
+      });
+      await expect(handOut()).rejects.toThrow('is the binddn');
+      if (path !== 'library/own') await expect(engine.update('rotate-role/own')).rejects.toThrow('is the binddn');
+      expect(await letsIn(dn('steward'), bindpass)).toBe(true);
+      await engine.update('config', settings());
+      expect((await handOut())?.data?.password).toEqual(expect.any(String));
+    },
+  );
+
+  it('do not hand out the password of a binddn that is no DN', async () => {
+    const engine = await open();
+    await engine.update('static-role/own', { username: 'one', rotation_period: 3600 });
+    const bindpass = (await engine.read('static-cred/own'))?.data?.password;
+    await engine.update('config', { binddn: 'one@example.com', bindpass });
+    await expect(engine.read('static-cred/own')).rejects.toThrow('has the password of binddn');
+  });
+
   it('refuse accounts that are not there, or not to be told apart', async () => {
     const engine = await open();
     const role = { username: 'nobody)(cn=*', rotation_period: 60 };

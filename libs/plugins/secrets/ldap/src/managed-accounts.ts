@@ -33,11 +33,15 @@ function entryKey(dn: string): string {
 
 export const isSameEntry = (dn: string, other: string): boolean => entryKey(dn) === entryKey(other);
 
+/** The name under which a static role or a library manages an entry; undefined if none does. */
+export const managedNameOf = async (view: ReadableView, dn: string): Promise<string | undefined> =>
+  (await entries.get(view, entryKey(dn)))?.username;
+
 /** @throws RequestError where the entry is managed under another name */
 export async function refuseManaged(view: ReadableView, username: string, dn: string): Promise<void> {
-  const found = await entries.get(view, entryKey(dn));
-  if (found && accountKey(found.username) !== accountKey(username))
-    throw badRequest(`"${username}" is already managed by the secrets engine, as "${found.username}"`);
+  const name = await managedNameOf(view, dn);
+  if (name !== undefined && accountKey(name) !== accountKey(username))
+    throw badRequest(`"${username}" is already managed by the secrets engine, as "${name}"`);
 }
 
 /** After `manage`. @param dn as the directory has it. @throws RequestError where it is managed under another name */

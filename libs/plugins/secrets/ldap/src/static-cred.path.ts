@@ -1,6 +1,7 @@
 import { describeRotation, nextChangeOf } from '@coffer/schedule';
 import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
+import { refuseBindPassword } from './bind-account.ts';
 import type { Ldap } from './ldap.ts';
 import { describeChange, staticRoles } from './static-role.ts';
 import { staticPassword } from './static-rotation.ts';
@@ -16,6 +17,7 @@ export const staticCredPath = definePath('static-cred/:name+', {
     handler: async (_: Ldap, { name }, { view, nowMs, warn }): Promise<Response> => {
       const role = await staticRoles.get(view, name);
       if (!role) throw badRequest(`unknown role: ${name}`);
+      await refuseBindPassword(view, role);
       const { username, dn, password, formerPassword, rotation } = role;
       if (password === '') warn(`the password is not known until its first rotation: write rotate-role/${name}`);
       return {

@@ -99,10 +99,14 @@ export async function rotateBindPassword(
   );
 }
 
-async function accountDn(directory: Directory, { name, findDn }: BindAccount): Promise<string> {
+/** The DN of the account that is bound as `name`; undefined if the directory does not tell. @throws DirectoryError */
+export async function boundDn(directory: Directory, name: string): Promise<string | undefined> {
   if (partsOfDn(name)) return name;
-  const own = (await isActiveDirectory(directory)) ? await boundAccountDn(directory, name) : undefined;
-  const dn = own ?? (await findDn?.());
+  return (await isActiveDirectory(directory)) ? boundAccountDn(directory, name) : undefined;
+}
+
+async function accountDn(directory: Directory, { name, findDn }: BindAccount): Promise<string> {
+  const dn = (await boundDn(directory, name)) ?? (await findDn?.());
   if (dn === undefined) throw badRequest('binddn: the entry of this account was not found: use its distinguished name');
   return dn;
 }

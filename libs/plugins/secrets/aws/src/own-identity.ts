@@ -1,0 +1,81 @@
+/* A key or an unrestricted session of the mount's own identity would give a client all of the mount's permissions. */
+import { ListAccessKeysCommand } from '@aws-sdk/client-iam';
+import { badRequest } from '@coffer/sdk';
+import type { ReadableView } from '@coffer/sdk';
+import type { Aws } from './aws.ts';
+import { NO_ROOT, root } from './root.ts';
+import type { Root } from './root.ts';
+import { retiredKeysOf, staticRoles } from './static-role.ts';
+import type { StaticRole } from './static-role.ts';
+
+/** A role's account and name, from its ARN or that of a session. Names ignore case, and are unique across paths. */
+function roleKeyOf(arn: string): string | undefined {
+  const found = /:iam::(\d+):role\/(?:.*\/)?([^/]+)$/.exec(arn) ?? /:sts::(\d+):assumed-role\/([^/]+)\//.exec(arn);
+  return found?.slice(1).join('/').toLowerCase();
+}
+
+/** Rejects a session of the mount's own IAM role. @param ownArn of that role or its session @throws RequestError */
+export function refuseSameRole(ownArn: string, roleArn: string): void {
+  const own = roleKeyOf(ownArn);
+  if (own === undefined || own !== roleKeyOf(roleArn)) return;
+  throw badRequest(
+    `role_arns: ${roleArn} is the mount's own role. Use another one, or restrict its sessions with policy_arns or policy_document`,
+  );
+}
+
+/** The same for the role that the mount has now, which may be the server's. @throws RequestError */
+export async function refuseOwnRole(aws: Aws, roleArn: string, signal: AbortSignal): Promise<void> {
+  const config = (await root.get(aws.mount.view)) ?? NO_ROOT;
+  // An access key belongs to a user, so only the server's credentials can be those of a role that is not configured.
+  const isServers = config.roleArn === '' && config.accessKey === '';
+  refuseSameRole(isServers ? await aws.callerArn(signal) : config.roleArn, roleArn);
+}
+
+const isOwnUser = (username: string): Error =>
+  badRequest(`username: "${username}" is the mount's own user. Give the static role or config/root another user`);
+
+/**
+ * The IDs of the keys of a user who is not the mount's own.
+ *
+ * @throws RequestError if one of them signs the mount's requests
+ */
+export async function keysOfOtherUser(aws: Aws, username: string, signal: AbortSignal): Promise<readonly string[]> {
+  const { ids, signingId } = await aws.iam(
+    `unable to validate username "${username}"`,
+    signal,
+    async (iam, options) => {
+      const { AccessKeyMetadata: keys = [] } = await iam.send(
+        new ListAccessKeysCommand({ UserName: username }),
+        options,
+      );
+      const { accessKeyId } = await iam.config.credentials();
+      return { ids: keys.map(({ AccessKeyId: id = '' }) => id), signingId: accessKeyId };
+    },
+  );
+  const configuredId = (await root.get(aws.mount.view))?.accessKey;
+  if (ids.some((id) => id === signingId || id === configuredId)) throw isOwnUser(username);
+  return ids;
+}
+
+/** Whether a static role serves a key, or has served it lately. */
+async function hasKey(view: ReadableView, role: StaticRole, accessKey: string): Promise<boolean> {
+  return role.key.accessKey === accessKey || (await retiredKeysOf(view, role.username)).includes(accessKey);
+}
+
+/** Rejects handing out a key of the mount's user. It does not ask AWS, so that a read works without it. */
+export async function refuseOwnKey(view: ReadableView, role: StaticRole): Promise<void> {
+  const config = await root.get(view);
+  if (config && (await hasKey(view, role, config.accessKey))) throw isOwnUser(role.username);
+}
+
+/** Rejects a change of the configuration to a key of a static role. @throws RequestError */
+export async function refuseStaticKey(view: ReadableView, before: Root, after: Root): Promise<void> {
+  if (after.accessKey === before.accessKey) return;
+  for (const name of await staticRoles.list(view)) {
+    const role = await staticRoles.get(view, name);
+    if (role && (await hasKey(view, role, after.accessKey)))
+      throw badRequest(
+        `access_key: the static role "${name}" hands out the keys of this user. Use another user, or delete that role first`,
+      );
+  }
+}
