@@ -162,6 +162,8 @@ describe('Active Directory', { skip: process.getuid() !== 0 && 'Samba needs root
         const name = `engine${index}`;
         await addUser(name, rights);
         const path = await engineMount(configOf(name));
+        const ownAccount = { username: 'own', dn: dn(name), rotation_period: '24h' };
+        await assert.rejects(write(`${path}/static-role/own`, ownAccount), /is the binddn/);
         await write(`${path}/rotate-root`);
         await write(`${path}/rotate-root`);
         await write(`${path}/check`);

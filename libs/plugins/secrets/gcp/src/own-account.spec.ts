@@ -62,6 +62,6 @@ it.each(['a file', 'the machine'])(
     process.env = source === 'a file' ? { GOOGLE_CREDENTIALS: google.createKey(google.app) } : {};
     await engine.update('config', { credentials: '' });
     await expect(engine.read('static-account/app/key')).rejects.toThrow(OWN);
-    await expect(engine.renew(lease)).rejects.toThrow(OWN);
+    await expect(engine.renew(lease, 60)).rejects.toThrow(OWN);
   },
 );

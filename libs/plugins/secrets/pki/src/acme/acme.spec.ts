@@ -295,6 +295,15 @@ describe('a directory', () => {
     await expect(engine.update('config/acme', { allowed_issuers: 'nobody' })).rejects.toThrow('unable to fetch');
   });
 
+  it('is not there without a role, once the operator has named the allowed roles', async () => {
+    await engine.update('roles/web', { allowed_domains: 'example.com', allow_subdomains: true });
+    const statuses = () => Promise.all(['', 'issuer/default/', 'roles/web/'].map(statusOf));
+    await engine.update('config/acme', { allowed_roles: 'web' });
+    expect(await statuses()).toEqual([500, 500, 200]);
+    await engine.update('config/acme', { default_directory_policy: 'role:web' });
+    expect(await statuses()).toEqual([200, 200, 200]);
+  });
+
   it('is closed on nodes that want no public ACME, unless somebody vouches for each account', async () => {
     class Closed extends PkiEngine {
       protected override readonly environment = { VAULT_DISABLE_PUBLIC_ACME: 'yes' };

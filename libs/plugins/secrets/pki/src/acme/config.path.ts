@@ -90,7 +90,7 @@ export const acmeConfigPath = definePath('config/acme', {
   fields: {
     enabled: field.bool('Enables ACME on this mount.'),
     allowed_issuers: field.commaStrings('Issuers that ACME may use; * for all.'),
-    allowed_roles: field.commaStrings('Roles that ACME may use; * for all.'),
+    allowed_roles: field.commaStrings('Roles that ACME may use; * for all, and for sign-verbatim.'),
     allow_role_ext_key_usage: field.bool('Use the extended key usages of the role, instead of ServerAuth only.'),
     default_directory_policy: field.string(
       'Policy of acme/directory: sign-verbatim (any validated name), role:NAME, or forbid.',

@@ -84,6 +84,11 @@ async function roleOf(view: ReadableView, config: AcmeConfig, asked: string | un
   const name = asked ?? defaultRoleName(config);
   if (name === undefined) {
     if (config.default_directory_policy === 'forbid') throw internal('default directory not allowed by ACME policy');
+    // It signs any name, so a client could use it in place of the roles that the operator has named.
+    if (!allowsAll(config.allowed_roles))
+      throw internal(
+        'default directory not allowed by ACME policy: sign-verbatim needs allowed_roles=*. Use roles/NAME/acme/directory, or set default_directory_policy=role:NAME',
+      );
     return VERBATIM;
   }
   const role = await acmeRole(view, name);

@@ -28,6 +28,14 @@ describe('a version that was retired', () => {
     await expect(engine.read('byok-export/to/k/1')).rejects.toThrow('below minimum decryption version');
   });
 
+  it('signs no CSR', async () => {
+    await engine.update('keys/s', { type: 'ed25519' });
+    await engine.update('keys/s/rotate');
+    await engine.update('keys/s/config', { min_encryption_version: 2 });
+    await expect(engine.update('keys/s/csr', { version: 1 })).rejects.toThrow('minimum encryption key version');
+    expect((await engine.update('keys/s/csr', { version: 2 }))?.data?.csr).toContain('CERTIFICATE REQUEST');
+  });
+
   it('makes no HMAC', async () => {
     await expect(engine.update('hmac/k', { input: '', key_version: 1 })).rejects.toThrow('version is too old');
   });

@@ -12,7 +12,7 @@ import {
   writeSubject,
 } from '@coffer/x509';
 import type { Certificate, CertificateRequest, AnySigner } from '@coffer/x509';
-import { keys, typeOf, usableKey, versionOf } from '../keys/key.ts';
+import { keys, typeOf, usableKey, versionFor, versionOf } from '../keys/key.ts';
 import type { Key, KeyVersion } from '../keys/key.ts';
 import { privateKeyOf } from '../keys/key-material.ts';
 import { signs } from '../keys/key-types.ts';
@@ -68,7 +68,7 @@ export const csrPath = definePath('keys/:name/csr', {
     response: csrResponse,
     handler: async (transit: Transit, { name, version: wanted, csr }, context) => {
       const key = await signingKey(name, context);
-      const version = versionOf(key, wanted === 0 ? key.latestVersion : wanted);
+      const version = versionOf(key, versionFor(key, wanted, 'signing'));
       const template = templateFrom(csr);
       const parts = {
         subject: template?.subjectDer ?? writeSubject({}),
