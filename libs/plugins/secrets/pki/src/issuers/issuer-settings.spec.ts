@@ -56,8 +56,11 @@ describe('settings of issuers', () => {
 
   it('shorten no certificate to an end before its begin', async () => {
     await ask('issuer/top', { leaf_not_after_behavior: 'truncate' });
+    await ask('roles/late', { allow_any_name: true, key_type: 'ec', not_after_bound: 'permit' });
     const times = { not_before: '2098-01-01T00:00:00Z', not_after: '2099-01-01T00:00:00Z' };
-    await expect(ask('issue/any', { common_name: 'a.example', ...times })).rejects.toThrow('before the issuer expires');
+    await expect(ask('issue/late', { common_name: 'a.example', ...times })).rejects.toThrow(
+      'before the issuer expires',
+    );
   });
 
   it.each([
