@@ -20,8 +20,6 @@ async function warned(operation: Operation, path: string, data?: Data, token?: s
 const password = 'correct horse';
 const OPEN_ROLE = { bind_secret_id: false, token_bound_cidrs: '127.0.0.1', token_policies: 'a,b' };
 const containing = (text: string): unknown => expect.stringContaining(text);
-const isValid = async ({ client_token: token }: Data): Promise<boolean> =>
-  (await ask('read', 'auth/token/lookup-self', {}, String(token))).status === 200;
 
 async function userLogin(name: string, more: Data = {}, namespace = ''): Promise<Data> {
   await done(`${namespace}auth/userpass/users/${name}`, { password, token_policies: 'a,b', ...more });
@@ -61,9 +59,9 @@ describe('deleting', () => {
     const { dependents } = await done('sys/dependents', { path: 'auth/userpass/users/Ann' });
     const warnings = await warned('delete', 'auth/userpass/users/Ann');
     expect(warnings).toEqual([
-      containing('valid (1): auth/userpass/login/ann/. To end all access, run: coffer access remove userpass/ann'),
-      containing('to the next user of this name (1): entity_'),
-      containing('leases of those tokens valid (1): ssh/creds/otp/.'),
+      'This request ends tokens and their children (1): auth/userpass/login/ann/.',
+      'This request revokes the leases of those tokens (1): ssh/creds/otp/.',
+      containing("deletes the user's alias of an entity (1): entity_"),
     ]);
     expect(dependents).toMatchObject(warnings.map((message) => ({ message })));
     expect(await warned('delete', 'auth/userpass/users/ann')).toEqual([]);
@@ -73,21 +71,21 @@ describe('deleting', () => {
     await roleLogin('other');
     await roleLogin('ci');
     expect(await warned('delete', 'auth/approle/role/ci')).toEqual([
-      'This request leaves tokens and their children valid (1): auth/approle/. To end all access, run: coffer access remove approle/ci',
+      'This request ends tokens and their children (1): auth/approle/.',
     ]);
   });
 
   it('says nothing of a role that nobody used', async () => {
-    expect(await warned('update', 'auth/approle/role/idle', { token_type: 'batch' })).toEqual([]);
+    expect(await warned('update', 'auth/approle/role/idle', OPEN_ROLE)).toEqual([]);
     expect(await warned('delete', 'auth/approle/role/idle')).toEqual([]);
   });
 
   it('names the namespace in its command', async () => {
     await done('sys/namespaces/team');
     await done('team/sys/auth/userpass', { type: 'userpass' });
-    await userLogin('ann', {}, 'team/');
-    const [warning] = await warned('delete', 'team/auth/userpass/users/ann');
-    expect(warning).toMatch(/\(1\).* coffer access remove -namespace=team\/ userpass\/ann$/);
+    const { entity_id: id } = await userLogin('ann', {}, 'team/');
+    const [, warning] = await warned('delete', 'team/auth/userpass/users/ann');
+    expect(warning).toContain(`coffer access remove -namespace=team/ ${String(id)}`);
   });
 
   it('and recreating shows an ordinary caller no count, entity or unknown policy', async () => {
@@ -97,50 +95,8 @@ describe('deleting', () => {
       ...(await warned('delete', 'auth/userpass/users/eve', {}, token)),
       ...(await warned('update', 'auth/userpass/users/eve', { password, policies: 'typo' }, token)),
     ];
-    expect(warnings).toHaveLength(3);
+    expect(warnings).toHaveLength(2);
     expect(warnings.join()).not.toMatch(/\d|entity_|typo/);
-  });
-});
-
-describe('narrowing', () => {
-  it("a user names a prefix that revokes only that user's tokens", async () => {
-    const logins = [await userLogin('bob'), await userLogin('bobby')];
-    const [warning = ''] = await warned('update', 'auth/userpass/users/bob/policies', { token_policies: 'a' });
-    expect(warning).toContain('with their former policies (1)');
-    await done(`sys/leases/revoke-prefix/${String(/-mode=path (.*)$/.exec(warning)?.[1])}`);
-    expect(await Promise.all(logins.map(isValid))).toEqual([false, true]);
-  });
-
-  it('a role counts the tokens that have a lost policy', async () => {
-    await roleLogin('web', { token_policies: 'a' });
-    expect(await warned('update', 'auth/approle/role/web', { token_policies: 'A,b' })).toEqual([]);
-    expect(await warned('update', 'auth/approle/role/web', { token_policies: 'a' })).toEqual([]);
-    expect(await warned('delete', 'auth/approle/role/web/policies')).toEqual([containing('former policies (1)')]);
-    expect(await warned('update', 'auth/approle/role/web', { token_no_default_policy: true })).toHaveLength(1);
-  });
-
-  it('a role with batch tokens names their revocation', async () => {
-    const { entity_id: id } = await roleLogin('job', { token_type: 'batch' });
-    const command = `coffer write auth/token/revoke-batch entity_id=${String(id)}`;
-    expect(await warned('update', 'auth/approle/role/job', { policies: 'a' })).toEqual([containing(command)]);
-  });
-
-  it('a token role counts its tokens', async () => {
-    await done('auth/token/roles/Deploy', { allowed_policies: 'a,b', path_suffix: 'v-1' });
-    await done('auth/token/create/Deploy');
-    expect(await warned('update', 'auth/token/roles/Deploy', { allowed_policies: 'a' })).toEqual([
-      containing('(1): auth/token/create/Deploy/.'),
-    ]);
-  });
-
-  it.each([
-    [false, 200],
-    [true, 400],
-  ])('an AppRole with check_policies_on_renewal=%s answers a renewal with %i', async (isChecked, status) => {
-    const { client_token: token } = await roleLogin('renewed', { check_policies_on_renewal: isChecked });
-    await done('auth/token/renew', { token });
-    await done('auth/approle/role/renewed', { token_policies: 'a' });
-    expect((await ask('update', 'auth/token/renew', { token })).status).toBe(status);
   });
 });
 
@@ -168,15 +124,19 @@ describe('a new user', () => {
     await done('identity/entity-alias', { name, canonical_id: id, mount_accessor: accessor });
   }
 
-  it("is warned of a former user's entity, from which the command separates it", async () => {
+  it('is not warned of an entity that was just prepared', async () => {
     await prepare('kim');
     expect(await create('kim')).toEqual([]);
-    const former = await userLogin('kim');
-    await done('auth/userpass/users/kim', {}, 'delete');
-    const [warning = ''] = await create('KIM');
-    expect(warning).toContain('the entity "kim", whose policies');
+  });
+
+  it('is warned of an older entity, from which the command separates it', async () => {
+    await prepare('sam');
+    await clock.advance(11 * 60_000);
+    const [warning = ''] = await create('SAM');
+    expect(warning).toContain('the entity "sam", whose policies');
     await done(String(/coffer delete (.*)$/.exec(warning)?.[1]), {}, 'delete');
-    expect((await userLogin('kim')).entity_id).not.toBe(former.entity_id);
+    const former = await done('identity/entity/name/sam', {}, 'read');
+    expect((await userLogin('sam')).entity_id).not.toBe(former.id);
   });
 
   it('is warned of a disabled entity, and of an old alias', async () => {

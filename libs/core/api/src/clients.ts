@@ -1,4 +1,5 @@
 import type { JsonObject, LoginGrant, NamespaceRef } from '@coffer/sdk';
+import type { Transaction } from '@coffer/storage';
 import type { MountEntry, Route } from './mount-table.ts';
 import type { Principal } from './authorization.ts';
 import type { DependentsCaller } from './dependents.ts';
@@ -30,6 +31,15 @@ export interface NamedClient {
   readonly unknown: readonly string[];
 }
 
+/** A request to an auth method that may write or delete a user or role. */
+export interface GrantRequest {
+  readonly caller: DependentsCaller;
+  readonly route: Route;
+  /** The handler's fields. */
+  readonly values: JsonObject;
+  readonly isDeletion: boolean;
+}
+
 /** Finds clients by the names that operators use. */
 export interface Clients {
   /** Reads every user and role, and authorizes nothing. Token roles are no logins, and are left out. */
@@ -43,9 +53,9 @@ export interface Clients {
    */
   find(caller: Principal, namespace: NamespaceRef, name: string): Promise<NamedClient>;
   /**
-   * Call it before a request that may change a user or role. Neither it nor its result rejects.
+   * Call it before the handler of a request that may change a user or role.
    *
-   * @returns what gives the warnings once the change is committed
+   * @returns what to call after the handler: it withdraws the access that the request has ended, and returns warnings
    */
-  watch(caller: DependentsCaller, route: Route, values: JsonObject): Promise<() => Promise<readonly string[]>>;
+  watch(tx: Transaction, request: GrantRequest): Promise<() => Promise<readonly string[]>>;
 }

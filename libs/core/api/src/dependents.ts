@@ -5,13 +5,6 @@ import type { ParsingBackend } from '@coffer/storage';
 import type { CoreRequestContext } from './core-context.ts';
 import type { LiveMount, MountEntry, Route } from './mount-table.ts';
 
-/** A user or role of an auth method, as it was before the operation. */
-export interface WithdrawnGrant {
-  readonly grant: LoginGrant;
-  /** Undefined if it is deleted. */
-  readonly lostPolicies?: readonly string[] | undefined;
-}
-
 /** What an operation deletes, moves or replaces. */
 export type RemovalTarget = { readonly namespace: NamespaceRef } & (
   | { readonly kind: 'namespace' }
@@ -24,7 +17,8 @@ export type RemovalTarget = { readonly namespace: NamespaceRef } & (
       readonly kind: 'objects';
       readonly mount: LiveMount;
       readonly path?: string;
-      readonly withdrawn?: WithdrawnGrant;
+      /** The user, role or group of an auth method that is deleted. */
+      readonly grant?: LoginGrant;
     } & Removal)
   /** Those of a sync destination, or only that of one secret. */
   | {

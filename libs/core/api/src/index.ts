@@ -41,3 +41,4 @@ export * from './dependents.ts';
 export type * from './conditions.ts';
 export type * from './clients.ts';
 export type * from './access-review.ts';
+export type * from './withdrawals.ts';

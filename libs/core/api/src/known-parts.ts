@@ -6,7 +6,14 @@ import type { Clients } from './clients.ts';
 import type { Dependents } from './dependents.ts';
 import type { EventSender } from './events.ts';
 import type { ExternalPlugins } from './external-plugins.ts';
-import type { BatchTokenLeases, LeaseManager, LeasesByToken, SessionTermination, TokensByPath } from './leases.ts';
+import type {
+  BatchTokenLeases,
+  LeaseManager,
+  LeasesByHolder,
+  LeasesByToken,
+  SessionTermination,
+  TokensByPath,
+} from './leases.ts';
 import type { Mounts, RoutingTable } from './mount-table.ts';
 import type { NamespaceTree } from './namespaces.ts';
 import type { OwnedObjects, Owners } from './owners.ts';
@@ -16,7 +23,15 @@ import type { StepUpMfa } from './step-up-mfa.ts';
 import type { Activity, Identity, Passwords, Quotas, Wrapping } from './services.ts';
 import type { SecretsSync } from './sync.ts';
 import type { TenantQuotas } from './tenant-quotas.ts';
-import type { TokenBelongings, TokenLineage, TokenRenewer, TokenStore, TokenTaker, WrappingImport } from './tokens.ts';
+import type {
+  TokenBelongings,
+  TokenLineage,
+  TokenRenewer,
+  TokenStore,
+  TokenTaker,
+  TokenWithdrawals,
+  WrappingImport,
+} from './tokens.ts';
 import type { ManagedKeyRegistry } from './managed-keys.ts';
 
 /** Parts of the core that other parts call, by name, as these know them. A part that no other calls is not listed. */
@@ -39,9 +54,9 @@ export interface KnownParts {
   readonly policies: PolicyStore;
   readonly quotas: Quotas;
   readonly mounts: Mounts;
-  readonly leases: LeaseManager & LeasesByToken & BatchTokenLeases & TokensByPath & SessionTermination;
+  readonly leases: LeaseManager & LeasesByToken & LeasesByHolder & BatchTokenLeases & TokensByPath & SessionTermination;
   readonly sync: SecretsSync & OwnedObjects;
   readonly tenantQuotas: TenantQuotas;
-  readonly tokens: TokenStore & TokenTaker & TokenLineage & TokenRenewer & TokenRoles;
+  readonly tokens: TokenStore & TokenTaker & TokenLineage & TokenRenewer & TokenRoles & TokenWithdrawals;
   readonly wrapping: Wrapping & WrappingImport & TokenBelongings;
 }

@@ -82,8 +82,14 @@ export interface SessionTermination {
 
 /** Finds service tokens by the path that issued them. */
 export interface TokensByPath {
-  /** Their salted IDs, in one read of keys. @param prefix ends with `/` */
-  tokensBelow(namespace: NamespaceRef, prefix: string, limit: number): Promise<readonly string[]>;
+  /** Yields pages of their salted IDs. @param prefix ends with `/` */
+  tokensBelow(namespace: NamespaceRef, prefix: string, pageSize: number): AsyncIterable<readonly string[]>;
+}
+
+/** Revokes leases by who holds them. */
+export interface LeasesByHolder {
+  /** Searches the leases of a namespace's tokens, and queues the revocation of those that match. */
+  revokeMatching(namespaceId: string, matches: (lease: LeaseEntry) => Promise<boolean>): Promise<void>;
 }
 
 /** Finds the leases of secrets by the token whose end revokes them. */

@@ -4,6 +4,7 @@ import type { Transaction } from '@coffer/storage';
 import type { LoginMount, SecondFactorDemand, ShownFactors } from './second-factor.ts';
 import type { NamespacePolicies } from './services.ts';
 import type { RequiredMfa } from './step-up-mfa.ts';
+import type { TokenSource, Withdrawals } from './withdrawals.ts';
 
 /** What a login said of its alias. */
 export interface LoginAlias {
@@ -85,6 +86,8 @@ export interface TokenEntry {
   readonly laterMakerIds?: readonly string[];
   /** Those in that chain who have other policies. Left out by logins, and before 0.5.0: see `TokenStore.creatorsOf`. */
   readonly creators?: readonly Creator[];
+  /** The users, roles and auth methods whose deletion ends it. They include those of its parent. */
+  readonly sources?: readonly TokenSource[];
   readonly noIdentityPolicies: boolean;
   readonly internal?: Readonly<Record<string, unknown>>;
   /** Of an agent that shows a token of another issuer: each of them has to allow a request as well. */
@@ -122,6 +125,8 @@ export interface NewToken {
   readonly makerId?: string;
   readonly laterMakerIds?: readonly string[];
   readonly creators?: readonly Creator[];
+  /** The token store sets these. */
+  readonly sources?: readonly TokenSource[];
   readonly noIdentityPolicies?: boolean;
   readonly internal?: Readonly<Record<string, unknown>>;
   readonly wrapping?: boolean;
@@ -165,7 +170,7 @@ export interface ShownBy extends Asker {
 /** Service tokens live in the store; batch tokens carry themselves, encrypted. */
 export interface TokenStore {
   /**
-   * One look-up by salted id, cached. Undefined for unknown, ended or revoked tokens. Judges no use limit.
+   * One look-up by salted id, cached. Undefined for unknown, ended, revoked or withdrawn tokens. Judges no use limit.
    *
    * @param request left out: no token of another issuer counts, and that of an ended UI session does
    * @throws RequestError `permission-denied` for the token of an agent that lets nobody in
@@ -211,12 +216,19 @@ export interface TokenStore {
   createRoot(tx: Transaction, id?: string, origin?: RootOrigin): MaybePromise<CreatedToken>;
 }
 
+export interface TokenWithdrawals {
+  readonly withdrawals: Withdrawals;
+  /** Finds withdrawn tokens too. They authenticate nothing, but revoking one still revokes its leases. */
+  readonly revocable: Pick<TokenStore, 'all' | 'byAccessor' | 'bySaltedId' | 'lookup'>;
+}
+
 /** What a revocation of batch tokens selects by. The audit log has the required members. */
 export interface BatchTokenFacts extends Pick<TokenEntry, 'namespace' | 'entityId' | 'createdMs' | 'ttlSeconds'> {
   readonly saltedId?: string | undefined;
   readonly keyVersion?: number | undefined;
   readonly generation?: number | undefined;
   readonly issuer?: string | undefined;
+  readonly sources?: readonly TokenSource[] | undefined;
   /** See `TokenEntry.actorId`. A JWT without an `iat` claim has `createdMs` 0, and no revocation covers it. */
   readonly actorId?: string | undefined;
 }

@@ -17,7 +17,6 @@ import type { IdentityPathDeps } from './identity-paths.ts';
 import { NAME_LENGTH_MAX } from './identity-service.ts';
 import { storedPolicies } from './policy-spellings.ts';
 import type { StoredEntity } from './records.ts';
-import { remainingAccess } from './remaining-access.ts';
 import { refuseOwned, scimClientField } from './scim/records.ts';
 import type { ScimMark } from './scim/records.ts';
 import { searchFields, searchList } from './search.ts';
@@ -33,7 +32,7 @@ export const entityFields = {
     spelling: 'policy-name',
     asWritten: true,
   }),
-  disabled: field.bool("Reject all requests made with the entity's tokens."),
+  disabled: field.bool("Reject all requests made with the entity's tokens, and revoke their leases."),
   external_id: field.string(
     'ID of the entity in an external system. A write to `entity` without `id` looks up the entity by this value.',
     { sinceFormat: 4 },
@@ -86,8 +85,7 @@ async function save(
   const scim = before?.scim && { scim: scimMarkAfter(before, before.scim, sent.disabled) };
   await putEntity(transactionOf(context), { ...entity, ...scim }, before);
   if (!before) return { data: { aliases: null, id: entity.id, name: entity.name } };
-  if (entity.disabled && !before.disabled)
-    context.warn(remainingAccess('disabling', context.request.namespace, entity.id));
+  if (entity.disabled && !before.disabled) deps.service().revokeLeases(transactionOf(context), entity);
   if (context.isLegacy?.('write-statuses')) return undefined;
   // hvac reads the id from a 200. After a write by name Terraform would take it for that of a new entity.
   return sent.id === entity.id ? { data: { id: entity.id } } : { status: 200 };
@@ -127,13 +125,13 @@ export async function removeUnlessOwned(
   await service().remove(transactionOf(context), entity);
 }
 
-async function removeAndWarn(
+async function removeWithLeases(
   deps: IdentityPathDeps,
   entity: StoredEntity | undefined,
   context: RequestContext,
 ): Promise<undefined> {
   await removeUnlessOwned(deps, entity, context);
-  if (entity) context.warn(remainingAccess('deleting', context.request.namespace, entity.id));
+  if (entity) deps.service().revokeLeases(transactionOf(context), entity);
 }
 
 const byId = async (id: string, context: PathLookup) =>
@@ -205,7 +203,7 @@ export function entityPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
       delete: {
         summary: 'Delete an entity',
         response: returns.empty,
-        handler: async (_: null, { id }, context) => removeAndWarn(deps, await byId(id, context), context),
+        handler: async (_: null, { id }, context) => removeWithLeases(deps, await byId(id, context), context),
       },
     }),
     definePath('entity/name/:name+', {
@@ -230,7 +228,7 @@ export function entityPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
       delete: {
         summary: 'Delete an entity',
         response: returns.empty,
-        handler: async (_: null, { name }, context) => removeAndWarn(deps, await byName(name, context), context),
+        handler: async (_: null, { name }, context) => removeWithLeases(deps, await byName(name, context), context),
       },
     }),
     definePath('entity/batch-delete', {
@@ -243,8 +241,7 @@ export function entityPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
         response: returns.empty,
         handler: async (_: null, { entity_ids: ids }, context): Promise<undefined> => {
           if (!ids || ids.length === 0) throw badRequest('missing entity ids to delete');
-          for (const id of ids) await removeUnlessOwned(deps, await byId(id, context), context);
-          context.warn(remainingAccess('deleting', context.request.namespace, 'ENTITY_ID'));
+          for (const id of ids) await removeWithLeases(deps, await byId(id, context), context);
         },
       },
     }),

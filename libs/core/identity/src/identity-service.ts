@@ -16,9 +16,11 @@ import type {
   SecondFactor,
   ShownBy,
   SimulatedIdentity,
+  SourcedCredential,
   TokenEntry,
   TokenIdentity,
   TokenLineage,
+  Withdrawals,
 } from '@coffer/core-api';
 import type { ParsingBackend, Transaction, Transactor } from '@coffer/storage';
 import { AgentTokens } from './agents/agent-tokens.ts';
@@ -56,7 +58,6 @@ import { oidcRoles } from './oidc/records.ts';
 import type { OidcRole } from './oidc/records.ts';
 import type { IndexReader, ParsedReader } from './reader.ts';
 import type { StoredAlias, StoredEntity } from './records.ts';
-import { remainingAccess } from './remaining-access.ts';
 import { formerOwner, isDisabledByOperator } from './scim/former-logins.ts';
 import { scimClients } from './scim/records.ts';
 import { simulatedIdentity } from './simulated-identity.ts';
@@ -75,7 +76,10 @@ export interface IdentityServiceDeps {
   readonly secondFactor: () => Pick<SecondFactor, 'authorizeMerge' | 'forget' | 'enrolledMethods'>;
   readonly router: () => Router;
   readonly namespaces: () => ReturnType<AncestorMembersDeps['namespaces']> & ReturnType<ScimTokenDeps['namespaces']>;
-  readonly tokens: () => ReturnType<ScimTokenDeps['tokens']> & Pick<TokenLineage, 'isEntityRevoked'>;
+  readonly tokens: () => ReturnType<ScimTokenDeps['tokens']> &
+    Pick<TokenLineage, 'isEntityRevoked'> & {
+      readonly withdrawals: Pick<Withdrawals, 'isWithdrawn' | 'withdrawEntity'>;
+    };
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
@@ -231,6 +235,11 @@ export class IdentityService implements Identity {
     return this.#deps.tokens().isEntityRevoked(entityId, issuedMs);
   }
 
+  /** See `Withdrawals.isWithdrawn`. */
+  isWithdrawn(tx: Transaction, credential: SourcedCredential): MaybePromise<boolean> {
+    return this.#deps.tokens().withdrawals.isWithdrawn(tx, credential);
+  }
+
   followLogin(tx: Transaction, entityId: string, mountAccessor: string, groups?: readonly string[]): Promise<void> {
     return followLogin(tx, entityId, mountAccessor, groups);
   }
@@ -264,7 +273,7 @@ export class IdentityService implements Identity {
    */
   async removeUser(tx: Transaction, entity: StoredEntity): Promise<void> {
     await this.remove(tx, entity);
-    if (!isDisabledByOperator(entity)) await this.logDeprovisioning('deleting', entity);
+    this.revokeLeases(tx, entity);
     const { scim, ...rest } = entity;
     if (scim && isDisabledByOperator(entity))
       await putEntity(tx, {
@@ -388,11 +397,9 @@ export class IdentityService implements Identity {
     return { agentId, isDisabledByOperator: isDisabledByOperator(entity), updatedMs: entity.updatedMs, directGroups };
   }
 
-  /** A SCIM client reads no warnings, so operators are told in the log. */
-  async logDeprovisioning(change: 'disabling' | 'deleting', { id, name, namespaceId }: StoredEntity): Promise<void> {
-    const namespace = await this.#deps.namespaces().byId(namespaceId);
-    const remaining = namespace && remainingAccess(change, namespace, id);
-    if (remaining) this.#deps.log.warn('SCIM deprovisioning leaves access behind', { user: name, remaining });
+  /** Call it in the transaction that disables or deletes an entity. */
+  revokeLeases(tx: Transaction, entity: StoredEntity): void {
+    this.#deps.tokens().withdrawals.withdrawEntity(tx, entity.namespaceId, idsOfEntity(entity));
   }
 
   async policiesOf(entityId: string, namespace: NamespaceRef, tx?: Transaction): Promise<readonly string[]> {

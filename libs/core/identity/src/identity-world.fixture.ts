@@ -67,6 +67,7 @@ export function world(log = silentLog) {
     tokens: () => ({
       all: () => Readable.from([]),
       byAccessor: () => Promise.resolve(undefined),
+      withdrawals: { withdrawEntity: () => undefined, isWithdrawn: () => false },
       isEntityRevoked: () => Promise.resolve(false),
       renewPeriodic: () => Promise.reject(new Error('there are no tokens')),
     }),

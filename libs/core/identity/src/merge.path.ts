@@ -86,6 +86,7 @@ export function mergePath({ router, service }: IdentityPathDeps): PathDeclaratio
         if (!sent.force && !context.isLegacy?.('identity-writes'))
           await refuseMfaConflict(service(), [to, ...from], context);
         refuseEnabling(to, from);
+        if (to.disabled) for (const entity of from) service().revokeLeases(tx, entity);
         await mergeEntities(tx, router(), { to, from, keptAliasIds: kept, nowMs: context.nowMs });
       },
     },

@@ -8,7 +8,7 @@ import type { Gone } from './gone.ts';
 import { dropFormerMembers, removeAlias } from './group/alias-members.ts';
 import { deleteGroup, groupAliases, groupById, groupsById } from './group/groups.ts';
 import type { NamedRecords } from './named-records.ts';
-import { accessLogins, grants } from './oidc/provider/records.ts';
+import { accessLogins, accessSources, grants } from './oidc/provider/records.ts';
 import { forgetMemberChanges, memberIds, setMember } from './group/members.ts';
 import type { StoredEntity } from './records.ts';
 import { scimClients, scimGroups, scimUsers } from './scim/records.ts';
@@ -131,6 +131,9 @@ const STEPS: Readonly<Record<Gone['what'], Step>> = {
   group: dropMembers,
   mount: dropAliases,
   grant: (tx, id) => dropRecord(tx, grants, id),
-  'access-login': (tx, id) => dropRecord(tx, accessLogins, id),
+  'access-login': (tx, id) => {
+    dropRecord(tx, accessSources, id);
+    return dropRecord(tx, accessLogins, id);
+  },
   'scim-client': dropDirectory,
 };

@@ -3,7 +3,7 @@ import type { MaybePromise, Secret } from '@coffer/kernel';
 import { ROOT_NAMESPACE, RequestError, badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import { decideLease, refuseUnlisted } from '@coffer/core-engine-host';
-import { formatAllows, idIn, keyPages, pauseOf, rejectIfPaused } from '@coffer/core-records';
+import { formatAllows, idIn, keyPages, namespaceIdOf, pauseOf, rejectIfPaused } from '@coffer/core-records';
 import { DueQueue } from '@coffer/core-scheduler';
 import { timed, ttlBucket } from '@coffer/metrics';
 import type { BatchTokenLeases, LeaseEntry, LeaseManager, LiveMount, TokenEntry, TokenLease } from '@coffer/core-api';
@@ -18,13 +18,13 @@ import {
   BATCH_OWNER_KEYS,
   DUE_INDEX,
   dueKey,
-  endOf,
   failingOf,
   idKey,
   irrevocableOf,
   leaseNameOf,
   leasesOf,
   leasesOfToken,
+  leasesOfTokensIn,
   parseLease,
   tokenLeaseId,
 } from './records.ts';
@@ -56,7 +56,8 @@ const REVOKED_AT_ONCE = 32;
 async function storedBatchToken(tx: Transaction, token: TokenEntry): Promise<LeaseEntry['batchToken']> {
   if (!(await formatAllows(tx, 'batchTokenLeases'))) return undefined;
   const { saltedId, namespace, entityId, createdMs, ttlSeconds, keyVersion, issuer, generation, actorId } = token;
-  return { saltedId, namespace, entityId, createdMs, ttlSeconds, keyVersion, issuer, generation, actorId };
+  const facts = { saltedId, namespace, entityId, createdMs, ttlSeconds, keyVersion, issuer, generation, actorId };
+  return { ...facts, sources: token.sources };
 }
 
 /** Leases of secrets and tokens, found by their due time. See `LeaseManager`. */
@@ -387,20 +388,36 @@ export class LeaseService implements LeaseManager {
       );
   }
 
-  revokeOfBatchTokens: BatchTokenLeases['revokeOfBatchTokens'] = async ({ saltedId, owner }, isRevoked) => {
+  revokeOfBatchTokens: BatchTokenLeases['revokeOfBatchTokens'] = ({ saltedId, owner }, isRevoked) => {
+    const index = saltedId ? leasesOfTokensIn(namespaceIdOf(saltedId)) : BATCH_OWNER_KEYS;
+    const matches = async ({ batchToken }: LeaseEntry): Promise<boolean> => !!batchToken && isRevoked(batchToken);
+    return this.#revokeIndexed(index, saltedId ?? owner, matches);
+  };
+
+  /** See `LeasesByHolder`. */
+  revokeMatching(namespaceId: string, matches: (lease: LeaseEntry) => Promise<boolean>): Promise<void> {
+    return this.#revokeIndexed(leasesOfTokensIn(namespaceId), undefined, matches);
+  }
+
+  /** @param index has the keys `<holder>/<namespace ID>/<lease ID>` @param holder undefined for all holders */
+  async #revokeIndexed(
+    index: string,
+    holder: string | undefined,
+    matches: (lease: LeaseEntry) => Promise<boolean>,
+  ): Promise<void> {
     const { backend } = this.#deps;
-    const prefix = saltedId ? leasesOfToken(saltedId) : BATCH_OWNER_KEYS + (owner ? `${owner}/` : '');
-    for await (const keys of keyPages(backend, prefix, REVOKED_AT_ONCE)) {
+    for await (const keys of keyPages(backend, holder ? `${index}${holder}/` : index, REVOKED_AT_ONCE)) {
       const revoked: LeaseName[] = [];
       for (const key of keys) {
-        const name = leaseNameOf(key, saltedId ? prefix : key.slice(0, key.indexOf('/', BATCH_OWNER_KEYS.length) + 1));
+        const holderPrefix = key.slice(0, key.indexOf('/', index.length) + 1);
+        const name = leaseNameOf(key, holderPrefix);
         const lease = await backend.getParsed(idKey(name.namespaceId, name.id), parseLease);
-        if (lease?.batchToken && (await isRevoked(lease.batchToken))) revoked.push(name);
+        if (lease && (await matches(lease))) revoked.push(name);
       }
-      await this.#revoker.makeDue(revoked);
+      if (revoked.length > 0) await this.#revoker.makeDue(revoked);
       await loopShare();
     }
-  };
+  }
 
   /** See `LeasesByToken`. */
   ofToken(saltedTokenId: string): AsyncGenerator<LeaseEntry> {
@@ -420,10 +437,9 @@ export class LeaseService implements LeaseManager {
       }
   }
 
-  async tokensBelow(namespace: NamespaceRef, prefix: string, limit: number): Promise<readonly string[]> {
-    const from = leasesOf(namespace.id) + prefix;
-    const keys = await this.#deps.backend.keys({ from, to: endOf(from), limit });
-    return keys.map((key) => key.slice(key.lastIndexOf('/h') + 2));
+  async *tokensBelow(namespace: NamespaceRef, prefix: string, pageSize: number): AsyncGenerator<readonly string[]> {
+    for await (const keys of keyPages(this.#deps.backend, leasesOf(namespace.id) + prefix, pageSize))
+      yield keys.map((key) => key.slice(key.lastIndexOf('/h') + 2));
   }
 
   /** Leases that could not be revoked in many attempts. @param isDeep also those of namespaces below */

@@ -38,7 +38,7 @@ export const leases = definePart({
       effects: context.effects,
       irrevocableSecondsMax: context.settings.irrevocableLeaseSecondsMax,
       endToken: (saltedId) => tokens().revokeTree(saltedId),
-      hasToken: async (saltedId) => (await tokens().bySaltedId(saltedId)) !== undefined,
+      hasToken: async (saltedId) => (await tokens().revocable.bySaltedId(saltedId)) !== undefined,
       saltedIdOf: (token) => tokens().saltedIdOf(token),
     }),
   start: (service) => service.start(),

@@ -39,6 +39,8 @@ export const irrevocableOf = (namespaceId: string): string =>
   `${placeOf(namespaceId)}${IRREVOCABLE_KEYS}${namespaceId}/`;
 /** The same of secrets whose revocation has failed. Since data format 7: an older node would leave entries behind. */
 export const failingOf = (namespaceId: string): string => `${placeOf(namespaceId)}sys/expire/failing/`;
+/** The index of leases by token, for all tokens of a namespace. */
+export const leasesOfTokensIn = (namespaceId: string): string => placeOf(namespaceId) + TOKEN_KEYS;
 /** Below this lie the names of the leases that end with a token. */
 export const leasesOfToken = (saltedTokenId: string): string =>
   `${placeOfId(saltedTokenId)}${TOKEN_KEYS}${saltedTokenId}/`;

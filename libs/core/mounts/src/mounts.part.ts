@@ -28,7 +28,7 @@ import { importHold, importLeftBehind, rotationPostponed } from './mount-pause.c
 export const mounts = definePart({
   name: 'mounts',
   needs: ['router', 'externalPlugins', 'identity', 'managedKeys', 'passwords', 'policies'],
-  uses: ['audit', 'events', 'leases', 'namespaces', 'quotas', 'tenantQuotas'],
+  uses: ['audit', 'events', 'leases', 'namespaces', 'quotas', 'tenantQuotas', 'tokens'],
   create: ({ router, identity, passwords, events, leases, namespaces, quotas, tenantQuotas, ...context }) =>
     new MountService({
       ...context,
@@ -58,8 +58,12 @@ export const mounts = definePart({
       moveQuotas: (transaction, { accessor, namespace }) => quotas().followMount(transaction, accessor, namespace.path),
       hasNamespace: (transaction, parent, name) => namespaces().hasChild(transaction, parent, name),
       refuseEnding: (transaction, namespace) => namespaces().refuseEnding(transaction, namespace),
-      revokeLeases: (namespace, prefix) =>
-        leases().revokePrefix(namespace, prefix, { sync: true, force: false, dropHeld: true }),
+      revokeLeases: async (namespace, prefix) => {
+        // Batch tokens have no lease that would end them.
+        if (prefix.startsWith('auth/'))
+          await context.transactor.run((tx) => context.tokens().withdrawals.withdrawMount(tx, namespace, prefix));
+        return leases().revokePrefix(namespace, prefix, { sync: true, force: false, dropHeld: true });
+      },
       hasAuditDevice: (path) =>
         context
           .audit()

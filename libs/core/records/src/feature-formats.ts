@@ -53,6 +53,9 @@ export const FEATURE_FORMATS = {
   safetyOptions: 7,
   /** A sync association follows a move. An older node would ignore `namedAfter`, and rename the copies. */
   syncMoves: 7,
+
+  /** Every new token records the generations of its user and roles. */
+  tokenSources: 8,
 } as const;
 
 /** Whether all nodes and sites support a feature. Ask in the transaction that would write its records. */

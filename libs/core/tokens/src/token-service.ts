@@ -11,7 +11,6 @@ import type {
   Creator,
   Identity,
   LeaseManager,
-  LeasesByToken,
   LoginOrigin,
   Meter,
   NewToken,
@@ -25,7 +24,9 @@ import type {
   TokenLineage,
   TokenRenewer,
   TokenRoleGrant,
+  TokenSource,
   TokenStore,
+  TokenWithdrawals,
 } from '@coffer/core-api';
 import { ROOT_NAMESPACE, badRequest } from '@coffer/sdk';
 import type { LoginAuth, NamespaceRef } from '@coffer/sdk';
@@ -65,6 +66,12 @@ import { TokenTasks } from './token-tasks.ts';
 import { TokenWriter } from './token-writer.ts';
 import type { TokenKeys } from './token-writer.ts';
 import { UiSessions } from './ui-sessions.ts';
+import { SourceInference } from './withdrawals/source-inference.ts';
+import { isPlainToken, ownSourceIds } from './withdrawals/token-sources.ts';
+import type { IssuedToken } from './withdrawals/token-sources.ts';
+import { WithdrawalCleanup } from './withdrawals/withdrawal-cleanup.ts';
+import type { CleanupServices } from './withdrawals/withdrawal-cleanup.ts';
+import { WithdrawalRecords, sourceKey } from './withdrawals/withdrawal-records.ts';
 
 export interface TokenServiceDeps extends BatchKeyDeps {
   /** The barrier: the newest applied state, with parsed values cached until they change. */
@@ -75,10 +82,14 @@ export interface TokenServiceDeps extends BatchKeyDeps {
   readonly derivationVersion: () => number;
   readonly leases: () => Pick<LeaseManager, 'registerToken' | 'renewToken' | 'dropToken' | 'revokeByToken'> &
     BatchTokenLeases &
-    Pick<LeasesByToken, 'ofToken'>;
+    ReturnType<CleanupServices['leases']>;
+  readonly namespaces: CleanupServices['namespaces'];
   readonly tenantQuotas: () => Pick<TenantQuotas, 'admitLogin'>;
   readonly quotas: () => Pick<Quotas, 'refuseFull'>;
-  readonly identity: () => Pick<Identity, 'agentToken' | 'entityForLogin' | 'followLogin' | 'linkedIds' | 'policiesOf'>;
+  readonly identity: () => Pick<
+    Identity,
+    'agentToken' | 'entityForLogin' | 'followLogin' | 'isBarred' | 'linkedIds' | 'policiesOf'
+  >;
   readonly secondFactor: () => SecondFactor;
   readonly router: () => Router;
   /** See `RevocationDeps.awaken`. */
@@ -110,11 +121,20 @@ function stopped(): never {
  * values, which the feed of applied keys invalidates on every node: a revocation that is applied here is effective
  * here.
  */
-export class TokenService implements TokenStore, TokenLineage, TokenRenewer {
+export class TokenService implements TokenStore, TokenLineage, TokenRenewer, TokenWithdrawals {
   readonly batchKeys: BatchKeys;
   readonly batchRevocations: BatchRevocations;
   readonly lineage: Lineage;
   readonly uiSessions: UiSessions;
+  readonly withdrawals: WithdrawalRecords;
+  readonly revocable: TokenWithdrawals['revocable'] = {
+    lookup: (token, request) => this.#lookUp(token, request),
+    bySaltedId: (saltedId) => this.#stored(saltedId),
+    byAccessor: (accessor) => this.#storedByAccessor(accessor),
+    all: (namespace) => this.#allStored(namespace),
+  };
+  readonly #inference: SourceInference;
+  readonly #cleanup: WithdrawalCleanup;
   readonly #tasks: TokenTasks;
   readonly #deps: TokenServiceDeps;
   /** Undefined once stopped. */
@@ -151,6 +171,15 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer {
       lineage: this.lineage,
       accessorKeyOf: (accessor) => this.accessorKeyOf(accessor),
     });
+    this.withdrawals = new WithdrawalRecords(deps);
+    this.#inference = new SourceInference(deps);
+    this.#cleanup = new WithdrawalCleanup({
+      ...deps,
+      records: this.withdrawals,
+      lineage: this.lineage,
+      storedToken: (saltedId) => this.#stored(saltedId),
+      revokeTree: (saltedId) => this.revokeTree(saltedId),
+    });
   }
 
   get #salts(): Salts {
@@ -164,6 +193,7 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer {
   start(): void {
     this.#unsubscribe = this.#deps.backend.subscribe((batch) => {
       this.#tasks.queue.applied(batch);
+      this.#cleanup.queue.applied(batch);
       for (const key of changedBelow(batch.keys, REVOKING_KEYS)) {
         const saltedId = key.slice(REVOKING_KEYS.length);
         this.#revocations.recorded(saltedId);
@@ -186,6 +216,7 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer {
     const { transactor, log } = this.#deps;
     this.#revocations.activate();
     this.#tasks.queue.start();
+    this.#cleanup.queue.start();
     // Now, so that secondaries have a promoted cluster's key before any token depends on it.
     transactor
       .run((tx) => this.batchKeys.current(tx))
@@ -195,6 +226,7 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer {
   deactivate(): void {
     this.#revocations.deactivate();
     this.#tasks.queue.stop();
+    this.#cleanup.queue.stop();
   }
 
   /**
@@ -210,7 +242,7 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer {
 
   /** Returns a cached token without a promise: the gateway attributes abandoned requests to it synchronously. */
   lookup(token: Secret<string>, request?: ShownBy): MaybePromise<TokenEntry | undefined> {
-    const found = timed(this.#deps, 'token.lookup', () => this.#lookUp(token, request));
+    const found = timed(this.#deps, 'token.lookup', () => whenReady(this.#lookUp(token, request), this.#ifGranted));
     return whenReady(found, (entry): MaybePromise<TokenEntry | undefined> => {
       if (!entry || !request) return entry;
       return whenReady(this.uiSessions.hasEnded(entry.saltedId), (hasEnded) => (hasEnded ? undefined : entry));
@@ -223,7 +255,7 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer {
     const saltedId = this.#salts.ofToken(text);
     if (text.startsWith(BATCH_PREFIX)) return this.#openBatch(text, saltedId);
     if (text.startsWith(JWT_PREFIX) && request) return this.#openJwt(text, saltedId, request);
-    return whenReady(this.bySaltedId(saltedId), (entry) => {
+    return whenReady(this.#stored(saltedId), (entry) => {
       if (!entry || this.#revoked?.refuses(text, saltedId, entry.accessor)) return undefined;
       this.#salts.remember(text, saltedId);
       return entry;
@@ -231,13 +263,26 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer {
   }
 
   bySaltedId(saltedId: string): MaybePromise<TokenEntry | undefined> {
-    return whenReady(this.#deps.backend.getParsed(tokenKey(saltedId), parseToken), (entry) => this.#ifAlive(entry));
+    return whenReady(this.#stored(saltedId), this.#ifGranted);
   }
 
-  /** `lookup` for a revocation. It also finds a token that would be valid again if a clock jump were corrected. */
+  /** Finds a service token that has neither expired nor been revoked. It may be withdrawn. */
+  #stored(saltedId: string): MaybePromise<TokenEntry | undefined> {
+    return whenReady(this.#deps.backend.getParsed(tokenKey(saltedId), parseToken), (entry) =>
+      entry && this.#isAlive(entry) ? this.#inference.complete(entry) : undefined,
+    );
+  }
+
+  readonly #ifGranted = (entry: TokenEntry | undefined): MaybePromise<TokenEntry | undefined> => {
+    if (!entry) return undefined;
+    const isWithdrawn = this.withdrawals.isWithdrawn(this.#deps.backend, entry);
+    return whenReady(isWithdrawn, (withdrawn) => (withdrawn ? undefined : entry));
+  };
+
+  /** Also finds a withdrawn token, and one that would be valid again if a clock jump were corrected. */
   async lookupToRevoke(token: Secret<string>, request: ShownBy): Promise<TokenEntry | undefined> {
     const { backend, clock } = this.#deps;
-    const entry = await this.lookup(token, request);
+    const entry = await this.#lookUp(token, request);
     const text = token.reveal();
     if (entry || text.length > TOKEN_LENGTH_MAX) return entry;
     const saltedId = this.#salts.ofToken(text);
@@ -257,8 +302,12 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer {
   }
 
   async byAccessor(accessor: string): Promise<TokenEntry | undefined> {
+    return this.#ifGranted(await this.#storedByAccessor(accessor));
+  }
+
+  async #storedByAccessor(accessor: string): Promise<TokenEntry | undefined> {
     const saltedId = await this.saltedIdBy(accessor);
-    return saltedId ? this.bySaltedId(saltedId) : undefined;
+    return saltedId ? this.#stored(saltedId) : undefined;
   }
 
   /** The salted id of an accessor's token, also of one that has ended and is still stored. */
@@ -280,13 +329,15 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer {
 
   /** A service token as a transaction sees it, a spent one included; what the transaction decides on it stays true. */
   async inTransaction(tx: Transaction, saltedId: string): Promise<TokenEntry | undefined> {
-    const entry = await tx.getParsed(tokenKey(saltedId), parseToken);
-    return entry && !entry.revoking && !this.#ended(entry) ? entry : undefined;
+    const stored = await tx.getParsed(tokenKey(saltedId), parseToken);
+    if (!stored || stored.revoking || this.#ended(stored)) return undefined;
+    const entry = await this.#inference.complete(stored);
+    return (await this.withdrawals.isWithdrawn(tx, entry)) ? undefined : entry;
   }
 
   async stillGood(tx: Transaction, token: TokenEntry): Promise<boolean> {
     const { type, saltedId, parent } = token;
-    if (type === 'batch' && this.#ended(token)) return false;
+    if (type === 'batch' && (this.#ended(token) || (await this.withdrawals.isWithdrawn(tx, token)))) return false;
     if (token.keyVersion !== undefined && (await this.batchRevocations.isRevoked(tx, token))) return false;
     if (token.actorId !== undefined) return !(await this.#isJwtRevoked(token, tx));
     // A batch token ends with its parent.
@@ -301,7 +352,9 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer {
   }
 
   keysOf(token: TokenEntry): readonly string[] {
-    return token.type === 'batch' ? this.batchRevocations.keysOf(token) : [tokenKey(token.saltedId)];
+    const own = token.type === 'batch' ? this.batchRevocations.keysOf(token) : [tokenKey(token.saltedId)];
+    const ofSources = (token.sources ?? []).map(({ id }) => sourceKey(id));
+    return [...own, ...ofSources];
   }
 
   isBatchRevoked(token: BatchTokenFacts): MaybePromise<boolean> {
@@ -333,7 +386,7 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer {
       const isValid =
         token.type === 'batch'
           ? !this.#ended(token) && !(await this.isBatchRevoked(token))
-          : (await this.bySaltedId(token.saltedId)) !== undefined;
+          : (await this.#stored(token.saltedId)) !== undefined;
       yield { ...token, isValid };
     }
   }
@@ -351,7 +404,8 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer {
     const { clock, meter, router } = this.#deps;
     const begunMs = clock.monotonicMs();
     if (token.parent) await this.#revocations.refuseBelowRevoked(token.parent);
-    const created = await this.#writer.create(tx, token, loginRole);
+    const sources = await this.#sourcesOf(tx, token, token.parent);
+    const created = await this.#writer.create(tx, sources.length > 0 ? { ...token, sources } : token, loginRole);
     if (created.entry.creator) this.lineage.add(tx, created.entry, created.entry.creator);
     if (token.type === 'batch') await this.uiSessions.retainParent(tx, created.entry);
     meter?.took('token.create', clock.monotonicMs() - begunMs);
@@ -359,11 +413,28 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer {
     return created;
   }
 
+  /** Returns the sources of a new token: those of its parent, and its own. */
+  async #sourcesOf(
+    tx: Transaction,
+    token: IssuedToken & Pick<NewToken, 'namespace' | 'path' | 'wrapping'>,
+    parent: TokenEntry | undefined,
+  ): Promise<readonly TokenSource[]> {
+    const inherited = parent?.sources ?? [];
+    if (token.wrapping || isPlainToken(token)) return inherited;
+    const mount = this.#deps.router().mount(token.namespace, token.path);
+    const ownIds = mount ? ownSourceIds(mount, token) : [];
+    const addedIds = ownIds.filter((id) => !inherited.some((source) => source.id === id));
+    return [...inherited, ...(await this.withdrawals.current(tx, addedIds))];
+  }
+
   /** Writes a token that another server made, with all that is known of it. `parent` is a token, too. */
-  adopt(tx: Transaction, token: string, { parent, ...rest }: Omit<TokenEntry, 'saltedId'>): MaybePromise<void> {
+  async adopt(tx: Transaction, token: string, { parent, ...rest }: Omit<TokenEntry, 'saltedId'>): Promise<void> {
     const saltedIdOf = (text: string): string => (text === '' ? '' : this.#salts.ofToken(text));
-    const entry = Object.freeze({ ...rest, parent: saltedIdOf(parent), saltedId: saltedIdOf(token) });
-    return this.#writer.write(tx, entry, undefined);
+    const entry = { ...rest, parent: saltedIdOf(parent), saltedId: saltedIdOf(token) };
+    const sources = await this.#sourcesOf(tx, entry, await this.#stored(entry.parent));
+    // The parent may be imported later, so sources are left to inference unless one was deleted here before.
+    const hasGeneration = sources.some(({ generation }) => generation !== undefined);
+    await this.#writer.write(tx, Object.freeze(hasGeneration ? { ...entry, sources } : entry), undefined);
   }
 
   /** Removes a token's indexes and lease, so that `adopt` can write it again. Its children and cubbyhole stay. */
@@ -385,12 +456,12 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer {
   }
 
   async renewPeriodic(tx: Transaction, saltedId: string): Promise<TokenEntry> {
-    const { awaken, router, clock } = this.#deps;
+    const { awaken, router } = this.#deps;
     const entry = await this.inTransaction(tx, saltedId);
     if (!entry) throw badRequest('the token has expired or was revoked');
     await awaken(entry.namespace);
     const mount = router().mount(entry.namespace, entry.path);
-    return this.extend(tx, entry, await periodicTtlOf(entry, mount, clock.nowMs()));
+    return this.extend(tx, entry, await periodicTtlOf(entry, mount, this.withdrawals, tx));
   }
 
   login(
@@ -456,8 +527,12 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer {
   }
 
   async *all(namespace: NamespaceRef): AsyncGenerator<TokenEntry> {
+    for await (const entry of this.#allStored(namespace)) if (await this.#ifGranted(entry)) yield entry;
+  }
+
+  async *#allStored(namespace: NamespaceRef): AsyncGenerator<TokenEntry> {
     for await (const { saltedId } of accessorRecords(this.#deps.backend, namespace)) {
-      const entry = await this.bySaltedId(saltedId);
+      const entry = await this.#stored(saltedId);
       if (entry) yield entry;
     }
   }
@@ -484,18 +559,23 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer {
       const record = this.#batch.open(text, keys, this.batchKeys.isTemporary);
       if (!record || this.#ended(record)) return undefined;
       this.#salts.remember(text, saltedId);
-      const entry: TokenEntry = Object.freeze({ ...record, saltedId });
-      // In this order: pruning replaces the revocation by the watermark.
-      const revoked = whenReady(this.isBatchRevoked(entry), (is) => is || isBelowWatermark(this.#deps.backend, record));
-      return whenReady(revoked, (isRevoked): MaybePromise<TokenEntry | undefined> => {
-        if (isRevoked) return undefined;
-        return entry.parent === '' ? entry : whenReady(this.bySaltedId(entry.parent), (parent) => parent && entry);
-      });
+      return whenReady(this.#inference.complete(record), (completed) =>
+        this.#unlessBatchRevoked(Object.freeze({ ...completed, saltedId })),
+      );
     });
   }
 
-  #ifAlive(entry: TokenEntry | undefined): TokenEntry | undefined {
-    return entry && !entry.revoking && entry.numUses >= 0 && !this.#ended(entry) ? entry : undefined;
+  #unlessBatchRevoked(entry: TokenEntry): MaybePromise<TokenEntry | undefined> {
+    // In this order: pruning replaces the revocation by the watermark.
+    const revoked = whenReady(this.isBatchRevoked(entry), (is) => is || isBelowWatermark(this.#deps.backend, entry));
+    return whenReady(revoked, (isRevoked): MaybePromise<TokenEntry | undefined> => {
+      if (isRevoked) return undefined;
+      return entry.parent === '' ? entry : whenReady(this.bySaltedId(entry.parent), (parent) => parent && entry);
+    });
+  }
+
+  #isAlive(entry: TokenEntry): boolean {
+    return !entry.revoking && entry.numUses >= 0 && !this.#ended(entry);
   }
 
   #ended({

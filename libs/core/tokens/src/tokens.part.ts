@@ -9,7 +9,7 @@ import { rootTokenCheck } from './tokens.checks.ts';
 export const tokens = definePart({
   name: 'tokens',
   needs: ['mounts', 'leases'],
-  uses: ['activity', 'identity', 'mfa', 'policies', 'quotas', 'router', 'tenantQuotas', 'wrapping'],
+  uses: ['activity', 'identity', 'mfa', 'namespaces', 'policies', 'quotas', 'router', 'tenantQuotas', 'wrapping'],
   create: ({
     barrier,
     transactor,
@@ -27,6 +27,7 @@ export const tokens = definePart({
     mounts,
     identity,
     mfa,
+    namespaces,
     quotas,
     tenantQuotas,
     router,
@@ -45,6 +46,7 @@ export const tokens = definePart({
       quotas,
       tenantQuotas,
       identity,
+      namespaces,
       secondFactor: mfa,
       router,
       awaken: (namespace) => mounts.awaken(namespace),

@@ -76,6 +76,14 @@ class RecordedLeases implements Pick<LeaseManager, 'registerToken' | 'renewToken
     yield* await Promise.resolve([]);
   }
 
+  revokeMatching(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  async *tokensBelow(): AsyncGenerator<readonly string[]> {
+    yield await Promise.resolve([...this.tokens.keys()]);
+  }
+
   revokeByToken(saltedTokenId: string): Promise<void> {
     this.revokedTokens.add(saltedTokenId);
     return Promise.resolve();
@@ -135,6 +143,7 @@ export function worldOn<S extends ParsingBackend>(store: S, clock: ManualClock) 
   const identity = {
     agentToken: (): Promise<TokenEntry | undefined> => Promise.resolve(undefined),
     entity: () => undefined,
+    isBarred: () => false,
     linkedIds: (id: string) => [id],
     entityForLogin: () => ({ id: 'entity-1', disabled: false }),
     followLogin: (...[, entityId, accessor, groups]: Parameters<Identity['followLogin']>): void => {
@@ -165,6 +174,12 @@ export function worldOn<S extends ParsingBackend>(store: S, clock: ManualClock) 
     tenantQuotas: () => ({ admitLogin: () => Promise.resolve(undefined) }),
     awaken: () => undefined,
     identity: () => identity,
+    namespaces: () => ({
+      byId: () => ROOT_NAMESPACE,
+      async *below() {
+        yield* await Promise.resolve([]);
+      },
+    }),
     secondFactor: () => secondFactor,
     router: () => router,
     ownedMounts: ['cubbyhole/'],

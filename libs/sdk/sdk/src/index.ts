@@ -14,6 +14,7 @@ export * from './fields/header-name.ts';
 export type * from './external-sessions.ts';
 export * from './login.ts';
 export * from './login-bounds.ts';
+export * from './grant-names.ts';
 export * from './login-grant.ts';
 export * from './lost-writes.ts';
 export * from './mount-event.ts';

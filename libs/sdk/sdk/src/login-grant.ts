@@ -17,6 +17,8 @@ export interface LoginGrant {
   readonly path: string;
   /** `LoginAuth.policies` of a login that has only this grant, and what the mount gives to all. */
   readonly policies: readonly string[];
+  /** Policies, or globs of them, that its tokens must not have. Adding one narrows the grant. */
+  readonly excludedPolicies?: readonly string[] | undefined;
   readonly parameters: TokenParameters;
   /** Set if all its logins have this alias. The name can be a credential, such as a role ID: never show it. */
   readonly alias?: AliasClaim | undefined;

@@ -36,7 +36,10 @@ export interface LoginAuth {
   /** All `token_*` fields of the role or user. */
   readonly parameters: TokenParameters;
   readonly renewable: boolean;
-  /** Kept with the token's lease and given back to `renewLogin`; never shown. */
+  /**
+   * Kept with the token's lease and given back to `renewLogin`; never shown. Name the login's role in `role`, or its
+   * user in `username`: deleting that role or user then ends the token.
+   */
   readonly internal?: Readonly<Record<string, unknown>>;
   /**
    * What the method answers to wrong credentials, if not `invalid-credentials`: who else refuses this login answers the
@@ -100,7 +103,10 @@ export interface OverdueCrl {
 /** What a renewal of a login may decide. */
 export interface LoginRenewal {
   readonly parameters: TokenParameters;
-  /** The policies that a login would give now; if they differ from the token's, the renewal is refused. */
+  /**
+   * The policies that a login would give now. A token that has others is not renewed. Leave it out if they are those of
+   * `parameters` and `loginGrants` lists their user or role.
+   */
   readonly policies?: readonly string[];
   /** As of a login. */
   readonly groupAliases?: readonly string[];

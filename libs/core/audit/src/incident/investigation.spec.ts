@@ -62,7 +62,7 @@ function investigation(namespace = ROOT_NAMESPACE, clock: Clock = systemClock): 
         'trace',
       ),
       scans: new NodeScans({ audit, otherNodes, fileReads, clock: systemClock, log: silentLog }, 'trace'),
-      tokens: { all: none, descendants: none, formerCreators: none },
+      tokens: { revocable: { all: none }, descendants: none, formerCreators: none },
       mounts: {
         fields: { idFields: [], loginFields: [] },
         certificateLogins: [],

@@ -1,13 +1,13 @@
 import { namespaceIdOf } from '@coffer/core-records';
 import { isWithin } from '@coffer/core-router';
-import type { Identity, LeasesByToken, NamespaceTree, TokenStore, TokenTaker } from '@coffer/core-api';
+import type { Identity, LeasesByToken, NamespaceTree, TokenTaker, TokenWithdrawals } from '@coffer/core-api';
 import type { Secret } from '@coffer/kernel';
 import type { NamespaceRef } from '@coffer/sdk';
 import { descendantsOf, storedOf, storedTokens } from './stored-tokens.ts';
 import type { StoredToken, StoredTokensDeps } from './stored-tokens.ts';
 
 export type StoredSubjectDeps = StoredTokensDeps & {
-  readonly tokens: Pick<TokenStore, 'lookup' | 'byAccessor'> & Pick<TokenTaker, 'saltedIdOf'>;
+  readonly tokens: Pick<TokenWithdrawals, 'revocable'> & Pick<TokenTaker, 'saltedIdOf'>;
   readonly leases: LeasesByToken;
   readonly identity: Pick<Identity, 'entityCreatedMs' | 'linkedIds' | 'isBarred' | 'stateOf'>;
   readonly namespaces: Pick<NamespaceTree, 'byId'>;
@@ -65,7 +65,8 @@ export async function storedSubject(
     for await (const token of storedTokens(deps, within))
       if (entityIds.includes(token.entityId)) tokens.set(token.saltedId, token);
   } else {
-    const entry = await (type === 'token' ? deps.tokens.lookup(value) : deps.tokens.byAccessor(value.reveal()));
+    const { revocable } = deps.tokens;
+    const entry = await (type === 'token' ? revocable.lookup(value) : revocable.byAccessor(value.reveal()));
     own = entry && isWithin(entry.namespace, within) ? storedOf(entry) : undefined;
     if (own) tokens.set(own.saltedId, own);
   }

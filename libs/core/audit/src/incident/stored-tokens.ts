@@ -21,7 +21,10 @@ export interface StoredToken extends Pick<
 }
 
 export interface StoredTokensDeps {
-  readonly tokens: Pick<TokenStore, 'all'> & Pick<TokenLineage, 'descendants' | 'formerCreators'>;
+  readonly tokens: { readonly revocable: Pick<TokenStore, 'all'> } & Pick<
+    TokenLineage,
+    'descendants' | 'formerCreators'
+  >;
   readonly namespaces: Pick<NamespaceTree, 'childNames' | 'resolve'>;
 }
 
@@ -77,7 +80,7 @@ export async function* storedTokens(
   for await (const token of tokens.formerCreators())
     if (isWithin(token.namespace, within)) yield { ...token, isValid: false };
   for await (const namespace of namespacesWithin(namespaces, within))
-    for await (const token of tokens.all(namespace)) {
+    for await (const token of tokens.revocable.all(namespace)) {
       await loopShare();
       yield storedOf(token, idFields);
     }

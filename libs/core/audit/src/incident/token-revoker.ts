@@ -7,7 +7,7 @@ import type {
   Subrequest,
   TokenEntry,
   TokenLineage,
-  TokenStore,
+  TokenWithdrawals,
 } from '@coffer/core-api';
 import { inParallel } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
@@ -22,7 +22,7 @@ import { issuePeriodOf } from './token-family.ts';
 import type { FamilyToken } from './token-family.ts';
 
 export interface TokenRevokerDeps {
-  readonly tokens: Pick<TokenStore, 'bySaltedId'> & Pick<TokenLineage, 'isBatchRevoked'>;
+  readonly tokens: Pick<TokenWithdrawals, 'revocable'> & Pick<TokenLineage, 'isBatchRevoked'>;
   readonly namespaces: Pick<NamespaceTree, 'byId'>;
   readonly leases: SessionTermination;
   readonly clock: Clock;
@@ -130,7 +130,7 @@ export class TokenRevoker {
   async #isValid(token: StoredToken): Promise<boolean> {
     const { tokens, clock } = this.#deps;
     if (!token.isValid) return false;
-    if (token.type !== 'batch') return (await tokens.bySaltedId(token.saltedId)) !== undefined;
+    if (token.type !== 'batch') return (await tokens.revocable.bySaltedId(token.saltedId)) !== undefined;
     return token.expiresMs > clock.nowMs() && !(await tokens.isBatchRevoked(token));
   }
 

@@ -117,6 +117,8 @@ export class Offboarding {
     const all = [...logins, ...groups.flat()];
     this.#guardCaller(all);
     await this.#removal.stepUp(all);
+    // Disabling the entity starts the revocation of its leases.
+    if (logins.length > 0) await leases.prepare(this.#removal, tokens, found);
     let ran = await this.#removal.run(logins);
     // Until the entity was disabled, its tokens could obtain more leases.
     if (ran > 0) await leases.load(tokens, found);

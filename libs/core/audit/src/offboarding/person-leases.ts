@@ -74,7 +74,7 @@ export class PersonLeases {
     if (removal.isPreview) return;
     const { leases } = this.#deps;
     await inParallel(tokens, async (token) => {
-      const entry = token.stored && (await this.#deps.tokens.bySaltedId(token.stored.saltedId));
+      const entry = token.stored && (await this.#deps.tokens.revocable.bySaltedId(token.stored.saltedId));
       if (entry && removal.includes({ list: own.listOf(token) })) await leases.markLeasesOfToken(entry);
     });
     await inParallel(this.#found, async ([name, lease]) => {

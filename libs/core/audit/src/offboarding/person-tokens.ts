@@ -74,7 +74,7 @@ export class PersonTokens {
 
   async #add(stored: StoredToken): Promise<void> {
     const token = this.family.addStored(stored);
-    const entry = await this.#deps.tokens.bySaltedId(stored.saltedId);
+    const entry = await this.#deps.tokens.revocable.bySaltedId(stored.saltedId);
     if (this.#ending.has(entry?.parent ?? '') || !this.isOfService(token)) this.#ending.add(stored.saltedId);
   }
 

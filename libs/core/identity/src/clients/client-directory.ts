@@ -7,12 +7,9 @@ import { badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import { NAME_LENGTH_MAX } from '../identity-service.ts';
 import { clientsNamed } from './client-names.ts';
-import { watchGrant } from './grant-warnings.ts';
+import { watchGrant } from './grant-changes.ts';
 
-export type ClientsDeps = PartDeps<
-  never,
-  'dependents' | 'leases' | 'mounts' | 'namespaces' | 'policies' | 'router' | 'tokens'
->;
+export type ClientsDeps = PartDeps<never, 'leases' | 'mounts' | 'namespaces' | 'policies' | 'router' | 'tokens'>;
 
 const maySearch = (principal: Principal, namespace: NamespaceRef): boolean =>
   mayRequest({ principal }, { namespace, path: 'sys/access/of', operation: 'read', sudo: true }) ||

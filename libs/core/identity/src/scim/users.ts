@@ -100,7 +100,7 @@ export async function saveUser(
   const ended = ends ? [before.name, userName] : [];
   const logins = ended.map((name) => ({ mountAccessor, name: deps.service().spelled(mountAccessor, name) }));
   recordFormerLogins(tx, start, entity, logins);
-  if (entity.disabled && known?.disabled === false) await deps.service().logDeprovisioning('disabling', entity);
+  if (entity.disabled && known?.disabled === false) deps.service().revokeLeases(tx, entity);
   return entity;
 }
 

@@ -97,7 +97,7 @@ export class DependentsService implements Dependents {
     if (!removes) {
       const grant = operation === 'delete' ? await grantAt(barrier, route, values) : undefined;
       // A longer path resets one field.
-      if (grant && foldName(grant.path) === foldName(relativePath)) return [{ ...own, withdrawn: { grant } }];
+      if (grant && foldName(grant.path) === foldName(relativePath)) return [{ ...own, grant }];
       const written = path.preview?.(values, request);
       return written && [{ ...own, secrets: [written.name], values: 'replaced' }];
     }

@@ -13,7 +13,9 @@ import { lostTokensAndLeases } from './tokens-and-leases.ts';
 
 /** Indexes, counters, and parts of objects that another record stands for. */
 const DERIVED = [
-  ...['parent', 'elsewhere', 'revoking', 'created', 'summary', 'due'].map((index) => `sys/token/${index}/`),
+  ...['parent', 'elsewhere', 'revoking', 'created', 'summary', 'due', 'source', 'cleanup'].map(
+    (index) => `sys/token/${index}/`,
+  ),
   'sys/token/expiry-watermarks',
   ...['due', 'away', 'token', 'failing', 'irrevocable', 'batch-owner', 'unconfirmed'].map(
     (index) => `sys/expire/${index}/`,

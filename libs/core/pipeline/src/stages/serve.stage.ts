@@ -6,8 +6,9 @@ import { MountVisit } from '../mount-visit.ts';
 import type { Answered } from '../outcome.ts';
 import type { ServingRun } from '../run.ts';
 import { completeResponse } from '../serve/complete-response.ts';
+import { mayChangeGrant, watchGrant } from '../serve/grant-watch.ts';
 import { HeldWrite } from '../serve/held-write.ts';
-import { removalWarnings, watchGrant } from '../serve/removal-warnings.ts';
+import { removalWarnings } from '../serve/removal-warnings.ts';
 import { watchLimits } from '../serve/omitted-limits.ts';
 import { contextFor } from '../serve/request-context.ts';
 import { noteKept } from './home.ts';
@@ -33,15 +34,14 @@ export async function serve(run: ServingRun): Promise<Answered> {
   const visit = new MountVisit(mount.gate);
   try {
     if (mount.entry.external) await idempotency.beforePluginCall(run);
-    if (run.declared.removes) run.removalWarnings = await removalWarnings(run);
-    const grantWarnings = await watchGrant(run);
+    const deletesGrant = run.request.operation === 'delete' && mayChangeGrant(run);
+    if (run.declared.removes || deletesGrant) run.removalWarnings = await removalWarnings(run);
     const { outcome, hasWritten } = await commit(run, visit);
     run.isCommitted = true;
     reauthorization.afterCommit();
     await leadership.afterCommit(hasWritten);
     const work = outcome.response?.afterCommit;
-    const answered = work ? await afterCommit(run, outcome, work) : outcome;
-    return grantWarnings ? { ...answered, warnings: [...answered.warnings, ...(await grantWarnings())] } : answered;
+    return work ? await afterCommit(run, outcome, work) : outcome;
   } finally {
     reauthorization.end();
     visit.leave();
@@ -116,6 +116,7 @@ async function handle(run: ServingRun, transaction: Transaction, pass: number | 
   if (conditionalWrite && !reauthorization.hasWritten) await conditionalWrite.check(transaction);
   if (heldWrite && !reauthorization.hasWritten) await heldWrite.beforeWrite(transaction);
   const warnOfLimits = declared.resetsLimits && (await watchLimits(run, transaction, context));
+  const followGrant = mayChangeGrant(run) && (await watchGrant(run, transaction));
   const unwrapping = unwrapsByCubbyhole(run);
   const handled = unwrapping
     ? await cubbyholeResponse(run, transaction, unwrapping)
@@ -124,6 +125,7 @@ async function handle(run: ServingRun, transaction: Transaction, pass: number | 
   if (heldWrite && !reauthorization.hasWritten) await heldWrite.afterWrite(transaction);
   if (heldWrite) warnings.push(...heldWrite.warnings);
   if (warnOfLimits) await warnOfLimits();
+  if (followGrant) warnings.push(...(await followGrant()));
   noteKept(run, transaction);
   const response = withAllowedHeaders(mount, handled, run.path);
   // On the active node a change waits for those who are within.

@@ -254,6 +254,7 @@ async function newToken(deps: TokenEngineDeps, asked: TokenRequest): Promise<New
     numUses: batch ? 0 : fewestUses(sent.num_uses, role),
     boundCidrs: endless ? [] : boundCidrs,
     role: asked.roleName,
+    ...(sent.entity_alias !== '' && { internal: { entity_alias: foldName(sent.entity_alias) } }),
     ...entityOf(explicitEntity, orphan, parent),
   };
 }

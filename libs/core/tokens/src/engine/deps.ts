@@ -9,7 +9,7 @@ export interface TokenEngineDeps {
   readonly policies: () => Pick<PolicyStore, 'get' | 'snapshotOf'>;
   readonly identity: () => Pick<
     Identity,
-    'entity' | 'linkedIds' | 'entityForLogin' | 'followLogin' | 'policiesOf' | 'resolve'
+    'entity' | 'linkedIds' | 'entityForLogin' | 'followLogin' | 'isBarred' | 'policiesOf' | 'resolve'
   >;
   readonly router: () => Router;
   readonly wrapping: () => WrappingImport;

@@ -1,4 +1,4 @@
-import { RequestError, badRequest, definePath, field, policyNames, returns } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, returns } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, ResponseWith } from '@coffer/sdk';
 import { coreContext } from '@coffer/core-authorizer';
 import { askAgain, decideTtl } from '@coffer/core-engine-host';
@@ -7,6 +7,7 @@ import { authOf } from '../token-auth.ts';
 import type { TokenEngineDeps } from './deps.ts';
 import { findByAccessor, findToken, ownToken } from './find-token.ts';
 import { refuseBatch } from './lookup.path.ts';
+import { requireLoginRights } from './narrowed-rights.ts';
 import { roleTermsOf } from './renewal-terms.ts';
 
 interface RenewalTerms {
@@ -34,7 +35,9 @@ async function termsOf(
     periodSeconds: entry.periodSeconds,
     explicitMaxTtlSeconds: entry.explicitMaxTtlSeconds,
   };
-  if (entry.role !== '') return { ...own, ...(await roleTermsOf(entry, context.view)) };
+  const { transaction } = coreContext(context);
+  const { withdrawals } = deps.tokens();
+  if (entry.role !== '') return { ...own, ...(await roleTermsOf(entry, mount, withdrawals, transaction)) };
   const auth = {
     policies: entry.policies,
     metadata: entry.metadata ?? {},
@@ -43,16 +46,10 @@ async function termsOf(
   const { asked, renewal } = await askAgain(mount, auth, context);
   if (!asked) return own;
   if (!renewal) return undefined;
-  const { parameters, policies, groupAliases, internal } = renewal;
-  if (policies !== undefined) {
-    const now = policyNames(policies).filter((name) => name !== 'default');
-    const then = entry.policies.filter((name) => name !== 'default');
-    if (now.join('\n') !== then.join('\n')) throw badRequest('policies have changed, not renewing');
-  }
+  requireLoginRights(entry, renewal, await withdrawals.isNarrowed(transaction, mount, entry));
+  const { parameters, groupAliases, internal } = renewal;
   if (groupAliases && entry.entityId !== '')
-    await deps
-      .identity()
-      .followLogin(coreContext(context).transaction, entry.entityId, mount.entry.accessor, groupAliases);
+    await deps.identity().followLogin(transaction, entry.entityId, mount.entry.accessor, groupAliases);
   return {
     wantedTtlSeconds: parameters.ttlSeconds,
     wantedMaxTtlSeconds: parameters.maxTtlSeconds,
@@ -76,6 +73,8 @@ async function renew(
   // As for all that a mount on its way out is asked for: its tokens end with it.
   if (mount.entry.tainted)
     throw new RequestError('no-route', `no handler for route "${entry.path}". route entry is tainted.`);
+  if (entry.entityId !== '' && (await deps.identity().isBarred(entry.entityId)))
+    throw badRequest('the entity of the token is disabled or deleted, not renewing');
   const terms = await termsOf(deps, entry, mount, context);
   if (!terms) return undefined;
   const { system } = mount.context;

@@ -1,16 +1,39 @@
 import type { LiveMount, TokenEntry } from '@coffer/core-api';
 import { decideTtl } from '@coffer/core-engine-host';
+import { MountView } from '@coffer/core-records';
+import { matchesAny } from '@coffer/glob';
 import { badRequest } from '@coffer/sdk';
-import type { ReadableView } from '@coffer/sdk';
+import type { Transaction } from '@coffer/storage';
+import type { WithdrawalRecords } from '../withdrawals/withdrawal-records.ts';
+import { requireAddresses, requirePolicies } from './narrowed-rights.ts';
 import { roles } from './role.ts';
+import type { TokenRole } from './role.ts';
+import { isAllowedByRole } from './token-policies.ts';
 
-/** The period and the limit that a token's role has now. @throws RequestError `bad-request` if it was deleted */
+/** @throws RequestError `bad-request` if the role would no longer issue such a token */
+function requireRoleRights(entry: TokenEntry, role: TokenRole, isNarrowed: boolean): void {
+  const alias = entry.internal?.entity_alias;
+  if (typeof alias === 'string' && !matchesAny(role.allowedEntityAliases ?? [], alias))
+    throw badRequest('allowed_entity_aliases have changed, not renewing: create a new token');
+  if (!isNarrowed) return;
+  requirePolicies(entry, (policy) => isAllowedByRole(role, policy));
+  requireAddresses(entry, role.parameters.boundCidrs);
+}
+
+/**
+ * The period and the limit that a token's role has now.
+ *
+ * @throws RequestError `bad-request` if the role was deleted, or narrowed so that the token has too much
+ */
 export async function roleTermsOf(
   entry: TokenEntry,
-  view: ReadableView,
+  mount: LiveMount,
+  withdrawals: WithdrawalRecords,
+  tx: Transaction,
 ): Promise<Pick<TokenEntry, 'periodSeconds' | 'explicitMaxTtlSeconds'>> {
-  const role = await roles.get(view, entry.role);
+  const role = await roles.get(new MountView(tx, mount.storagePrefix), entry.role);
   if (!role) throw badRequest(`original token role "${entry.role}" could not be found, not renewing`);
+  requireRoleRights(entry, role, await withdrawals.isNarrowed(tx, mount, entry));
   // A limit of the token's own stays, whatever the role says now.
   const limits = [role.parameters.explicitMaxTtlSeconds, entry.explicitMaxTtlSeconds].filter((limit) => limit > 0);
   return {
@@ -20,11 +43,17 @@ export async function roleTermsOf(
 }
 
 /** The TTL in seconds that a renewal gives a periodic token of the token store. @throws RequestError `bad-request` */
-export async function periodicTtlOf(entry: TokenEntry, mount: LiveMount | undefined, nowMs: number): Promise<number> {
+export async function periodicTtlOf(
+  entry: TokenEntry,
+  mount: LiveMount | undefined,
+  withdrawals: WithdrawalRecords,
+  tx: Transaction,
+): Promise<number> {
   // Other auth methods check a renewal against its request.
   if (!mount || !entry.path.startsWith('auth/token/')) throw badRequest('the token was not created by auth/token');
-  const { view, system } = mount.context;
-  const { periodSeconds, explicitMaxTtlSeconds } = entry.role === '' ? entry : await roleTermsOf(entry, view);
+  const { clock, system } = mount.context;
+  const { periodSeconds, explicitMaxTtlSeconds } =
+    entry.role === '' ? entry : await roleTermsOf(entry, mount, withdrawals, tx);
   if (!entry.renewable || entry.expiresMs === 0 || periodSeconds === 0)
     throw badRequest('the token is not periodic and renewable');
   const { ttlSeconds } = decideTtl({
@@ -33,7 +62,7 @@ export async function periodicTtlOf(entry: TokenEntry, mount: LiveMount | undefi
     periodSeconds,
     explicitMaxTtlSeconds,
     issuedMs: entry.createdMs,
-    nowMs,
+    nowMs: clock.nowMs(),
   });
   if (ttlSeconds === undefined) throw badRequest('past the max TTL, cannot renew');
   return ttlSeconds;

@@ -130,7 +130,8 @@ export function revokePaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
           if (isForeign(accessor, context)) throw badRequest(`accessor: ${ELSEWHERE}`);
           const saltedId = await deps.tokens().saltedIdBy(accessor);
           if (saltedId === undefined) return NO_TOKEN;
-          const entry = (await deps.tokens().bySaltedId(saltedId)) ?? (await deps.tokens().expiredByJump(saltedId));
+          const stored = await deps.tokens().revocable.bySaltedId(saltedId);
+          const entry = stored ?? (await deps.tokens().expiredByJump(saltedId));
           if (!isHere(entry, saltedId, context)) return NO_TOKEN;
           // As by its text: one that has ended, or whose revocation is under way, is waited for.
           await deps.tokens().revokeTree(saltedId);

@@ -9,6 +9,7 @@ import { revokeBatchPath } from './revoke-batch.path.ts';
 import { revokePaths } from './revoke.path.ts';
 import { roles } from './role.ts';
 import { rolePath, rolesPath } from './roles.path.ts';
+import { allowedPatternsOf } from './token-policies.ts';
 
 function tidyPath(deps: TokenEngineDeps): PathDeclaration<null> {
   const underWay = new Set<string>();
@@ -66,11 +67,12 @@ export function createTokenEngine(deps: TokenEngineDeps): EngineType<null> {
     ],
     create: () => null,
     aliasName: foldName,
-    // Only for the warnings of a change. Nobody logs in with a token role, so without a path none is listed.
+    // Only for noticing a change. Nobody logs in with a token role, so without a path none is listed.
     loginGrants: (_, view, path = '') =>
       storedGrants(view, path, { type: 'role', records: roles, folder: 'roles/' }, (role, name) => ({
         parameters: role.parameters,
-        policies: role.allowedPolicies,
+        policies: allowedPatternsOf(role),
+        excludedPolicies: [...role.disallowedPolicies, ...role.disallowedPolicyGlobs],
         loginPath: `create/${name}`,
       })),
   };

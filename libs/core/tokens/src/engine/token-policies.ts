@@ -33,6 +33,20 @@ export function policiesForToken(request: PolicyRequest): readonly string[] {
   return final;
 }
 
+/** Whether a role could give a token this policy, if its caller has it too. */
+export function isAllowedByRole(role: TokenRole, policy: string): boolean {
+  if (role.disallowedPolicies.includes(policy) || matchesAny(role.disallowedPolicyGlobs, policy)) return false;
+  if (role.allowedPolicies.includes(policy) || matchesAny(role.allowedPolicyGlobs, policy)) return true;
+  if (policy === 'default') return !role.parameters.noDefaultPolicy;
+  return allowedPatternsOf(role).includes('*');
+}
+
+/** Returns the names and globs of a role's policies. A role that lists none allows those of its caller. */
+export function allowedPatternsOf(role: TokenRole): readonly string[] {
+  const listed = [...role.allowedPolicies, ...role.allowedPolicyGlobs];
+  return listed.length > 0 ? listed : ['*'];
+}
+
 function hasLists(role: TokenRole): boolean {
   return (
     role.allowedPolicies.length > 0 ||

@@ -1,13 +1,24 @@
-import { RequestError, requireSameBounds, storedGrants } from '@coffer/sdk';
+import { RequestError, badRequest, isAllowedFrom, requireSameBounds, storedGrants } from '@coffer/sdk';
 import type { EngineType, LoginRenewal, LoginToRenew, MountContext, ReadableView, RequestContext } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { AppRole } from './approle.ts';
 import { importPath } from './import.path.ts';
 import { loginPath } from './login.path.ts';
 import { boundsOf, roles } from './role.ts';
+import type { Role } from './role.ts';
 import { ownFieldPaths, roleIdPath, rolePath, rolesPath } from './roles.path.ts';
 import { secretIdPaths } from './secret-ids.path.ts';
 import { lostWrites } from './lost-writes.ts';
+
+/** A secret ID that has expired or was destroyed does not count. @throws RequestError `bad-request` */
+function requireLoginAllowed(role: Role, login: LoginToRenew['internal']): void {
+  // Imported and older tokens do not record how they logged in.
+  if (typeof login?.address !== 'string') return;
+  if (!isAllowedFrom(login.address, role.secretIdBoundCidrs ?? []))
+    throw badRequest("secret_id_bound_cidrs no longer include the login's address, not renewing: log in again");
+  if (role.bindSecretId && login.secret_id_accessor === undefined)
+    throw badRequest('bind_secret_id was set after the login, not renewing: log in with a secret ID');
+}
 
 /** Machines log in with a role id and a secret id. */
 @AuthMethod()
@@ -31,17 +42,20 @@ export class AppRoleMethod implements EngineType<AppRole> {
     return engine.tidy();
   }
 
-  /** @throws RequestError where the role is gone */
+  /** @throws RequestError where the role is gone, or would refuse the login */
   async renewLogin(
     _: AppRole,
-    auth: Pick<LoginToRenew, 'internal' | 'isWaiting'>,
+    auth: Pick<LoginToRenew, 'internal' | 'isWaiting' | 'policies'>,
     { view }: RequestContext,
   ): Promise<LoginRenewal> {
     const name = auth.internal?.role_name;
     const role = typeof name === 'string' ? await roles.get(view, name) : undefined;
     if (!role) throw new RequestError('bad-request', 'the role that issued the token no longer exists');
     requireSameBounds(auth, boundsOf(role));
-    return { parameters: role.parameters, ...(role.renewalChecksPolicies && { policies: role.parameters.policies }) };
+    requireLoginAllowed(role, auth.internal);
+    const { parameters, renewalChecksPolicies } = role;
+    if (renewalChecksPolicies === undefined) return { parameters };
+    return { parameters, policies: renewalChecksPolicies ? parameters.policies : auth.policies };
   }
 
   readonly loginGrants: Required<EngineType<AppRole>>['loginGrants'] = (_, view, path) => {

@@ -12,8 +12,8 @@ export interface Role {
   /** 0: without limit. */
   readonly secretIdNumUses: number;
   readonly secretIdTtlSeconds: number;
-  /** A token is not renewed once the role's policies differ from its own. Since data format 7. */
-  readonly renewalChecksPolicies?: true | undefined;
+  /** True compares policies at each renewal, and false at none. Unset, the server does once the role is narrowed. */
+  readonly renewalChecksPolicies?: boolean | undefined;
   readonly parameters: TokenParameters;
   /** See `deprecatedFields`. */
   readonly older?: readonly string[];

@@ -49,7 +49,7 @@ const roleFields = {
   secret_id_num_uses: field.int('Number of times that a secret ID may be used; 0 means unlimited.'),
   secret_id_ttl: field.duration('TTL of secret IDs; 0 means that they never expire.'),
   check_policies_on_renewal: field.bool(
-    'Reject the renewal of a token whose policies differ from those of the role. Defaults to false.',
+    'Reject the renewal of a token that has a policy which the role has lost. Only false turns this off.',
     { sinceFormat: 7 },
   ),
   policies: field.commaStrings('Deprecated: use token_policies.', {
@@ -115,7 +115,7 @@ function applyFields(engine: AppRole, fields: RoleFields, before: Role | undefin
     secretIdBoundCidrs: cidrs === undefined ? base.secretIdBoundCidrs : checkCidrs(cidrs),
     secretIdNumUses: fields.secret_id_num_uses ?? base.secretIdNumUses,
     secretIdTtlSeconds: fields.secret_id_ttl ?? base.secretIdTtlSeconds,
-    renewalChecksPolicies: (fields.check_policies_on_renewal ?? base.renewalChecksPolicies) || undefined,
+    renewalChecksPolicies: fields.check_policies_on_renewal ?? base.renewalChecksPolicies,
     parameters: applyTokenFields(
       {
         ...fields,
@@ -138,7 +138,7 @@ const describe = (role: Role) => ({
   secret_id_bound_cidrs: role.secretIdBoundCidrs,
   secret_id_num_uses: role.secretIdNumUses,
   secret_id_ttl: role.secretIdTtlSeconds,
-  ...(role.renewalChecksPolicies && { check_policies_on_renewal: true }),
+  ...(role.renewalChecksPolicies !== undefined && { check_policies_on_renewal: role.renewalChecksPolicies }),
   ...describeTokenParameters(role.parameters),
   ...describeOlder(role.parameters, NEWER, role.older),
 });

@@ -112,6 +112,12 @@ export function isWithin(block: string, outers: readonly string[]): boolean {
   return inner !== undefined && blocksOf(outers).holds(blockOf(inner));
 }
 
+/** Whether some bounds allow no address that the others exclude. An empty list stands for everywhere. */
+export function areWithin(blocks: readonly string[], outers: readonly string[]): boolean {
+  if (outers.length === 0) return true;
+  return blocks.length > 0 && blocks.every((block) => isWithin(block, outers));
+}
+
 /**
  * The blocks that two lists have in common; an empty list stands for everywhere.
  *

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { policyNames } from '@coffer/sdk';
+import { grantOfLogin, policyNames } from '@coffer/sdk';
 import type { EngineType, LoginAuth, LoginGrant, ReadableView } from '@coffer/sdk';
 
 const hasAll = (whole: Readonly<Record<string, unknown>> = {}, part: Readonly<Record<string, string>> = {}): boolean =>
@@ -34,6 +34,13 @@ export async function requireListedGrant(
   const missing = policyNames(login.policies).filter((name) => !listed.includes(name));
   if (missing.length > 0 && !listed.some((name) => name.includes('{{')))
     throw new Error(`loginGrants lacks policies of this login: ${missing.join(', ')}`);
+  const deletable = own.filter((grant) => grant.type === 'user' || grant.type === 'role');
+  const named = grantOfLogin(login);
+  const isNamed = deletable.some((grant) => grant.type === named?.type && spelled(grant.name) === spelled(named.name));
+  if (deletable.length > 0 && !isNamed)
+    throw new Error(
+      'deleting its user or role would not end this login: name that in internal.username or internal.role',
+    );
   for (const grant of own)
     if (!isDeepStrictEqual(await list(grant.path), [grant])) throw new Error(`loginGrants does not find ${grant.path}`);
 }

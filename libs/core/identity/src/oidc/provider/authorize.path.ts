@@ -107,7 +107,7 @@ async function authorize(
   const { id: namespaceId } = context.request.namespace;
   const client = await checkClient(deps, sent, context);
   const scopes = scopesOf(sent, await checkProvider(sent, client, context));
-  const { entityId = '', loginAlias, limits = [] } = coreContext(context).token ?? {};
+  const { entityId = '', loginAlias, limits = [], sources, createdMs = 0 } = coreContext(context).token ?? {};
   // Applications know the user alone: there the agent could do whatever the person may.
   if (limits.length > 0) throw new ProtocolRefusal('access_denied', 'an agent cannot log in on behalf of a user');
   const user = { entityId, ...(loginAlias ? { loginAlias } : {}) };
@@ -119,6 +119,7 @@ async function authorize(
     provider: sent.name,
     clientId: client.clientId,
     ...user,
+    ...(sources && { login: { sources, createdMs } }),
     redirectUri: sent.redirect_uri,
     scopes,
     nonce: sent.nonce,

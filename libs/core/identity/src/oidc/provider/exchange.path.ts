@@ -12,7 +12,7 @@ import { findClient } from './check-client.ts';
 import { CODE_MS, activeEntity, grantName } from './authorize.path.ts';
 import { ProtocolRefusal, answerProtocol } from './protocol-answer.ts';
 import { providerIssuer } from './provider.path.ts';
-import { accessLogins, allows, findProvider, grants, isAssigned } from './records.ts';
+import { accessLogins, accessSources, allows, findProvider, grants, isAssigned } from './records.ts';
 import type { Grant, OidcClient, Provider } from './records.ts';
 import { scopeClaims } from './scope-claims.ts';
 
@@ -130,17 +130,18 @@ async function exchange(
   const entity = await activeEntity(context, grant);
   if (!entity || !(await isAssigned(tx, namespace.id, client, entity)))
     throw new ProtocolRefusal('invalid_request', 'identity entity not authorized by client assignment');
-  if (await deps.service().isRevoked(entity.id, grant.expiresMs - CODE_MS))
+  const isWithdrawn = grant.login && (await deps.service().isWithdrawn(tx, grant.login));
+  if (isWithdrawn || (await deps.service().isRevoked(entity.id, grant.expiresMs - CODE_MS)))
     throw new ProtocolRefusal('invalid_grant', 'authorization grant is invalid or expired');
   const said = await scopeClaims(tx, namespace.id, grant.scopes, entity, context.nowMs);
   const iat = Math.floor(context.nowMs / 1000);
   const iss = providerIssuer(deps, namespace, sent.name, provider);
   const jti = deps.service().newId();
   const accessEnd = iat + client.accessTokenTtlSeconds;
-  if (grant.loginAlias) {
-    accessLogins.put(tx, namespace.id, jti, grant.loginAlias);
+  if (grant.loginAlias) accessLogins.put(tx, namespace.id, jti, grant.loginAlias);
+  if (grant.login) accessSources.put(tx, namespace.id, jti, grant.login);
+  if (grant.loginAlias ?? grant.login)
     markGone(tx, { what: 'access-login', id: `${namespace.id}/${jti}` }, accessEnd * 1000);
-  }
   const accessToken = await signClaims(
     key,
     {

@@ -1,4 +1,4 @@
-import type { LoginAlias, TokenIdentity } from '@coffer/core-api';
+import type { LoginAlias, SourcedCredential, TokenIdentity } from '@coffer/core-api';
 import type { EntityView } from '@coffer/sdk';
 import type { ParsedReader } from '../../reader.ts';
 import { NamedRecords } from '../../named-records.ts';
@@ -40,6 +40,8 @@ export interface Provider {
 export interface Grant extends TokenIdentity {
   readonly provider: string;
   readonly clientId: string;
+  /** Of the token that authorized the client. */
+  readonly login?: SourcedCredential;
   readonly redirectUri: string;
   readonly scopes: readonly string[];
   readonly nonce: string;
@@ -56,6 +58,8 @@ export const providers = new NamedRecords<Provider>('oidc/provider');
 export const grants = new NamedRecords<Grant>('oidc/grant');
 /** What the login said with which somebody allowed a client, by the `jti` of the access token that came of it. */
 export const accessLogins = new NamedRecords<LoginAlias>('oidc/access-login');
+/** The sources of that login's token, by the same `jti`. The access token ends with them. */
+export const accessSources = new NamedRecords<SourcedCredential>('oidc/access-sources');
 
 /** Always there, for everybody. */
 export const ALLOW_ALL = 'allow_all';

@@ -11,7 +11,7 @@ import { activeEntity } from './authorize.path.ts';
 import { ACCESS_TOKEN } from './exchange.path.ts';
 import { ProtocolRefusal, answerProtocol } from './protocol-answer.ts';
 import { providerIssuer } from './provider.path.ts';
-import { accessLogins, allows, findProvider, isAssigned } from './records.ts';
+import { accessLogins, accessSources, allows, findProvider, isAssigned } from './records.ts';
 import type { KnownClient, Provider } from './records.ts';
 import { scopeClaims } from './scope-claims.ts';
 
@@ -54,6 +54,8 @@ async function userInfo(
   if (!client || !allows(provider, client.clientId) || !entity || !(await isAssigned(tx, namespace.id, client, entity)))
     throw new ProtocolRefusal('access_denied', 'the user is no longer authorized to use the client', 403);
   if (await deps.service().isRevoked(entity.id, (payload.iat ?? 0) * 1000)) throw refuse();
+  const login = await accessSources.get(tx, namespace.id, payload.jti ?? '');
+  if (login && (await deps.service().isWithdrawn(tx, login))) throw refuse();
   const asked = String(payload.scope ?? '').split(' ');
   const names = asked.filter((scope) => provider.scopesSupported.includes(scope));
   return { ...(await scopeClaims(tx, namespace.id, names, entity, context.nowMs)), sub: entity.id };

@@ -1,0 +1,316 @@
+import { tokenRecords } from '@coffer/core-tokens';
+import { DATA_FORMAT_RECORD, encodeDataFormat, encodeJson } from '@coffer/core-records';
+import { Secret } from '@coffer/kernel';
+import { eventually } from '@coffer/testing';
+import { askedNode } from './asked-node.fixture.ts';
+import type { Data } from './whole-node.fixture.ts';
+
+const { node, ask, done, close } = await askedNode();
+afterAll(close);
+const services = node.services();
+if (!services) throw new Error('the node is sealed');
+const { barrier, tokens, transactor } = services;
+
+const password = 'correct horse';
+const OPEN_ROLE = { bind_secret_id: false, secret_id_bound_cidrs: '127.0.0.0/8', token_policies: 'a,b' };
+const RULES = `
+  path "ssh/creds/*" { capabilities = ["update"] }
+  path "auth/token/create*" { capabilities = ["update"] }`;
+
+const tokenOf = (auth: Data): string => String(auth.client_token);
+const isValid = async (auth: Data, namespace = ''): Promise<boolean> =>
+  (await ask('read', `${namespace}auth/token/lookup-self`, {}, tokenOf(auth))).status === 200;
+const renew = (auth: Data) => ask('update', 'auth/token/renew', { token: tokenOf(auth) });
+const remove = (path: string): Promise<Data> => done(path, {}, 'delete');
+
+async function as(auth: Data, path: string, data: Data = {}): Promise<Data> {
+  const response = await ask('update', path, data, tokenOf(auth));
+  expect(response).toMatchObject({ status: 200 });
+  return response.data;
+}
+
+async function setUp(namespace: string): Promise<void> {
+  for (const type of ['userpass', 'approle']) await done(`${namespace}sys/auth/${type}`, { type });
+  for (const name of ['a', 'b', 'c']) await done(`${namespace}sys/policies/acl/${name}`, { policy: RULES });
+  await done(`${namespace}sys/mounts/ssh`, { type: 'ssh' });
+}
+
+async function userLogin(name: string, more: Data = {}, namespace = ''): Promise<Data> {
+  await done(`${namespace}auth/userpass/users/${name}`, { password, token_policies: 'a,b', ...more });
+  return done(`${namespace}auth/userpass/login/${name.toUpperCase()}`, { password });
+}
+
+async function roleLogin(name: string, more: Data = {}, mount = 'approle'): Promise<Data> {
+  await done(`auth/${mount}/role/${name}`, { ...OPEN_ROLE, role_id: `id-of-${name}`, ...more });
+  return done(`auth/${mount}/login`, { role_id: `id-of-${name}` });
+}
+
+let sshRoles = 0;
+
+/** Obtains a one-time password. @returns whether its lease still exists */
+async function leaseOf(auth: Data, namespace = ''): Promise<() => Promise<boolean>> {
+  const role = `otp-${String(sshRoles++)}`;
+  await done(`${namespace}ssh/roles/${role}`, { key_type: 'otp', default_user: 'app', cidr_list: '127.0.0.0/8' });
+  await as(auth, `${namespace}ssh/creds/${role}`, { ip: '127.0.0.1' });
+  return async () => (await ask('list', `${namespace}sys/leases/lookup/ssh/creds/${role}/`)).status === 200;
+}
+
+const untilRevoked = (exists: () => Promise<boolean>) =>
+  eventually('the lease is revoked', async () => !(await exists()));
+const untilCleanedUp = () =>
+  eventually('no cleanup is left', async () => (await barrier.list('sys/token/cleanup/')).length === 0);
+
+/** Rewrites a token as it was stored before data format 8. */
+async function withoutSources(auth: Data): Promise<Data> {
+  const key = tokenRecords.tokenKey(tokens.saltedIdOf(new Secret(tokenOf(auth))));
+  await transactor.run(async (tx) => {
+    const entry = await tx.getParsed(key, tokenRecords.parseToken);
+    expect(entry?.sources).toBeDefined();
+    tx.put(key, encodeJson({ ...entry, sources: undefined }));
+  });
+  return auth;
+}
+
+await setUp('');
+
+describe('deleting a user', () => {
+  it.each(['service', 'batch'])('ends its %s tokens and their leases, and nobody else’s', async (type) => {
+    const ann = await userLogin('ann', { token_type: type });
+    const anna = await userLogin('anna', { token_type: type });
+    const annsLease = await leaseOf(ann);
+    const annasLease = await leaseOf(anna);
+    await remove('auth/userpass/users/Ann');
+    expect([await isValid(ann), await isValid(anna)]).toEqual([false, true]);
+    await untilRevoked(annsLease);
+    await untilCleanedUp();
+    expect(await annasLease()).toBe(true);
+  });
+
+  it('ends children at once, and spares orphans', async () => {
+    const login = await userLogin('bob');
+    const child = await as(login, 'auth/token/create');
+    const grandchild = await as(child, 'auth/token/create', { type: 'batch' });
+    const orphan = await as(login, 'auth/token/create-orphan');
+    await remove('auth/userpass/users/bob');
+    expect([await isValid(child), await isValid(grandchild), await isValid(orphan)]).toEqual([false, false, true]);
+    await untilCleanedUp();
+    const { keys } = await done('auth/token/accessors/', {}, 'list');
+    expect(keys).toContain(orphan.accessor);
+    expect(keys).not.toContain(child.accessor);
+  });
+
+  it('gives the next user of the name neither its tokens nor its entity, twice in a row', async () => {
+    for (const type of ['batch', 'service']) {
+      const former = await userLogin('kim', { token_type: type });
+      await done('identity/group/name/admins', { member_entity_ids: former.entity_id, policies: 'c' });
+      await remove('auth/userpass/users/kim');
+      const next = await userLogin('kim', { token_type: type });
+      await untilCleanedUp();
+      expect([await isValid(former), await isValid(next)]).toEqual([false, true]);
+      expect(next.policies).not.toContain('c');
+    }
+  });
+
+  it('leaves a disabled entity its alias, which blocks the name', async () => {
+    const { entity_id: id } = await userLogin('lee');
+    await done(`identity/entity/id/${String(id)}`, { disabled: true });
+    await remove('auth/userpass/users/lee');
+    await expect(userLogin('lee')).rejects.toThrow('invalid username or password');
+  });
+
+  it('works in a namespace, and spares the same name in another', async () => {
+    await done('sys/namespaces/team');
+    await setUp('team/');
+    const inTeam = await userLogin('max', {}, 'team/');
+    const inRoot = await userLogin('max');
+    const lease = await leaseOf(inTeam, 'team/');
+    await remove('team/auth/userpass/users/max');
+    expect([await isValid(inTeam, 'team/'), await isValid(inRoot)]).toEqual([false, true]);
+    await untilRevoked(lease);
+  });
+
+  it('ends tokens that record no sources, and their children', async () => {
+    const login = await userLogin('old');
+    const child = await withoutSources(await as(login, 'auth/token/create'));
+    await withoutSources(login);
+    expect([await isValid(login), await isValid(child)]).toEqual([true, true]);
+    const lease = await leaseOf(child);
+    await remove('auth/userpass/users/old');
+    expect([await isValid(login), await isValid(child)]).toEqual([false, false]);
+    await untilRevoked(lease);
+  });
+
+  it('spares the token that an older node issues to the next user during an upgrade', async () => {
+    const format = await barrier.get(DATA_FORMAT_RECORD);
+    await transactor.run((tx) => tx.put(DATA_FORMAT_RECORD, encodeDataFormat(7)));
+    const former = await withoutSources(await userLogin('mixed'));
+    await remove('auth/userpass/users/mixed');
+    await untilCleanedUp();
+    const next = await withoutSources(await userLogin('mixed'));
+    await transactor.run((tx) => tx.put(DATA_FORMAT_RECORD, format ?? new Uint8Array()));
+    expect([await isValid(former), await isValid(next)]).toEqual([false, true]);
+  });
+
+  it('ends an imported token, but not one that is imported after the deletion', async () => {
+    const imported = async (id: string): Promise<Data> => {
+      const times = { creation_time: '2020-01-01T00:00:00Z', expire_time: '2100-01-01T00:00:00Z' };
+      const origin = { path: 'auth/userpass/login/joe', meta: { username: 'joe' } };
+      await done('auth/token/import', { id, accessor: `of-${id}`, policies: 'default', ...origin, ...times });
+      return { client_token: id };
+    };
+    await userLogin('joe');
+    const earlier = await imported('earlier');
+    await remove('auth/userpass/users/joe');
+    const later = await imported('later');
+    expect([await isValid(earlier), await isValid(later)]).toEqual([false, true]);
+  });
+});
+
+describe('deleting a role', () => {
+  it('ends its tokens, and lets their leases run until somebody revokes the token', async () => {
+    const idle = await roleLogin('ci');
+    const holder = await roleLogin('ci');
+    const batch = await roleLogin('ci', { token_type: 'batch' });
+    const other = await roleLogin('other');
+    const serviceLease = await leaseOf(await as(holder, 'auth/token/create'));
+    const batchLease = await leaseOf(batch);
+    await remove('auth/approle/role/ci');
+    for (const auth of [idle, holder, batch]) expect(await isValid(auth)).toBe(false);
+    await roleLogin('ci');
+    await untilCleanedUp();
+    expect([await isValid(holder), await isValid(other)]).toEqual([false, true]);
+    expect((await renew(holder)).status).toBe(400);
+    expect([await serviceLease(), await batchLease()]).toEqual([true, true]);
+    expect((await done('auth/token/accessors/', {}, 'list')).keys).not.toContain(idle.accessor);
+    await done('auth/token/revoke-accessor', { accessor: holder.accessor });
+    await untilRevoked(serviceLease);
+  });
+
+  it('leaves its leases to be found by a removal of the entity', async () => {
+    const login = await roleLogin('leaked');
+    const lease = await leaseOf(login);
+    await remove('auth/approle/role/leaked');
+    const { access } = await done('sys/access/remove', { name: login.entity_id, dry_run: true });
+    expect(access).toContainEqual(expect.objectContaining({ type: 'lease' }));
+    await done(`identity/entity/id/${String(login.entity_id)}`, { disabled: true });
+    await untilRevoked(lease);
+  });
+
+  it('ends the tokens of a token role, orphans too', async () => {
+    await done('auth/token/roles/Deploy', { allowed_policies: 'a', orphan: true });
+    const token = await done('auth/token/create/Deploy');
+    await remove('auth/token/roles/Deploy');
+    expect(await isValid(token)).toBe(false);
+  });
+
+  it('ends nothing if only a field is reset', async () => {
+    const login = await roleLogin('reset', { token_ttl: '1h' });
+    await remove('auth/approle/role/reset/token-ttl');
+    expect((await renew(login)).status).toBe(200);
+  });
+});
+
+it('disabling an auth method ends its batch tokens and their leases, also if it is enabled again', async () => {
+  await done('sys/auth/jobs', { type: 'approle' });
+  const former = await roleLogin('job', { token_type: 'batch' }, 'jobs');
+  const lease = await leaseOf(former);
+  await remove('sys/auth/jobs');
+  await done('sys/auth/jobs', { type: 'approle' });
+  const next = await roleLogin('job', { token_type: 'batch' }, 'jobs');
+  expect([await isValid(former), await isValid(next)]).toEqual([false, true]);
+  await untilRevoked(lease);
+});
+
+describe.each(['service', 'batch'])('an entity with a %s token', (type) => {
+  it('loses its leases when it is disabled, and has its token back when it is enabled', async () => {
+    const login = await userLogin(`eve-${type}`, { token_type: type });
+    const path = `identity/entity/id/${String(login.entity_id)}`;
+    const former = await leaseOf(login);
+    await done(path, { disabled: true });
+    expect((await renew(login)).status).toBe(400);
+    await untilRevoked(former);
+    await done(path, { disabled: false });
+    const next = await leaseOf(login);
+    await untilCleanedUp();
+    expect(await next()).toBe(true);
+  });
+
+  it('loses its leases when it is deleted', async () => {
+    const login = await userLogin(`tom-${type}`, { token_type: type });
+    const lease = await leaseOf(login);
+    await done('identity/entity/batch-delete', { entity_ids: [login.entity_id] });
+    await untilRevoked(lease);
+  });
+});
+
+describe('a renewal', () => {
+  const LOST = /^policies have changed, not renewing: a new token would lack b\./;
+  const tokenRoleLogin = async (name: string): Promise<Data> => {
+    await done(`auth/token/roles/${name}`, { allowed_policies: 'a,b' });
+    return done(`auth/token/create/${name}`);
+  };
+
+  it.each([
+    ['auth/userpass/users/', 'token_policies', userLogin],
+    ['auth/approle/role/', 'token_policies', roleLogin],
+    ['auth/token/roles/', 'allowed_policies', tokenRoleLogin],
+  ])('at %s needs every policy of the token, until the change is undone', async (folder, field, logIn) => {
+    const login = await logIn('narrow');
+    const errorsAfter = async (policies: string): Promise<string> => {
+      await done(`${folder}narrow`, { [field]: policies });
+      return (await renew(login)).errors;
+    };
+    expect(await errorsAfter('a,b')).toBe('');
+    expect(await errorsAfter('a,b,c')).toBe('');
+    expect(await errorsAfter('a,c')).toMatch(LOST);
+    expect(await isValid(login)).toBe(true);
+    expect(await errorsAfter('a,b')).toBe('');
+  });
+
+  it.each([
+    [{ token_no_default_policy: true }, 'would lack default'],
+    [{ token_bound_cidrs: '10.0.0.0/8' }, 'token_bound_cidrs'],
+    [{ secret_id_bound_cidrs: '10.0.0.0/8' }, 'secret_id_bound_cidrs'],
+    [{ bind_secret_id: true }, 'bind_secret_id'],
+  ])('is refused after %j', async (change, error) => {
+    await remove('auth/approle/role/bound');
+    const login = await roleLogin('bound');
+    await done('auth/approle/role/bound', change);
+    expect((await renew(login)).errors).toContain(error);
+  });
+
+  it.each([
+    [{ disallowed_policies_glob: 'b*' }, 'would lack b'],
+    [{ allowed_policies: 'a' }, 'would lack b'],
+    [{ allowed_entity_aliases: 'other' }, 'allowed_entity_aliases'],
+  ])('of a token role without a list of policies is refused after %j', async (change, error) => {
+    await remove('auth/token/roles/open');
+    await done('auth/token/roles/open', { allowed_entity_aliases: 'web-*' });
+    const token = await done('auth/token/create/open', { policies: ['a', 'b'], entity_alias: 'Web-1' });
+    expect((await renew(token)).errors).toBe('');
+    await done('auth/token/roles/open', change);
+    expect((await renew(token)).errors).toContain(error);
+  });
+
+  it('ignores policies with check_policies_on_renewal=false', async () => {
+    const login = await roleLogin('unchecked', { check_policies_on_renewal: false });
+    await done('auth/approle/role/unchecked', { token_policies: 'a' });
+    expect((await renew(login)).status).toBe(200);
+  });
+
+  it('ignores a change from before the import, until the role is narrowed again', async () => {
+    await roleLogin('imported', { token_policies: 'a,c' });
+    const token = { id: 'imported', accessor: 'of-imported', policies: 'a,b', renewable: true, ttl: 3600 };
+    const times = { creation_time: new Date().toISOString(), expire_time: '2100-01-01T00:00:00Z' };
+    await done('auth/token/import', {
+      ...token,
+      ...times,
+      path: 'auth/approle/login',
+      login: { role_name: 'imported' },
+    });
+    await done('auth/approle/role/imported', { token_policies: 'a,c' });
+    expect((await renew({ client_token: token.id })).errors).toBe('');
+    await done('auth/approle/role/imported', { token_policies: 'a' });
+    expect((await renew({ client_token: token.id })).errors).toMatch(LOST);
+  });
+});

@@ -1,0 +1,37 @@
+/* Access ends with the user, role, auth method or entity that it came from. */
+import type { MaybePromise } from '@coffer/kernel';
+import type { LoginGrant, NamespaceRef } from '@coffer/sdk';
+import type { Transaction } from '@coffer/storage';
+import type { LiveMount } from './mount-table.ts';
+
+/** A user, role or auth method whose deletion ends a token. */
+export interface TokenSource {
+  /** A digest of its mount's path, its type and its name. */
+  readonly id: string;
+  /** Tells it from deleted ones of the same name. It is absent if none had been deleted when the token was issued. */
+  readonly generation?: string | undefined;
+}
+
+/** A token, or something that was obtained with one and ends with the same sources. */
+export interface SourcedCredential {
+  readonly sources?: readonly TokenSource[] | undefined;
+  readonly createdMs: number;
+}
+
+/** Names a user, role, group or configuration of an auth method. */
+export type GrantName = Pick<LoginGrant, 'type' | 'name' | 'loginPath'>;
+
+/** Each change takes effect with its transaction. Tokens and leases are then revoked in the background. */
+export interface Withdrawals {
+  /** Ends the tokens of a deleted user or role. It also revokes a user's leases, while a role's leases run out. */
+  withdrawGrant(tx: Transaction, mount: LiveMount, grant: GrantName): Promise<void>;
+  /** Ends the batch tokens of an auth method that is disabled or moved, and revokes their leases. */
+  withdrawMount(tx: Transaction, namespace: NamespaceRef, prefix: string): Promise<void>;
+  /** Revokes the leases of an entity that is disabled or deleted. Its tokens are denied because of the entity's state. */
+  withdrawEntity(tx: Transaction, namespaceId: string, entityIds: readonly string[]): void;
+  /** From now on, a token of this user, role or configuration renews only if a new login would get as much. */
+  markNarrowed(tx: Transaction, mount: LiveMount, grant: GrantName): Promise<void>;
+  /** Whether a token, or one of its ancestors, was issued with this user or role. */
+  comesFrom(token: SourcedCredential, mount: LiveMount, grant: GrantName): boolean;
+  isWithdrawn(reader: Pick<Transaction, 'getParsed'>, credential: SourcedCredential): MaybePromise<boolean>;
+}

@@ -1,0 +1,31 @@
+/* The stored tasks that revoke tokens and leases after a withdrawal. They survive a change of the active node. */
+import { encodeJson, parseFrozen } from '@coffer/core-records';
+import { DueIndex } from '@coffer/core-scheduler';
+import { trustedMs } from '@coffer/kernel';
+import type { Clock, Random } from '@coffer/kernel';
+import type { Transaction } from '@coffer/storage';
+
+export const CLEANUP_INDEX = new DueIndex('sys/token/cleanup/');
+
+export interface CleanupTask {
+  /** Tokens of the namespaces below this one are affected too. */
+  readonly namespaceId: string;
+  /** The path below which the ended service tokens were issued. */
+  readonly tokenPrefix?: string;
+  /** All IDs of an entity that was disabled or deleted. */
+  readonly entityIds?: readonly string[];
+  readonly revokesLeases: boolean;
+  /** When the access was withdrawn, in milliseconds since 1970. */
+  readonly withdrawnMs: number;
+}
+
+export const parseCleanupTask = (bytes: Uint8Array): CleanupTask => parseFrozen(bytes) as CleanupTask;
+
+export function scheduleCleanup(
+  tx: Transaction,
+  { clock, random }: { readonly clock: Clock; readonly random: Random },
+  scope: Omit<CleanupTask, 'withdrawnMs'>,
+): void {
+  const task: CleanupTask = { ...scope, withdrawnMs: clock.nowMs() };
+  tx.put(CLEANUP_INDEX.key(trustedMs(clock), random.uuid()), encodeJson(task));
+}

@@ -1,0 +1,145 @@
+import type {
+  Identity,
+  LeaseEntry,
+  LeasesByHolder,
+  LeasesByToken,
+  NamespaceTree,
+  TokenEntry,
+  TokensByPath,
+} from '@coffer/core-api';
+import { DueQueue } from '@coffer/core-scheduler';
+import { inParallel, loopShare } from '@coffer/kernel';
+import type { MaybePromise } from '@coffer/kernel';
+import { ROOT_NAMESPACE } from '@coffer/sdk';
+import type { NamespaceRef } from '@coffer/sdk';
+import type { Lineage } from '../lineage.ts';
+import type { TokenTaskDeps } from '../token-tasks.ts';
+import { CLEANUP_INDEX, parseCleanupTask } from './cleanup-tasks.ts';
+import type { CleanupTask } from './cleanup-tasks.ts';
+import type { WithdrawalRecords } from './withdrawal-records.ts';
+
+export interface CleanupServices {
+  readonly leases: () => LeasesByHolder & Pick<LeasesByToken, 'ofToken'> & TokensByPath;
+  readonly identity: () => Pick<Identity, 'isBarred'>;
+  readonly namespaces: () => Pick<NamespaceTree, 'below' | 'byId'>;
+}
+
+interface CleanupDeps extends TokenTaskDeps, CleanupServices {
+  readonly records: WithdrawalRecords;
+  readonly lineage: Lineage;
+  /** Finds a service token even if it is withdrawn. */
+  readonly storedToken: (saltedId: string) => MaybePromise<TokenEntry | undefined>;
+  readonly revokeTree: (saltedId: string) => Promise<void>;
+}
+
+/** The tasks that share one search. A directory that deprovisions thousands of users must not cause as many. */
+const TASKS_MAX = 1000;
+const TOKENS_PAGE = 256;
+
+/** Revokes what a withdrawal has ended. It runs on the active node, one search at a time. */
+export class WithdrawalCleanup {
+  readonly queue: DueQueue;
+  readonly #deps: CleanupDeps;
+
+  constructor(deps: CleanupDeps) {
+    const { backend, clock, log } = deps;
+    this.#deps = deps;
+    this.queue = new DueQueue({
+      reader: backend,
+      clock,
+      log,
+      index: CLEANUP_INDEX,
+      placesOf: () => 1,
+      settle: (name, dueMs) => this.#runFrom(CLEANUP_INDEX.key(dueMs, name)),
+    });
+  }
+
+  /** Runs a task together with the tasks after it. */
+  async #runFrom(firstKey: string): Promise<void> {
+    const { backend, transactor } = this.#deps;
+    const keys = await backend.keys({ from: firstKey, to: `${CLEANUP_INDEX.prefix}~`, limit: TASKS_MAX });
+    if (keys[0] !== firstKey) return;
+    const tasks: CleanupTask[] = [];
+    for (const key of keys) {
+      const task = await backend.getParsed(key, parseCleanupTask);
+      if (task) tasks.push(task);
+    }
+    await this.#revokeLeases(tasks.filter(({ revokesLeases }) => revokesLeases));
+    for (const [namespaceId, own] of Map.groupBy(tasks, (task) => task.namespaceId))
+      await this.#revokeTokens(namespaceId, own);
+    await transactor.run((tx) => {
+      for (const key of keys) tx.delete(key);
+    });
+  }
+
+  async #revokeLeases(tasks: readonly CleanupTask[]): Promise<void> {
+    if (tasks.length === 0) return;
+    const withdrawnMs = new Map<string, number>();
+    for (const task of tasks) for (const id of task.entityIds ?? []) withdrawnMs.set(id, task.withdrawnMs);
+    for (const namespaceId of await this.#namespacesOfHolders(tasks))
+      await this.#deps.leases().revokeMatching(namespaceId, (lease) => this.#hasLostHolder(lease, withdrawnMs));
+  }
+
+  /** The leases of batch tokens are indexed in the root namespace, wherever those tokens were issued. */
+  async #namespacesOfHolders(tasks: readonly CleanupTask[]): Promise<ReadonlySet<string>> {
+    const namespaces = this.#deps.namespaces();
+    const found = new Set([ROOT_NAMESPACE.id]);
+    for (const id of new Set(tasks.map(({ namespaceId }) => namespaceId))) {
+      const namespace = await namespaces.byId(id);
+      if (!namespace) continue;
+      found.add(id);
+      for await (const below of namespaces.below(namespace)) found.add(below.id);
+    }
+    return found;
+  }
+
+  /** @param withdrawnMs by entity ID: when it was disabled or deleted */
+  async #hasLostHolder(lease: LeaseEntry, withdrawnMs: ReadonlyMap<string, number>): Promise<boolean> {
+    const { backend, records, identity, storedToken } = this.#deps;
+    const token = lease.batchToken ?? (await storedToken(lease.saltedTokenId));
+    if (!token) return false;
+    if (await records.losesLeases(backend, token)) return true;
+    for (const entityId of [token.entityId, token.actorId ?? '']) {
+      const sinceMs = withdrawnMs.get(entityId);
+      if (sinceMs === undefined) continue;
+      // An entity that was enabled again keeps the leases that it has obtained since.
+      if (lease.issuedMs <= sinceMs || (await identity().isBarred(entityId))) return true;
+    }
+    return false;
+  }
+
+  async #revokeTokens(namespaceId: string, tasks: readonly CleanupTask[]): Promise<void> {
+    const namespace = await this.#deps.namespaces().byId(namespaceId);
+    if (!namespace) return;
+    const prefixes = new Set(tasks.flatMap(({ tokenPrefix }) => tokenPrefix ?? []));
+    for (const prefix of prefixes)
+      await inParallel(this.#tokensBelow(namespace, prefix), (saltedId) => this.#revokeIfWithdrawn(saltedId));
+  }
+
+  async *#tokensBelow(namespace: NamespaceRef, prefix: string): AsyncGenerator<string> {
+    for await (const page of this.#deps.leases().tokensBelow(namespace, prefix, TOKENS_PAGE)) yield* page;
+  }
+
+  /** A deleted role's token stays stored while it has leases: they end when it expires, or when somebody revokes it. */
+  async #revokeIfWithdrawn(saltedId: string): Promise<void> {
+    const { backend, records, storedToken, revokeTree } = this.#deps;
+    await loopShare();
+    const token = await storedToken(saltedId);
+    if (!token || !(await records.isWithdrawn(backend, token))) return;
+    if ((await records.losesLeases(backend, token)) || !(await this.#treeHasLeases(saltedId)))
+      await revokeTree(saltedId);
+  }
+
+  async #treeHasLeases(saltedId: string): Promise<boolean> {
+    if (await this.#hasLeases(saltedId)) return true;
+    for await (const descendant of this.#deps.lineage.descendants(saltedId))
+      if (await this.#hasLeases(descendant.saltedId)) return true;
+    return false;
+  }
+
+  async #hasLeases(saltedId: string): Promise<boolean> {
+    const leases = this.#deps.leases().ofToken(saltedId)[Symbol.asyncIterator]();
+    const first = await leases.next();
+    return !first.done;
+  }
+}

@@ -1,0 +1,119 @@
+import type { GrantName, LiveMount, SourcedCredential, TokenSource, Withdrawals } from '@coffer/core-api';
+import { encodeJson, formatAllows, parseFrozen, placeOfId } from '@coffer/core-records';
+import { whenReady } from '@coffer/kernel';
+import type { Clock, MaybePromise, Random } from '@coffer/kernel';
+import type { NamespaceRef } from '@coffer/sdk';
+import type { Transaction } from '@coffer/storage';
+import { scheduleCleanup } from './cleanup-tasks.ts';
+import { grantOfToken, grantSourceId, mountSourceId } from './token-sources.ts';
+import type { IssuedToken } from './token-sources.ts';
+
+type Reader = Pick<Transaction, 'getParsed'>;
+
+/** What has happened to a source. One that was never deleted or narrowed has no record. */
+interface SourceRecord {
+  /** Each deletion draws a new one, which ends all tokens that have another. No clock is involved. */
+  readonly generation?: string;
+  /** Whether the last deletion also revokes the leases of its tokens. */
+  readonly revokesLeases?: boolean;
+  /** The time of a deletion during a rolling upgrade. An older node records no generation in later tokens. */
+  readonly deletedMs?: number | undefined;
+  readonly isNarrowed?: boolean;
+}
+
+const GENERATION_CHARACTERS = 12;
+
+export const sourceKey = (id: string): string => `${placeOfId(id)}sys/token/source/${id}`;
+
+const parseSource = (bytes: Uint8Array): SourceRecord => parseFrozen(bytes) as SourceRecord;
+
+const readSource = (reader: Reader, id: string): MaybePromise<SourceRecord | undefined> =>
+  reader.getParsed(sourceKey(id), parseSource);
+
+function hasEnded(source: TokenSource, record: SourceRecord | undefined, createdMs: number): boolean {
+  if (source.generation === record?.generation) return false;
+  const isFromOlderNode = source.generation === undefined && createdMs > (record?.deletedMs ?? Infinity);
+  return !isFromOlderNode;
+}
+
+/** Keeps one record for each deleted or narrowed source, so that one write ends any number of tokens. */
+export class WithdrawalRecords implements Withdrawals {
+  readonly #deps: { readonly clock: Clock; readonly random: Random };
+
+  constructor(deps: { readonly clock: Clock; readonly random: Random }) {
+    this.#deps = deps;
+  }
+
+  /** Returns the sources for a new token. If one is deleted meanwhile, the transaction runs again. */
+  async current(tx: Transaction, ids: readonly string[]): Promise<readonly TokenSource[]> {
+    const sources: TokenSource[] = [];
+    for (const id of ids) {
+      const record = await readSource(tx, id);
+      sources.push({ id, generation: record?.generation });
+    }
+    return sources;
+  }
+
+  async withdrawGrant(tx: Transaction, mount: LiveMount, grant: GrantName): Promise<void> {
+    const revokesLeases = grant.type === 'user';
+    await this.#withdraw(tx, grantSourceId(mount, grant), revokesLeases);
+    const tokenPrefix = grant.loginPath ? `${mount.prefix}${grant.loginPath}/` : mount.prefix;
+    scheduleCleanup(tx, this.#deps, { namespaceId: mount.entry.namespace.id, tokenPrefix, revokesLeases });
+  }
+
+  async withdrawMount(tx: Transaction, namespace: NamespaceRef, prefix: string): Promise<void> {
+    await this.#withdraw(tx, mountSourceId(namespace, prefix), true);
+    scheduleCleanup(tx, this.#deps, { namespaceId: namespace.id, revokesLeases: true });
+  }
+
+  withdrawEntity(tx: Transaction, namespaceId: string, entityIds: readonly string[]): void {
+    scheduleCleanup(tx, this.#deps, { namespaceId, entityIds, revokesLeases: true });
+  }
+
+  async #withdraw(tx: Transaction, id: string, revokesLeases: boolean): Promise<void> {
+    const { clock, random } = this.#deps;
+    const generation = random.base62(GENERATION_CHARACTERS);
+    const deletedMs = (await formatAllows(tx, 'tokenSources')) ? undefined : clock.nowMs();
+    const record: SourceRecord = { generation, revokesLeases, deletedMs };
+    tx.put(sourceKey(id), encodeJson(record));
+  }
+
+  async markNarrowed(tx: Transaction, mount: LiveMount, grant: GrantName): Promise<void> {
+    const id = grantSourceId(mount, grant);
+    const record = await readSource(tx, id);
+    if (!record?.isNarrowed) tx.put(sourceKey(id), encodeJson({ ...record, isNarrowed: true }));
+  }
+
+  /** Whether a token's user or role, or the configuration of its auth method, has been narrowed on this cluster. */
+  async isNarrowed(reader: Reader, mount: LiveMount, token: IssuedToken): Promise<boolean> {
+    const grant = grantOfToken(mount, token);
+    const ofGrant = grant && (await readSource(reader, grantSourceId(mount, grant)));
+    if (ofGrant?.isNarrowed) return true;
+    const ofMount = await readSource(reader, mountSourceId(mount.entry.namespace, mount.prefix));
+    return ofMount?.isNarrowed === true;
+  }
+
+  comesFrom({ sources = [] }: SourcedCredential, mount: LiveMount, grant: GrantName): boolean {
+    const id = grantSourceId(mount, grant);
+    return sources.some((source) => source.id === id);
+  }
+
+  /** Every request asks this, so it makes no promise while the records are cached. */
+  isWithdrawn(reader: Reader, credential: SourcedCredential, from = 0): MaybePromise<boolean> {
+    const source = credential.sources?.[from];
+    if (!source) return false;
+    return whenReady(
+      readSource(reader, source.id),
+      (record) => hasEnded(source, record, credential.createdMs) || this.isWithdrawn(reader, credential, from + 1),
+    );
+  }
+
+  /** Whether a token has ended in a way that also revokes its leases. */
+  async losesLeases(reader: Reader, { sources = [], createdMs }: SourcedCredential): Promise<boolean> {
+    for (const source of sources) {
+      const record = await readSource(reader, source.id);
+      if (record?.revokesLeases && hasEnded(source, record, createdMs)) return true;
+    }
+    return false;
+  }
+}
