@@ -292,6 +292,16 @@ describe('a renewal', () => {
     expect((await renew(token)).errors).toContain(error);
   });
 
+  it.each([
+    ['auth/userpass/users/', userLogin],
+    ['auth/approle/role/', roleLogin],
+  ])('at %s is refused after a policy with a deny was added', async (folder, logIn) => {
+    await done('sys/policies/acl/no-ssh', { policy: 'path "ssh/creds/prod" { capabilities = ["deny"] }' });
+    const login = await logIn('restricted');
+    await done(`${folder}restricted`, { token_policies: 'a,b,no-ssh' });
+    expect((await renew(login)).errors).toContain('restricted by no-ssh');
+  });
+
   it('ignores policies with check_policies_on_renewal=false', async () => {
     const login = await roleLogin('unchecked', { check_policies_on_renewal: false });
     await done('auth/approle/role/unchecked', { token_policies: 'a' });

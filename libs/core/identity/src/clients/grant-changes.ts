@@ -32,9 +32,12 @@ function tokenPolicies({ policies, parameters }: LoginGrant): readonly string[] 
   return policyNames(parameters.noDefaultPolicy ? policies : [...policies, 'default']);
 }
 
-function isNarrower(after: LoginGrant, before: LoginGrant): boolean {
-  const kept = new Set(tokenPolicies(after));
-  if (tokenPolicies(before).some((policy) => !kept.has(policy))) return true;
+async function isNarrower(mount: LiveMount, after: LoginGrant, before: LoginGrant): Promise<boolean> {
+  const former = tokenPolicies(before);
+  const present = tokenPolicies(after);
+  if (former.some((policy) => !present.includes(policy))) return true;
+  for (const gained of present.filter((policy) => !former.includes(policy)))
+    if (await mount.context.system.isRestrictingPolicy?.(gained)) return true;
   if (after.excludedPolicies?.some((policy) => !before.excludedPolicies?.includes(policy))) return true;
   return !areWithin(before.parameters.boundCidrs, after.parameters.boundCidrs);
 }
@@ -79,7 +82,7 @@ export async function watchGrant(
     }
     const after = await grantAt(tx, route, values);
     if (before && !after) await withdraw(deps, tx, mount, before);
-    if (before && after && isNarrower(after, before)) await withdrawals.markNarrowed(tx, mount, after);
+    if (before && after && (await isNarrower(mount, after, before))) await withdrawals.markNarrowed(tx, mount, after);
     return after ? grantWarnings(deps, { caller, route, values }, after, before === undefined) : [];
   };
 }

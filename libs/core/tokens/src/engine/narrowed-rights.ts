@@ -1,5 +1,5 @@
 /* A token renews only while a new login, or a new token of its role, would get all that it has. */
-import type { TokenEntry } from '@coffer/core-api';
+import type { LiveMount, TokenEntry } from '@coffer/core-api';
 import { areWithin, badRequest, policyNames } from '@coffer/sdk';
 import type { LoginRenewal } from '@coffer/sdk';
 
@@ -17,6 +17,17 @@ export function requireAddresses(token: TokenEntry, boundCidrs: readonly string[
   throw badRequest('token_bound_cidrs have changed, not renewing: a new token would be bound to them. Log in again');
 }
 
+/** A gained policy stops no renewal, unless it takes access away as a `deny` does. */
+async function requireRestrictions(token: TokenEntry, mount: LiveMount, granted: ReadonlySet<string>): Promise<void> {
+  for (const policy of granted) {
+    if (policy === 'default' || token.policies.includes(policy)) continue;
+    if (await mount.context.system.isRestrictingPolicy?.(policy))
+      throw badRequest(
+        `policies have changed, not renewing: a new token would be restricted by ${policy}. Log in again`,
+      );
+  }
+}
+
 /**
  * Compares a login's token with what its auth method says now.
  *
@@ -24,11 +35,17 @@ export function requireAddresses(token: TokenEntry, boundCidrs: readonly string[
  * was changed before they were imported, or before the cluster was upgraded.
  * @throws RequestError `bad-request`
  */
-export function requireLoginRights(token: TokenEntry, renewal: LoginRenewal, isNarrowed: boolean): void {
+export async function requireLoginRights(
+  token: TokenEntry,
+  mount: LiveMount,
+  renewal: LoginRenewal,
+  isNarrowed: boolean,
+): Promise<void> {
   const { parameters, policies } = renewal;
   if (!policies && !isNarrowed) return;
   const granted = new Set(policyNames(policies ?? parameters.policies));
   if (!isNarrowed || !parameters.noDefaultPolicy) granted.add('default');
   requirePolicies(token, (policy) => granted.has(policy));
+  await requireRestrictions(token, mount, granted);
   if (isNarrowed) requireAddresses(token, parameters.boundCidrs);
 }

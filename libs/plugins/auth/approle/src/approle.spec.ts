@@ -39,7 +39,7 @@ describe('approle', () => {
     await expect(login(engine, (await issue(engine)).id)).rejects.toMatchObject(REFUSAL);
   });
 
-  it.each([{ secret_id_bound_cidrs: '10.1.0.0/16' }, { role_id: 'other' }])(
+  it.each([{ secret_id_bound_cidrs: '127.0.0.0/8' }, { role_id: 'other' }])(
     'ends a login that waits for MFA when its role gets %j',
     async (change) => {
       const engine = await withRole();

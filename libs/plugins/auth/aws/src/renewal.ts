@@ -38,7 +38,7 @@ async function renewSigned(
   }
   if (!(await isBound(aws, view, role, { principal, uniqueId }, request)))
     throw badRequest(`role "${name}" no longer bound to ARN "${arn}"`);
-  return { parameters: role.parameters, policies: role.parameters.policies };
+  return { parameters: role.parameters };
 }
 
 async function renewInstance(
@@ -53,10 +53,12 @@ async function renewInstance(
   const role = await roleFor(view, name, 'ec2');
   if (checksInstance) await checkInstance(aws, view, name, role.instance, [instance, place], request);
   const tag = checksInstance && (await tagOf(aws, view, [name, role], instance));
-  const policies = policyNames(role.parameters.policies).filter((policy) => tag?.policies?.includes(policy) ?? true);
   const untilMs = expiresMs(aws.mount.system.maxLeaseTtlSeconds(), role, tagTtlSeconds, nowMs);
   accessList.put(view, instanceId, { ...known, updatedMs: nowMs, expiresMs: untilMs });
-  return { parameters: parametersOf(role, tagTtlSeconds), policies };
+  const parameters = parametersOf(role, tagTtlSeconds);
+  const tagPolicies = tag?.policies;
+  if (!tagPolicies) return { parameters };
+  return { parameters, policies: policyNames(parameters.policies).filter((policy) => tagPolicies.includes(policy)) };
 }
 
 /** @throws RequestError where the role is gone, or was made anew for the other kind of logins */

@@ -167,7 +167,7 @@ describe('azure', () => {
     await mount();
     const response = await login(role, { groups: ['a', 'b'] });
     await engine.update(`role/${role}`, { ...change, token_policies: 'web,db' });
-    expect([...((await engine.renewLogin(response))?.policies ?? [])].sort()).toEqual(['db', 'web']);
+    expect([...((await engine.renewLogin(response))?.parameters.policies ?? [])].sort()).toEqual(['db', 'web']);
   });
 
   it.each([

@@ -19,7 +19,7 @@ export async function renew(azure: AzureMount, login: LoginToRenew, context: Req
   if (!role) throw badRequest(`role "${name}" no longer exists`);
   const stored = await configs.get(view);
   requireSameBounds(login, boundsOf(role, stored));
-  const renewal = { parameters: role.parameters, policies: role.parameters.policies };
+  const renewal = { parameters: role.parameters };
   // Imported tokens, and those of releases before 0.7.0, keep no caller.
   const caller = login.internal?.caller as Caller | undefined;
   if (!caller) return renewal;

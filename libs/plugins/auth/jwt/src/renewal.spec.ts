@@ -47,7 +47,7 @@ describe('the renewal of a JWT login', () => {
     const response = await logIn(engine);
     const stored = { login: { ...response?.login, internal: { role: 'app' } } } as typeof response;
     await write(engine, 'role/app', { bound_subject: 'bob' });
-    expect((await engine.renewLogin(stored))?.policies).toEqual(['dev']);
+    expect((await engine.renewLogin(stored))?.parameters.policies).toEqual(['dev']);
   });
 
   it("outlasts the issuer's key rotation, but not the issuer's replacement", async () => {

@@ -293,8 +293,7 @@ describe('kubernetes', () => {
     server.mayRead = false;
     await engine.clock.advance((engine.mount.system.maxLeaseTtlSeconds() - 60) * 1000);
     expect(await engine.renewLogin(answer)).toMatchObject({
-      parameters: { periodSeconds: 60 },
-      policies: ['web'],
+      parameters: { periodSeconds: 60, policies: ['web'] },
       internal: { sinceMs },
     });
     await engine.clock.advance(60_000);

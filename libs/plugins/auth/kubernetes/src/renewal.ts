@@ -44,7 +44,7 @@ export async function renew(
   const isChecked = reviewedJwt !== undefined || (await findAccount(engine, account, door, signal));
   await checkNamespaceLabels(engine, account, reviewedJwt, door, signal);
   const { parameters } = role;
-  const renewal = { parameters, policies: parameters.policies };
+  const renewal = { parameters };
   if (isChecked) return renewal;
   engine.complaints.log(UNCHECKED, { ...account });
   warn(UNCHECKED);

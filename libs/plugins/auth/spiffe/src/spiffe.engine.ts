@@ -53,7 +53,7 @@ export class SpiffeMethod implements EngineType<SpiffeMount> {
     const role = await roles.get(view, name);
     if (!role?.patterns.some((pattern) => matchesWorkload(pattern, workload)))
       throw badRequest(`role "${name}" no longer allows ${workload}`);
-    const renewal = { parameters: role.parameters, policies: role.parameters.policies };
+    const renewal = { parameters: role.parameters };
     if (!audiences || !signer) return renewal;
     if (!audiences.some((audience) => config.audiences.includes(audience)))
       throw badRequest('the audience of the login is no longer configured: log in again');

@@ -87,7 +87,7 @@ describe('spiffe', () => {
     await engine.update('config', { audience: 'other' });
     await expect(engine.renewLogin(answer)).rejects.toThrow('audience of the login');
     await engine.update('config', await config());
-    expect((await engine.renewLogin(answer))?.policies).toEqual(['app']);
+    expect((await engine.renewLogin(answer))?.parameters.policies).toEqual(['app']);
     const keys = [{ ...issuerKey('other').publicKey.export({ format: 'jwk' }), kid: 'first', use: 'jwt-svid' }];
     await engine.update('config', { bundle: JSON.stringify({ keys }) });
     await expect(engine.renewLogin(answer)).rejects.toThrow('no longer configured');
