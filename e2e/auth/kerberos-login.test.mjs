@@ -118,6 +118,27 @@ describe('a login with a ticket of Kerberos', () => {
     assert.deepEqual(loginByCurl().auth.policies, ['default']);
   });
 
+  it('also fails if an identity group that could not be read inherits a restriction', async (t) => {
+    const send = async (method, path, body) =>
+      (await call(server.url, method, path, { body, token: server.token })).body;
+    const configureGroups = (groupdn) => write('auth/kerberos/config/ldap', { groupdn });
+    t.after(() => configureGroups('dc=example,dc=com'));
+    await write('sys/policies/acl/no-kv', { policy: 'path "kv/*" { capabilities = ["deny"] }' });
+    const { id } = (await send('POST', 'identity/group', { name: 'contractors', type: 'external' })).data;
+    const mount_accessor = (await send('GET', 'sys/auth')).data['kerberos/'].accessor;
+    await send('POST', 'identity/group-alias', { name: 'engineers', canonical_id: id, mount_accessor });
+    const keytab = realm.keytabFor(SERVICE).toString('base64');
+    await write('auth/kerberos/config', { keytab, service_account: SERVICE, add_group_aliases: true });
+    t.after(() => write('auth/kerberos/config', { keytab, service_account: SERVICE, add_group_aliases: false }));
+    kinit();
+    await configureGroups('ou=hidden,dc=example,dc=com');
+    assert.deepEqual(loginByCurl().auth.policies, ['default']);
+    await send('POST', 'identity/group', { name: 'outsiders', policies: 'no-kv', member_group_ids: id });
+    assert.match(loginByCurl().errors.join(), /groupdn cannot be read.*"outsiders"/);
+    await configureGroups('dc=example,dc=com');
+    assert.deepEqual(loginByCurl().auth.identity_policies, ['no-kv']);
+  });
+
   it('is asked for where there is no ticket', async () => {
     await configure();
     run('kdestroy', []);

@@ -5,7 +5,9 @@ import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createConnection } from 'mysql2/promise';
 import pg from 'pg';
+import { systemClock } from '../../libs/base/kernel/dist/index.js';
 import { runMariadb, runPostgresqlWithPasswords } from '../../libs/testing/dist/databases/index.js';
+import { restartAll } from '../conditions/condition-test.mjs';
 import { Cluster } from '../harness/cluster.mjs';
 import { eventually } from '../harness/program.mjs';
 
@@ -160,6 +162,34 @@ for (const type of [POSTGRESQL, MARIADB])
       assert.deepEqual(await Promise.all(expired.map(works)), [true, true]);
       await send('DELETE', 'db/config/pooled');
       assert.deepEqual(await Promise.all([...expired, bystander].map(works)), [false, false, true]);
+    });
+
+    it('terminates them an hour after the expiry, despite a restart and a failover', async (t) => {
+      let elapsedMs = 0;
+      const clock = {
+        ...systemClock,
+        nowMs: () => Date.now() + elapsedMs,
+        monotonicMs: () => performance.now() + elapsedMs,
+      };
+      const own = await Cluster.start({ nodes: 3, runtime: () => ({ clock }) });
+      t.after(() => own.stop());
+      await own.must('POST', 'sys/namespaces/team');
+      await own.must('POST', 'team/sys/mounts/db', { type: 'database' });
+      await own.must('POST', 'team/db/import/config/old', { ...connection(), username: 'strong', password: 'pw' });
+      await own.must('POST', 'team/db/roles/old', { db_name: 'old', creation_statements: type.create, default_ttl: 2 });
+      const { lease_id, data } = await own.must('GET', 'team/db/creds/old');
+      const session = { client: await connect(data) };
+      const lookUp = async () =>
+        own.request(await own.active(), 'POST', 'team/sys/leases/lookup', { body: { lease_id } });
+      await eventually('the expiry', async () => (await lookUp()).status === 400);
+      await restartAll(own);
+      await own.ready();
+      assert.equal(await works(session), true);
+      const former = await own.active();
+      elapsedMs = 3_600_000;
+      await former.process.end();
+      await eventually('the session ends', async () => !(await works(session)));
+      assert.equal(await works(bystander), true);
     });
 
     it('leaves no session to a pool that keeps connecting', async () => {

@@ -7,7 +7,7 @@ import { connections } from './connection.ts';
 import type { Connection } from './connection.ts';
 import type { Database } from './database.ts';
 import { terminateAll } from './driver/server-sessions.ts';
-import { forgetReport, reportOnce } from './remaining-sessions.ts';
+import { forgetReport, reportFromTask } from './remaining-sessions.ts';
 import { currentServer } from './user-server.ts';
 import type { User } from './user.ts';
 
@@ -72,8 +72,7 @@ export const delayedTermination = defineTask('terminate-sessions', {
       } catch (error) {
         // An unreachable server is asked again.
         if (!(error instanceof RequestError) || error.code !== 'bad-request') throw error;
-        const warning = await reportOnce(database, connection, found.user, error);
-        if (warning) mount.log.warn(warning);
+        await reportFromTask(database, connection, found.user, error);
       }
     }
     await mount.transact((view) => delayed.delete(view, key));

@@ -210,6 +210,17 @@ describe('a connection that never set terminate_sessions', () => {
     expect([...open.keys()]).toEqual([1]);
   });
 
+  it('has the next expiry report the rights that were missing after the hour', async () => {
+    await (await lease()).revoke(EXPIRY);
+    failure = new DatabaseFailure('refused', 'permission denied');
+    await pass(HOUR_MS);
+    await (await lease({}, 3)).revoke(EXPIRY);
+    expect(engine.warnings).toEqual([expect.stringContaining('pg_signal_backend')]);
+    await pass(HOUR_MS);
+    await (await lease({}, 4)).revoke(EXPIRY);
+    expect(engine.warnings).toEqual([]);
+  });
+
   it('tries again while the server is unreachable', async () => {
     await (await lease()).revoke(EXPIRY);
     failure = new DatabaseFailure('unreachable', 'connection reset');

@@ -6,7 +6,7 @@ import type { Database } from './database.ts';
 import { hasDelayedSessions, terminateLater } from './delayed-sessions.ts';
 import { SessionsRemain, sessionList, terminateAll } from './driver/server-sessions.ts';
 import type { ServerSessions, SessionUsers } from './driver/server-sessions.ts';
-import { forgetReport, remainingOf, reportOnce } from './remaining-sessions.ts';
+import { forgetReport, pendingReport, remainingOf, reportOnce } from './remaining-sessions.ts';
 import { roles } from './role.ts';
 import { staticRoles } from './static-role.ts';
 import type { User } from './user.ts';
@@ -98,11 +98,11 @@ export async function removeWithSessions(
   };
   const refusal = identities ? await refusalOf(finish) : first;
   await store();
-  if (!refusal) return;
+  let warning: string | undefined;
   // An incident or a removal must know of each lease whether it is contained.
-  const warning = context.terminateSessions
-    ? remainingOf(connection, user.username, refusal)
-    : await reportOnce(database, connection, user, refusal);
+  if (refusal && context.terminateSessions) warning = remainingOf(connection, user.username, refusal);
+  else if (refusal) warning = await reportOnce(database, connection, user, refusal);
+  else if (timing === 'later') warning = await pendingReport(database, user);
   if (warning === undefined) return;
   context.warn(warning);
   database.mount.log.warn(warning);
