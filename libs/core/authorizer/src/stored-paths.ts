@@ -1,5 +1,4 @@
 import type { Access, Route } from '@coffer/core-api';
-import { MountView } from '@coffer/core-records';
 import { isCorrupt } from '@coffer/kernel';
 import { RequestError, coerceFields } from '@coffer/sdk';
 import type { IsLegacy, OtherPath, PathLookup } from '@coffer/sdk';
@@ -19,8 +18,7 @@ export async function lookUpStoredPaths(
 ): Promise<readonly OtherPath[]> {
   const { path, mount, captures } = route;
   if (!path?.storedPaths) return [];
-  const view = new MountView(transaction, mount.storagePrefix);
-  const lookup: CorePathLookup = { request: { namespace, operation }, view, transaction };
+  const lookup: CorePathLookup = { request: { namespace, operation }, view: mount.context.view, transaction };
   try {
     const fields = coerceFields(path.fields, captures, data, true, isLegacy).values;
     return await path.storedPaths(fields, lookup);
