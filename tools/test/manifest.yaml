@@ -773,6 +773,7 @@ tasks:
   plugins/replication: { tier: rotating, seconds: 24, needs: [go-plugins] }
   plugins/soak: { tier: rotating, seconds: 330, needs: [go-plugins], run: e2e/plugins/soak.mjs }
 
+  releases/changed-objects: { tier: core, seconds: 30, needs: [netns, openssl, releases, vault] }
   releases/forks: { tier: rotating, seconds: 54, needs: [releases] }
   releases/mixed-cluster: { tier: core, seconds: 115, needs: [releases] }
   releases/owners: { tier: rotating, seconds: 30, needs: [netns, releases] }

@@ -57,7 +57,8 @@ export const tidy = [
   },
   {
     files: ['libs/{core,http/gateway,encryption/barrier,storage/storage,node}/**/*.ts', 'apps/server/src/**/*.ts'],
-    ignores: [...tests, 'apps/server/src/{plugins,dev/*}.ts'],
+    // The upgrade check is an API client of older servers and of Vault, which have no traits to ask for.
+    ignores: [...tests, 'apps/server/src/{plugins,dev/*}.ts', 'apps/server/src/upgrade/**'],
     rules: { 'tidy/engine-name': 'error' },
   },
   {

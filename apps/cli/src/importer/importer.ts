@@ -8,10 +8,12 @@ import {
   comparisonReport,
   evaluateAuditLog,
   openImport,
+  worstResult,
 } from '@coffer/import';
 import type { Import, ImportSource, NamedResult, VerificationReport } from '@coffer/import';
 import { assert, wipe } from '@coffer/kernel';
 import type { ImportNews, ImportOrder, ImportOrigin } from '@coffer/server/import-messages';
+import { changesInSource, changesReport } from '../commands/operator/changed-objects.ts';
 import { withScratchServer } from '../commands/operator/scratch-server.ts';
 import { boundedReport, boundedText, boundedVerification } from './bounded-report.ts';
 import { explainFault } from './explain-fault.ts';
@@ -76,7 +78,13 @@ export class Importer {
   async #verify(origin: ImportOrigin, client: ApiClient): Promise<VerificationReport | undefined> {
     if (origin.kind === 'audit-log') return auditReport(await evaluateAuditLog(this.#archive, client));
     if (origin.kind !== 'verify') return undefined;
-    return comparisonReport(await compareServers(sourceClient(origin), client, { progress: this.#progress }));
+    const source = sourceClient(origin);
+    const comparison = comparisonReport(await compareServers(source, client, { progress: this.#progress }));
+    const changes = changesReport(await changesInSource(source));
+    return {
+      result: worstResult([comparison.result, changes.result]),
+      tables: [...comparison.tables, ...changes.tables],
+    };
   }
 
   readonly #progress = (name: string, count: number): void => {

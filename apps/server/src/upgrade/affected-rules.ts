@@ -4,10 +4,38 @@ import { isDeny } from '@coffer/core-policies';
 import type { PathRule } from '@coffer/core-policies';
 import { PLACEHOLDER } from '@coffer/sdk';
 import { areNested, intersect, tableOf } from './policy-index.ts';
-import type { IndexedRule, Match, PolicyIndex } from './policy-index.ts';
+import type { IndexedPolicy, IndexedRule, Match, PolicyIndex } from './policy-index.ts';
+import { pathsOf } from './stored-namespaces.ts';
 
 /** Each affected rule, perhaps with another rule that the token must have too. */
 export type Affected = Iterable<readonly [IndexedRule, IndexedRule?]>;
+
+/** A policy with affected rules. */
+export interface PolicyWithRules {
+  readonly namespace: string;
+  readonly name: string;
+  /** Of its affected rules. */
+  readonly paths: readonly string[];
+  /** The policies of which a token must have one too, each after its namespace. Empty if this one is enough. */
+  readonly together_with: readonly string[];
+}
+
+/** Groups affected rules by their policies. */
+export function policiesOf(rules: Affected): readonly PolicyWithRules[] {
+  const found = new Map<IndexedPolicy, { paths: Set<string>; others: Set<IndexedPolicy> }>();
+  for (const [rule, other = rule] of rules) {
+    const entry = found.get(rule.policy) ?? { paths: new Set(), others: new Set() };
+    entry.paths.add(rule.written);
+    entry.others.add(other.policy);
+    found.set(rule.policy, entry);
+  }
+  return [...found].map(([policy, { paths, others }]) => ({
+    namespace: policy.namespace.path,
+    name: policy.name,
+    paths: [...paths],
+    together_with: others.has(policy) ? [] : [...others].map(({ namespace, name }) => namespace.path + name),
+  }));
+}
 
 const OPERATIONS = ['create', 'read', 'update', 'patch', 'delete', 'list', 'scan', 'subscribe'] as const;
 
@@ -29,14 +57,28 @@ const MOUNT_SETTINGS: readonly string[] = [
   'force_no_cache',
 ];
 
-const needsWrapping = (rule: PathRule): boolean => Boolean(rule.minWrappingTtlSeconds || rule.maxWrappingTtlSeconds);
+/** Whether a rule requires response wrapping. */
+export const needsWrapping = (rule: PathRule): boolean =>
+  Boolean(rule.minWrappingTtlSeconds || rule.maxWrappingTtlSeconds);
 const homeOf = (rule: IndexedRule): string => rule.policy.namespace.path;
 
-function restricts(rule: PathRule, capability: Capability): boolean {
-  if (isDeny(rule) || rule.mfaMethods) return true;
+/** Whether a rule constrains any parameter. */
+export const hasParameterRules = (rule: PathRule): boolean =>
+  Boolean(rule.requiredParameters ?? rule.allowedParameters ?? rule.deniedParameters);
+
+/** Whether a rule requires MFA, a client address or approval for a capability. */
+export function hasConditions(rule: PathRule, capability: Capability): boolean {
+  if (rule.mfaMethods) return true;
   if (!rule.capabilities.has(capability)) return false;
-  if (rule.clientCidrs || needsWrapping(rule)) return true;
-  if (rule.controlGroup?.factors.some(({ capabilities }) => capabilities?.includes(capability) ?? true)) return true;
+  const factors = rule.controlGroup?.factors ?? [];
+  return Boolean(rule.clientCidrs) || factors.some(({ capabilities }) => capabilities?.includes(capability) ?? true);
+}
+
+/** Whether a rule does more than to grant or omit a capability. */
+export function restricts(rule: PathRule, capability: Capability): boolean {
+  if (isDeny(rule) || hasConditions(rule, capability)) return true;
+  if (!rule.capabilities.has(capability)) return false;
+  if (needsWrapping(rule)) return true;
   if (capability === 'read')
     return Boolean(
       rule.requiredParameters?.length ||
@@ -44,8 +86,11 @@ function restricts(rule: PathRule, capability: Capability): boolean {
       rule.allowedParameters?.has('version'),
     );
   const isWrite = capability === 'create' || capability === 'update' || capability === 'patch';
-  return isWrite && Boolean(rule.requiredParameters ?? rule.allowedParameters ?? rule.deniedParameters);
+  return isWrite && hasParameterRules(rule);
 }
+
+/** Whether a rule restricts any operation. */
+export const isRestricting = (rule: PathRule): boolean => OPERATIONS.some((capability) => restricts(rule, capability));
 
 /** Whether a token with the policies of these rules has a capability without restrictions. */
 function permitTogether(rules: readonly IndexedRule[], path: string, capability: Capability): boolean {
@@ -128,12 +173,12 @@ export function* createdTokens(index: PolicyIndex): Affected {
 }
 
 export function* sudoCopy(index: PolicyIndex): Affected {
-  for (const { path: home, mounts } of index.namespaces) {
+  for (const { path: home, engines } of index.namespaces) {
     const grants = ['copy', 'move', 'recover'].flatMap((kind) => index.granting(`${home}sys/secrets/${kind}`, 'sudo'));
     if (grants.length === 0) continue;
     const sources = [
-      ...mounts.kv1.map((mount) => [mount, mount] as const),
-      ...mounts.kv2.flatMap((mount) =>
+      ...pathsOf(engines, 'kv').map((mount) => [mount, mount] as const),
+      ...pathsOf(engines, 'kv-v2').flatMap((mount) =>
         ['data/', 'metadata/'].map((read) => [mount + read, `${mount}metadata/`] as const),
       ),
     ];
@@ -149,10 +194,10 @@ export function* sudoCopy(index: PolicyIndex): Affected {
 }
 
 export function* detailedLists(index: PolicyIndex): Affected {
-  for (const { path: home, mounts } of index.namespaces) {
+  for (const { path: home, engines } of index.namespaces) {
     const lists = [
       [`${home}sys/policies/acl/`, `${home}sys/policies/detailed/acl/`] as const,
-      ...mounts.kv2.map((mount) => [`${mount}metadata/`, `${mount}detailed-metadata/`] as const),
+      ...pathsOf(engines, 'kv-v2').map((mount) => [`${mount}metadata/`, `${mount}detailed-metadata/`] as const),
     ];
     for (const [ordinary, detailed] of lists)
       for (const capability of ['list', 'read'] as const)
@@ -167,16 +212,20 @@ export function* detailedLists(index: PolicyIndex): Affected {
       for (const grant of index.granting(path.replace('sys/policies/acl/', 'sys/policies/trial/acl/'), 'update'))
         if (!permitTogether([rule, grant.rule], path, 'read') && permitTogether([rule, grant.rule], path, 'update'))
           yield [grant.rule, rule];
-    for (const mount of mounts.pki)
+    for (const mount of pathsOf(engines, 'pki'))
       for (const { rule } of ['certs', 'certs/'].flatMap((list) => overlooked(index, mount + list, 'list')))
         yield* bypassing(index, rule, `${mount}certs/detailed*`, 'list');
   }
 }
 
 export function* scans(index: PolicyIndex): Affected {
-  for (const { path: home, mounts } of index.namespaces) {
-    const trees = [...mounts.kv1, ...mounts.kv2.map((mount) => `${mount}metadata/`)].map((top) => [top, top] as const);
-    const detailed = mounts.kv2.map((mount) => [`${mount}detailed-metadata/`, `${mount}metadata/`] as const);
+  for (const { path: home, engines } of index.namespaces) {
+    const trees = [...pathsOf(engines, 'kv'), ...pathsOf(engines, 'kv-v2').map((mount) => `${mount}metadata/`)].map(
+      (top) => [top, top] as const,
+    );
+    const detailed = pathsOf(engines, 'kv-v2').map(
+      (mount) => [`${mount}detailed-metadata/`, `${mount}metadata/`] as const,
+    );
     const scanned = [...trees, ...detailed].flatMap(([route, top]) =>
       index
         .granting(`${route}*`, 'scan')
@@ -204,7 +253,7 @@ export function* batchRevocations(index: PolicyIndex): Affected {
 }
 
 export function* searches(index: PolicyIndex): Affected {
-  for (const mount of index.namespaces.flatMap(({ mounts }) => mounts.kv2)) {
+  for (const mount of index.namespaces.flatMap(({ engines }) => pathsOf(engines, 'kv-v2'))) {
     const moved = (path: string, to: string): string => mount + path.slice(mount.length).replace(/^[^/]*/, to);
     const seesOnlySubkeys = (rules: readonly IndexedRule[], path: string): boolean =>
       permitTogether(rules, moved(path, 'subkeys'), 'read') &&

@@ -4,10 +4,6 @@ import { X509Certificate } from '@peculiar/x509';
 import type { JsonObject } from '@coffer/sdk';
 import type { DependentObject } from './dependent-object.ts';
 
-/** The engines whose objects are checked. */
-// eslint-disable-next-line tidy/engine-name -- an API client, also of older servers, has no traits to ask for
-export const MOUNT_TYPES = { ssh: 'ssh', pki: 'pki', kv: 'kv' } as const;
-
 type RoleCheck = (name: string, role: JsonObject) => DependentObject | undefined;
 
 const checkSshRole: RoleCheck = (name, role) => {
@@ -37,8 +33,8 @@ const checkPkiRole: RoleCheck = (name, role) => {
 
 /** By mount type. Each gets the response to a read of `roles/:name`. */
 export const ROLE_CHECKS: ReadonlyMap<string, RoleCheck> = new Map([
-  [MOUNT_TYPES.ssh, checkSshRole],
-  [MOUNT_TYPES.pki, checkPkiRole],
+  ['ssh', checkSshRole],
+  ['pki', checkPkiRole],
 ]);
 
 const NAME_CONSTRAINTS = '2.5.29.30';

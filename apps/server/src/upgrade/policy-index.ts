@@ -1,28 +1,12 @@
 import type { Capability } from '@coffer/core-api';
 import { RuleTable } from '@coffer/core-policies';
-import type { ParsedPolicy, PathRule } from '@coffer/core-policies';
+import type { PathRule } from '@coffer/core-policies';
 import { PLACEHOLDER } from '@coffer/sdk';
-
-/** What the upgrade check read of a namespace. */
-export interface NamespaceContents {
-  /** From the root, with a trailing slash; '' for the root. */
-  readonly path: string;
-  readonly policies: readonly ParsedPolicy[];
-  /** Paths of mounts, from the root. */
-  readonly mounts: {
-    readonly kv1: readonly string[];
-    readonly kv2: readonly string[];
-    readonly pki: readonly string[];
-  };
-  /** Also true if that is unknown. */
-  readonly hasGroups: boolean;
-  /** As `TYPE/NAME`. A type that could not be listed has one key. */
-  readonly managedKeys: readonly string[];
-}
+import type { StoredNamespace } from './stored-namespaces.ts';
 
 export interface IndexedPolicy {
   readonly name: string;
-  readonly namespace: NamespaceContents;
+  readonly namespace: StoredNamespace;
   readonly table: RuleTable;
 }
 
@@ -79,12 +63,12 @@ const withoutTemplates = (path: string): string =>
 
 /** The unexpired rules of all namespaces. A pattern serves as an example of its own paths. */
 export class PolicyIndex {
-  readonly namespaces: readonly NamespaceContents[];
+  readonly namespaces: readonly StoredNamespace[];
   readonly rules: readonly IndexedRule[];
   readonly #byPrefix: readonly (readonly [string, readonly IndexedRule[]])[];
   readonly #matches = new Map<string, readonly Match[]>();
 
-  constructor(namespaces: readonly NamespaceContents[], nowMs: number) {
+  constructor(namespaces: readonly StoredNamespace[], nowMs: number) {
     this.namespaces = namespaces;
     this.rules = namespaces.flatMap((namespace) =>
       namespace.policies.flatMap(({ name, rules }) => {

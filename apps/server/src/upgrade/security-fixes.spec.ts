@@ -1,6 +1,6 @@
 import { DEFAULT_POLICY, parsePolicy } from '@coffer/core-policies';
 import type { JsonObject } from '@coffer/sdk';
-import { UpgradeCheck } from './upgrade-check.ts';
+import { checkUpgrade } from './upgrade-check.ts';
 
 const rule = (path: string, capabilities: string, more = ''): string =>
   `path "${path}" {\n capabilities = ${JSON.stringify(capabilities.split(' ').filter(Boolean))}\n ${more}\n}\n`;
@@ -28,10 +28,10 @@ async function found(policies: Record<string, string>, more: Record<string, Json
     parsePolicy(name, policy);
     responses[name.replace(/\w+$/, 'sys/policies/acl/$&')] = { policy };
   }
-  const report = await new UpgradeCheck((_, path) => {
+  const report = await checkUpgrade((_, path) => {
     const data = responses[path];
     return Promise.resolve(data ? { status: 200, data } : { status: data === null ? 403 : 404, errors: [] });
-  }, '').run();
+  }, '');
   expect(report.complete).toBe(true);
   return report.security_fixes.map(({ name, together_with: others, fix }) => `${[name, ...others].join('+')} ${fix}`);
 }

@@ -1,15 +1,9 @@
 import * as affected from './affected-rules.ts';
-import type { IndexedPolicy, PolicyIndex } from './policy-index.ts';
+import type { PolicyIndex } from './policy-index.ts';
 
 /** A stored policy whose holders may lose access through a security fix. */
-export interface AffectedPolicy {
+export interface AffectedPolicy extends affected.PolicyWithRules {
   readonly fix: string;
-  readonly namespace: string;
-  readonly name: string;
-  /** Of its affected rules. */
-  readonly paths: readonly string[];
-  /** The policies of which a token must have one too, each after its namespace. Empty if this one is enough. */
-  readonly together_with: readonly string[];
   readonly change: string;
   readonly remedy: string;
 }
@@ -129,20 +123,5 @@ const FIXES: readonly SecurityFix[] = [
 
 /** One entry for each fix and policy. */
 export function affectedPolicies(index: PolicyIndex): readonly AffectedPolicy[] {
-  return FIXES.flatMap(({ find, ...fix }) => {
-    const found = new Map<IndexedPolicy, { paths: Set<string>; others: Set<IndexedPolicy> }>();
-    for (const [rule, other = rule] of find(index)) {
-      const entry = found.get(rule.policy) ?? { paths: new Set(), others: new Set() };
-      entry.paths.add(rule.written);
-      entry.others.add(other.policy);
-      found.set(rule.policy, entry);
-    }
-    return [...found].map(([policy, { paths, others }]) => ({
-      ...fix,
-      namespace: policy.namespace.path,
-      name: policy.name,
-      paths: [...paths],
-      together_with: others.has(policy) ? [] : [...others].map(({ namespace, name }) => namespace.path + name),
-    }));
-  });
+  return FIXES.flatMap(({ find, ...fix }) => affected.policiesOf(find(index)).map((policy) => ({ ...fix, ...policy })));
 }

@@ -1,6 +1,6 @@
 import { policyOf, testNode } from './test-node.fixture.ts';
 import type { Rules, TestNode } from './test-node.fixture.ts';
-import { UpgradeCheck } from './upgrade-check.ts';
+import { checkUpgrade } from './upgrade-check.ts';
 
 let node: TestNode;
 beforeEach(async () => {
@@ -9,7 +9,7 @@ beforeEach(async () => {
 afterEach(() => node.close());
 
 const check = (token?: string) =>
-  new UpgradeCheck((method, path) => node.send(method === 'GET' ? 'read' : 'list', path, {}, token), '').run();
+  checkUpgrade((method, path) => node.send(method === 'GET' ? 'read' : 'list', path, {}, token), '');
 const found = async () => (await check()).objects.map(({ namespace, name, rule }) => `${namespace}${name}: ${rule}`);
 const writePolicy = (name: string, rules: Rules, namespace = '') =>
   node.write(`${namespace}sys/policies/acl/${name}`, { policy: policyOf(rules) });
@@ -18,7 +18,7 @@ describe('the upgrade check', () => {
   it('finds nothing in policies whose meaning stays', async () => {
     await writePolicy('admin', { '*': 'create read update delete list sudo' });
     await writePolicy('app', { 'kv/app/*': 'read list', 'kv/hr/*': 'deny', 'sys/mounts/auth/token/tune': 'read' });
-    expect(await check()).toEqual({
+    expect(await check()).toMatchObject({
       compatibility: { enabled: true, reason: expect.stringContaining('0.3') as string },
       complete: true,
       objects: [],

@@ -1,183 +1,133 @@
-import { parseStoredPolicy } from '@coffer/core-policies';
-import type { ParsedPolicy } from '@coffer/core-policies';
-import { messageOf, systemClock, withEndSlash } from '@coffer/kernel';
-import type { JsonObject, ManagedKeyType } from '@coffer/sdk';
+import { messageOf, systemClock } from '@coffer/kernel';
+import type { JsonObject } from '@coffer/sdk';
+import { findChangedObjects } from './changes/changed-objects.ts';
+import type { ChangedObject } from './changes/changed-objects.ts';
+import { ClusterReader } from './cluster-reader.ts';
+import type { ReadCluster, UnknownPath } from './cluster-reader.ts';
 import type { DependentObject } from './dependent-object.ts';
 import { dependentPolicies } from './dependent-policies.ts';
 import type { ReachableMounts } from './dependent-policies.ts';
-import { MOUNT_TYPES, ROLE_CHECKS, checkPkiIssuer } from './dependent-roles.ts';
+import { ROLE_CHECKS, checkPkiIssuer } from './dependent-roles.ts';
 import { PolicyIndex } from './policy-index.ts';
-import type { NamespaceContents } from './policy-index.ts';
 import { affectedPolicies } from './security-fixes.ts';
 import type { AffectedPolicy } from './security-fixes.ts';
+import { pathsOf, readNamespaces } from './stored-namespaces.ts';
+import type { StoredNamespace } from './stored-namespaces.ts';
 
-const KEY_TYPES: readonly ManagedKeyType[] = ['pkcs11', 'awskms', 'azurekeyvault', 'gcpckms'];
+export type { ChangedObject, ReadCluster, UnknownPath };
 
-type Mount = readonly [path: string, type: string, isVersioned: boolean];
-
-/** Sends a request to the cluster. The path may begin with a namespace. */
-export type ReadCluster = (
-  method: 'GET' | 'LIST',
-  path: string,
-) => Promise<{
-  readonly status: number;
-  readonly data?: JsonObject | undefined;
-  readonly errors?: readonly string[] | undefined;
-}>;
+/** The stored objects whose meaning changes when this release takes them over. */
+export interface ChangeReport {
+  readonly changed_objects: readonly ChangedObject[];
+  readonly unknown: readonly UnknownPath[];
+}
 
 /** The result of `operator upgrade check`. */
-export interface UpgradeReport {
+export interface UpgradeReport extends ChangeReport {
   /** `enabled` is null if the server does not say. */
   readonly compatibility: { readonly enabled: boolean | null; readonly reason: string };
   readonly complete: boolean;
+  /** The objects whose meaning depends on the `compatibility` setting. */
   readonly objects: readonly (DependentObject & { readonly namespace: string })[];
   /** These do not depend on the setting. */
   readonly security_fixes: readonly AffectedPolicy[];
-  /** What could not be read: it may hold more such objects. */
-  readonly unknown: readonly { readonly path: string; readonly error: string }[];
 }
 
-/** Finds the objects that depend on the `compatibility` setting, or that security fixes affect. Works with 0.3 too. */
-export class UpgradeCheck {
-  readonly #send: ReadCluster;
-  readonly #top: string;
-  readonly #objects: UpgradeReport['objects'][number][] = [];
-  readonly #namespaces: NamespaceContents[] = [];
-  readonly #unknown: UpgradeReport['unknown'][number][] = [];
+/** Returns the mounts that the policies of `home` can reach: its own, and those of the namespaces below it. */
+function reachableMounts(home: StoredNamespace, namespaces: readonly StoredNamespace[]): readonly ReachableMounts[] {
+  const reachable = namespaces.filter(({ path }) => path.startsWith(home.path));
+  return reachable.map(({ path, authMethods, engines }) => ({
+    namespace: path.slice(home.path.length),
+    auth: authMethods.map((method) => method.path.slice(`${path}auth/`.length)),
+    pki: pathsOf(engines, 'pki').map((mount) => mount.slice(path.length)),
+  }));
+}
 
-  /** @param namespace the one that `send` addresses; '' for the root */
-  constructor(send: ReadCluster, namespace: string) {
-    this.#send = send;
-    this.#top = ['', '/', 'root', 'root/'].includes(namespace) ? '' : withEndSlash(namespace);
-  }
-
-  /** Call it once. A failed request is reported in `unknown`. */
-  async run(): Promise<UpgradeReport> {
-    const state = await this.#read('GET', 'sys/compatibility', true);
-    await this.#checkNamespace('');
-    const absent = this.#unknown.length > 0 ? 'it could not be read' : 'this server is older than the setting';
-    return {
-      compatibility: state
-        ? { enabled: state.enabled === true, reason: String(state.reason) }
-        : { enabled: null, reason: absent },
-      complete: this.#unknown.length === 0,
-      objects: this.#objects,
-      security_fixes: affectedPolicies(new PolicyIndex(this.#namespaces, systemClock.nowMs())),
-      unknown: this.#unknown,
-    };
-  }
-
-  /** @returns the mounts of the namespace and of all below it */
-  async #checkNamespace(namespace: string): Promise<readonly ReachableMounts[]> {
-    const engines = await this.#mounts(`${namespace}sys/mounts`);
-    const methods = await this.#mounts(`${namespace}sys/auth`);
-    const mounts: ReachableMounts[] = [
-      {
-        namespace: '',
-        auth: methods.map(([path]) => path),
-        pki: engines.filter(([, type]) => type === MOUNT_TYPES.pki).map(([path]) => path),
-      },
-    ];
-    for (const child of await this.#list(`${namespace}sys/namespaces`))
-      for (const below of await this.#checkNamespace(namespace + child))
-        mounts.push({ ...below, namespace: child + below.namespace });
-    const add = (object: DependentObject): void =>
-      void this.#objects.push({ namespace: this.#top + namespace, ...object });
-    const policies = await this.#policies(namespace);
-    this.#namespaces.push({ ...(await this.#contents(namespace, engines)), policies });
-    dependentPolicies(policies, mounts, this.#top + namespace === '').forEach(add);
-    for (const [path, type] of engines) {
-      const check = ROLE_CHECKS.get(type);
-      if (!check) continue;
-      for (const name of await this.#list(`${namespace}${path}roles`)) {
-        const role = await this.#read('GET', `${namespace}${path}roles/${name}`);
-        const found = role && check(`${path}roles/${name}`, role);
-        if (found) add(found);
-      }
-      if (type === MOUNT_TYPES.pki) (await this.#issuers(namespace, path)).forEach(add);
-    }
-    return mounts;
-  }
-
-  async #contents(namespace: string, engines: readonly Mount[]): Promise<Omit<NamespaceContents, 'policies'>> {
-    const path = this.#top + namespace;
-    const pathsOf = (types: readonly string[], versioned = false): readonly string[] =>
-      engines.flatMap(([mount, type, isVersioned]) =>
-        types.includes(type) && isVersioned === versioned ? path + mount : [],
-      );
-    const stores = [MOUNT_TYPES.kv, 'generic'];
-    const managedKeys: string[] = [];
-    for (const type of KEY_TYPES)
-      for (const name of await this.#listOrAssume(`${namespace}sys/managed-keys/${type}/`))
-        managedKeys.push(`${type}/${name}`);
-    return {
-      path,
-      mounts: { kv1: pathsOf(stores), kv2: pathsOf(stores, true), pki: pathsOf([MOUNT_TYPES.pki]) },
-      hasGroups: namespace !== '' && (await this.#listOrAssume(`${namespace}identity/group/id/`)).length > 0,
-      managedKeys,
-    };
-  }
-
-  /** For lists that only rule findings out. One that cannot be read counts as having an entry. */
-  async #listOrAssume(path: string): Promise<readonly string[]> {
-    const failures: UpgradeReport['unknown'][number][] = [];
-    const data = await this.#read('LIST', path, true, failures);
-    return failures.length > 0 ? ['NAME'] : ((data?.keys ?? []) as readonly string[]);
-  }
-
-  async #issuers(namespace: string, mount: string): Promise<readonly DependentObject[]> {
-    const objects: DependentObject[] = [];
-    for (const id of await this.#list(`${namespace}${mount}issuers`)) {
-      const name = `${mount}issuer/${id}`;
-      const issuer = await this.#read('GET', namespace + name);
+async function* dependentRolesAndIssuers(
+  reader: ClusterReader,
+  namespace: StoredNamespace,
+): AsyncIterable<DependentObject> {
+  async function* checkEach(
+    list: string,
+    folder: string,
+    check: typeof checkPkiIssuer,
+  ): AsyncIterable<DependentObject> {
+    for (const name of await reader.list(list)) {
+      const path = folder + name;
+      const stored = await reader.read(path);
       try {
-        const found = issuer && checkPkiIssuer(name, issuer);
-        if (found) objects.push(found);
+        const found = stored && check(path.slice(namespace.path.length), stored);
+        if (found) yield found;
       } catch (error) {
-        this.#unknown.push({ path: this.#top + namespace + name, error: messageOf(error) });
+        reader.markUnknown(path, messageOf(error));
       }
     }
-    return objects;
   }
+  for (const { path, type } of namespace.engines) {
+    const checkRole = ROLE_CHECKS.get(type);
+    if (checkRole) yield* checkEach(`${path}roles/`, `${path}roles/`, checkRole);
+    if (type === 'pki') yield* checkEach(`${path}issuers/`, `${path}issuer/`, checkPkiIssuer);
+  }
+}
 
-  async #policies(namespace: string): Promise<readonly ParsedPolicy[]> {
-    const policies: ParsedPolicy[] = [];
-    for (const name of await this.#list(`${namespace}sys/policies/acl`)) {
-      const stored = name === 'root' ? undefined : await this.#read('GET', `${namespace}sys/policies/acl/${name}`);
-      if (stored) policies.push(parseStoredPolicy(name, String(stored.policy)));
-    }
-    return policies;
+async function dependentObjects(
+  reader: ClusterReader,
+  namespaces: readonly StoredNamespace[],
+): Promise<UpgradeReport['objects']> {
+  const objects: UpgradeReport['objects'][number][] = [];
+  for (const namespace of namespaces) {
+    const policies = dependentPolicies(
+      namespace.policies,
+      reachableMounts(namespace, namespaces),
+      namespace.path === '',
+    );
+    const others = await Array.fromAsync(dependentRolesAndIssuers(reader, namespace));
+    for (const object of [...policies, ...others]) objects.push({ namespace: namespace.path, ...object });
   }
+  return objects;
+}
 
-  async #mounts(path: string): Promise<readonly Mount[]> {
-    const table = (await this.#read('GET', path)) ?? {};
-    return Object.entries(table).map(([prefix, mount]) => {
-      const { type, options } = mount as { type: string; options?: JsonObject | null };
-      return [prefix, type, String(options?.version) === '2'];
-    });
-  }
+function compatibilityOf(state: JsonObject | undefined, isComplete: boolean): UpgradeReport['compatibility'] {
+  if (state) return { enabled: state.enabled === true, reason: String(state.reason) };
+  return { enabled: null, reason: isComplete ? 'this server is older than the setting' : 'it could not be read' };
+}
 
-  async #list(path: string): Promise<readonly string[]> {
-    return ((await this.#read('LIST', `${path}/`))?.keys ?? []) as readonly string[];
-  }
+/**
+ * Finds the objects of a running Coffer whose meaning an upgrade changes. It works with every release from 0.3 on.
+ *
+ * @param namespace the one that `send` addresses; '' for the root
+ * @throws what `send` throws
+ */
+export async function checkUpgrade(send: ReadCluster, namespace: string): Promise<UpgradeReport> {
+  const reader = new ClusterReader(send, namespace);
+  const state = await reader.readOptional(`${reader.top}sys/compatibility`);
+  const namespaces = await readNamespaces(reader);
+  const nowMs = systemClock.nowMs();
+  const policies = new PolicyIndex(namespaces, nowMs);
+  const objects = await dependentObjects(reader, namespaces);
+  const changed = await findChangedObjects({ server: 'Coffer', reader, namespaces, policies, nowMs });
+  const complete = reader.unknown.length === 0;
+  return {
+    compatibility: compatibilityOf(state, complete),
+    complete,
+    changed_objects: changed,
+    objects,
+    security_fixes: affectedPolicies(policies),
+    unknown: reader.unknown,
+  };
+}
 
-  async #read(
-    method: 'GET' | 'LIST',
-    path: string,
-    isOptional = false,
-    failures = this.#unknown,
-  ): Promise<JsonObject | undefined> {
-    let error: string;
-    try {
-      const { status, data, errors } = await this.#send(method, path);
-      if (status === 200 && data) return data;
-      // An empty list is a 404 without errors.
-      if (status === 404 && (isOptional || (method === 'LIST' && errors?.length === 0))) return undefined;
-      error = `status ${String(status)}: ${errors?.join('; ') || 'the response has no data'}`;
-    } catch (cause) {
-      error = messageOf(cause);
-    }
-    failures.push({ path: this.#top + path, error: error.replace(/\s+/g, ' ').trim() });
-    return undefined;
-  }
+/**
+ * Finds the objects of a running Vault or OpenBao whose meaning an import changes.
+ *
+ * @param send addresses the root namespace
+ * @throws what `send` throws
+ */
+export async function checkImportSource(send: ReadCluster): Promise<ChangeReport> {
+  const reader = new ClusterReader(send, '');
+  const namespaces = await readNamespaces(reader);
+  const nowMs = systemClock.nowMs();
+  const policies = new PolicyIndex(namespaces, nowMs);
+  const changed = await findChangedObjects({ server: 'Vault', reader, namespaces, policies, nowMs });
+  return { changed_objects: changed, unknown: reader.unknown };
 }

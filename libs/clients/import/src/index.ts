@@ -13,5 +13,6 @@ export { linesOf } from './verify/audit-lines.ts';
 export { compareServers } from './verify/compare-servers.ts';
 export type { Comparison } from './verify/comparison.ts';
 export { evaluateAuditLog } from './verify/evaluate-audit-log.ts';
-export { auditReport, comparisonReport } from './verify/report.ts';
+export { auditReport, comparisonReport, worstResult } from './verify/report.ts';
 export type { VerificationReport, VerificationResult } from './verify/report.ts';
+export { sourceRequests } from './verify/source-requests.ts';

@@ -1,7 +1,9 @@
 import type { VerificationReport, VerificationResult } from '@coffer/import';
 import { visibleLine } from '@coffer/kernel';
 import type { ConfigFinding } from '@coffer/server/convert-config';
+import type { ChangeReport } from '@coffer/server/upgrade-check';
 import { titledTable } from '../../output/table.ts';
+import { changedObjectsText } from './changed-objects.ts';
 
 export interface ConfigCheck {
   readonly findings: readonly ConfigFinding[];
@@ -32,6 +34,17 @@ const checkText = ({ title, tables }: Check): readonly string[] => [
   }),
 ];
 
+function changesText({ changed_objects: objects, unknown }: ChangeReport): readonly string[] {
+  const parts = ['==> Objects that Coffer treats differently'];
+  if (objects.length > 0) parts.push(changedObjectsText(objects));
+  if (unknown.length > 0) {
+    const rows = unknown.map(({ path, error }) => [visibleLine(path), error]);
+    parts.push(`Not checked:\n\n${titledTable(['Object', 'Reason'], rows)}`);
+  }
+  if (objects.length === 0 && unknown.length === 0) parts.push('None was found.');
+  return parts;
+}
+
 /** The findings are comments, so that the text is a configuration file. */
 function configText({ findings, hcl, redacted }: ConfigCheck): string {
   const comments = [
@@ -46,8 +59,12 @@ function configText({ findings, hcl, redacted }: ConfigCheck): string {
 export function verificationText(
   result: VerificationResult,
   checks: readonly Check[],
+  changes: ChangeReport | null,
   config: ConfigCheck | null,
 ): string {
   const last = `${checks.length === 0 ? '# ' : ''}${RESULTS[result]}`;
-  return `${[...checks.flatMap(checkText), ...(config ? [configText(config)] : []), last].join('\n\n')}\n`;
+  const parts = checks.flatMap(checkText);
+  if (changes) parts.push(...changesText(changes));
+  if (config) parts.push(configText(config));
+  return `${[...parts, last].join('\n\n')}\n`;
 }

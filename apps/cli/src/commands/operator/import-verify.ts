@@ -1,20 +1,28 @@
 import { createReadStream, writeFileSync } from 'node:fs';
 import { ApiClient } from '@coffer/api-client';
-import type { AuditEvaluation, Comparison, VerificationResult } from '@coffer/import';
+import type { AuditEvaluation, Comparison } from '@coffer/import';
+import type { ChangeReport } from '@coffer/server/upgrade-check';
 import { askHidden } from '../../ask-hidden.ts';
 import type { Command, CommandContext } from '../../command.ts';
 import { CommandError, failure } from '../../command-error.ts';
 import { UsageError } from '../../flags.ts';
+import { changesInSource, changesReport } from './changed-objects.ts';
 import { patientClient, progressPrinter } from './import-progress.ts';
 import { verificationText } from './import-verify-text.ts';
-import type { Check, ConfigCheck } from './import-verify-text.ts';
+import type { ConfigCheck } from './import-verify-text.ts';
 import { versionAdvice } from './version-advice.ts';
 
 const CODES = { passed: 0, different: 3, incomplete: 4 } as const;
 
 const isFileError = (error: unknown): error is Error => error instanceof Error && 'syscall' in error;
 
-async function compare(context: CommandContext, address: string): Promise<Comparison> {
+/** What the checks of a running source have found. */
+interface SourceChecks {
+  readonly comparison: Comparison;
+  readonly changes: ChangeReport;
+}
+
+async function compare(context: CommandContext, address: string): Promise<SourceChecks> {
   const { client, env, flags } = context;
   const { SourceError, compareServers } = await import('@coffer/import');
   const token = env.VAULT_SOURCE_TOKEN ?? (await askHidden(context, `Token for ${address} (will be hidden): `));
@@ -27,9 +35,10 @@ async function compare(context: CommandContext, address: string): Promise<Compar
       ignore: flags.texts('ignore'),
       progress: (part, count) => show(`Compared ${String(count)} objects, now in ${part}`),
     });
+    const changes = await changesInSource(source, flags.texts('ignore'));
     const advice = await versionAdvice(source, client);
     if (advice) context.print.error(`WARNING! ${advice}`);
-    return comparison;
+    return { comparison, changes };
   } catch (error) {
     if (error instanceof SourceError) throw new CommandError(`Error reading the source: ${error.message}`);
     throw failure('Error comparing the servers', error);
@@ -66,12 +75,6 @@ async function convert({ flags }: CommandContext): Promise<ConfigCheck> {
   }
 }
 
-function resultOf(checks: readonly Check[], config: ConfigCheck | null): VerificationResult {
-  const results = checks.map(({ result }) => result);
-  if (results.includes('different') || config?.findings.some(({ kind }) => kind === 'unsupported')) return 'different';
-  return results.includes('incomplete') ? 'incomplete' : 'passed';
-}
-
 function checkUsage({ args: [address], flags }: CommandContext): void {
   if (address === undefined && !flags.has('audit-log') && !flags.has('config'))
     throw new UsageError('nothing to verify: give the address of the source, -audit-log or -config');
@@ -89,15 +92,19 @@ async function run(context: CommandContext): Promise<number> {
   const config = flags.has('config') ? await convert(context) : null;
   const logs = [];
   for (const file of flags.texts('audit-log')) logs.push(await evaluate(context, file));
-  const comparison = args[0] === undefined ? null : await compare(context, args[0]);
-  const { auditReport, comparisonReport } = await import('@coffer/import');
+  const source = args[0] === undefined ? undefined : await compare(context, args[0]);
+  const { comparison = null, changes = null } = source ?? {};
+  const { auditReport, comparisonReport, worstResult } = await import('@coffer/import');
   const checks = [
     ...(comparison ? [{ title: `Comparison with ${String(args[0])}`, ...comparisonReport(comparison) }] : []),
     ...logs.map((log) => ({ title: `Audit log ${log.file}`, ...auditReport(log) })),
   ];
-  const result = resultOf(checks, config);
-  if (!print.value({ result, comparison, audit_logs: logs, config }))
-    print.text(verificationText(result, checks, config));
+  const results = checks.map((check) => check.result);
+  if (changes) results.push(changesReport(changes).result);
+  if (config?.findings.some(({ kind }) => kind === 'unsupported')) results.push('different');
+  const result = worstResult(results);
+  if (!print.value({ result, comparison, changes, audit_logs: logs, config }))
+    print.text(verificationText(result, checks, changes, config));
   return CODES[result];
 }
 
@@ -107,13 +114,13 @@ export const importVerifyCommand: Command = {
   usage: '[options] [SOURCE_ADDRESS]',
   help: [
     'Runs up to three checks, which change neither server and print no secret.',
-    'Compare a running server with Coffer, object by object. This prompts for a token of the source, unless VAULT_SOURCE_TOKEN is set:',
+    'Compare a running server with Coffer, object by object, and list the objects that Coffer treats differently. This prompts for a token of the source, unless VAULT_SOURCE_TOKEN is set:',
     '    $ vault operator import verify https://vault.example.com:8200',
     "Evaluate the requests of Vault's audit log against Coffer's policies and mounts:",
     '    $ vault operator import verify -audit-log=audit.log',
     "Check Vault's server configuration, and print the one for Coffer:",
     '    $ vault operator import verify -config=vault.hcl',
-    'The exit code is 0 without differences, 2 on an error, 3 with differences, and 4 if something could not be checked.',
+    'The exit code is 0 without differences, 2 on an error, 3 with differences or a change that needs action, and 4 if something could not be checked.',
   ].join('\n\n'),
   http: true,
   output: 'format',

@@ -5,6 +5,12 @@ import { upgradeCheck } from './operator-upgrade.ts';
 const EMPTY = { 'sys/compatibility': { enabled: true, reason: 'it is set' }, 'sys/mounts': {}, 'sys/auth': {} };
 const LISTED = { ...EMPTY, 'sys/policies/acl/': { keys: ['ops'] } };
 const POLICY = { ...LISTED, 'sys/policies/acl/ops': { policy: 'path "sys/pprof/*" { capabilities = ["read"] }' } };
+const OVERDUE_CRL = {
+  ...EMPTY,
+  'sys/auth': { 'cert/': { type: 'cert' } },
+  'auth/cert/crls/': { keys: ['ca'] },
+  'auth/cert/crls/ca': { cdp: { url: 'https://ca.example.com', valid_until: '2020-01-01T00:00:00Z' } },
+};
 const LOW_ON_SPACE = {
   ...EMPTY,
   'sys/seal-status': { storage_type: 'raft' },
@@ -41,6 +47,8 @@ describe('operator upgrade check', () => {
       /already has the security/,
     ],
     [0, { ...POLICY, 'sys/compatibility': { enabled: false } }, /ops +sudo-paths.*upgrade does not change/s],
+    [2, OVERDUE_CRL, /crl-overdue \(needs action\).*root +auth\/cert\/crls\/ca/s],
+    [0, { ...OVERDUE_CRL, 'sys/seal-status': { version: '1.21.0+coffer.0.7.0' } }, /node already has.*crl-overdue/s],
     [2, LOW_ON_SPACE, /Node a will be below/],
     [2, POLICY, /root +policy +ops +sudo-paths .* deny the access to sys\/pprof/],
     [1, { ...POLICY, 'sys/mounts': new Error('connection reset') }, /ops.*incomplete.*sys\/mounts +connection reset/s],
@@ -52,7 +60,7 @@ describe('operator upgrade check', () => {
     const policy = 'path "kv/*" { capabilities = ["update"], denied_parameters = { env = ["prod"] } }';
     const { code, out } = await check({ ...LISTED, 'sys/policies/acl/ops': { policy } });
     expect([code, out]).toEqual([0, expect.stringMatching(/denied-values: .*Remedy: .*root +ops +kv\/\*/s)]);
-    expect(out).not.toContain('No stored');
+    expect(out).not.toMatch(/No stored (policy|object depends)/);
     expect((await check(LISTED)).out).not.toContain('No stored');
   });
 

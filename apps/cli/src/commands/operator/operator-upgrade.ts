@@ -1,14 +1,16 @@
 import { ApiClient, ApiError, ConnectionError } from '@coffer/api-client';
 import type { Data } from '@coffer/api-types';
-import { jsonObjectIn } from '@coffer/kernel';
-import type { UpgradeReport } from '@coffer/server/upgrade-check';
+import { jsonObjectIn, messageOf } from '@coffer/kernel';
+import type { ReadCluster, UpgradeReport } from '@coffer/server/upgrade-check';
 import { CommandError, failure } from '../../command-error.ts';
 import type { Command } from '../../command.ts';
 import { NEVER_HELD } from '../../held-requests.ts';
 import type { Printer } from '../../output/printer.ts';
 import { titledTable } from '../../output/table.ts';
+import { changedObjectsText } from './changed-objects.ts';
 import { checkDiskReserve, lacksSpace, printDiskReserve } from './disk-reserve-check.ts';
-import { releaseAdvice } from './release-advice.ts';
+import { readRelease } from './release-advice.ts';
+import type { ServerRelease } from './release-advice.ts';
 
 const NODE_TIMEOUT_MS = 10_000;
 const SIZE_LIMITS =
@@ -34,6 +36,19 @@ function printSecurityFixes(affected: UpgradeReport['security_fixes'], print: Pr
     ]);
     print.line(`\n${heading}\n\n${titledTable(['Namespace', 'Policy', 'Rules', 'On a Token With One Of'], rows)}`);
   }
+}
+
+function printChangedObjects(report: UpgradeReport, release: ServerRelease, print: Printer): void {
+  if (report.changed_objects.length === 0) {
+    if (report.complete) print.line('No stored object was found whose meaning changes in 0.7.0.\n');
+    return;
+  }
+  print.line(
+    release.hasSaferDefaults
+      ? 'The meaning of these objects changed in 0.7.0, which this node already has. The exit code does not count them.'
+      : 'The meaning of these objects changes in 0.7.0. The exit code counts only those that need action.',
+  );
+  print.line(`\n${changedObjectsText(report.changed_objects)}\n`);
 }
 
 function printReport(
@@ -90,32 +105,48 @@ function nodeClient(probe: ApiClient, address = probe.settings.address): ApiClie
   return new ApiClient({ ...settings, address, namespace: undefined, retriesMax: 0, timeoutMs: NODE_TIMEOUT_MS });
 }
 
+/** A request that fails is reported as unknown, and the check goes on. */
+function requestsOf(probe: ApiClient): ReadCluster {
+  return async (method, path) => {
+    try {
+      const { status, body } = await probe.sendRaw({ method, path });
+      return { ...jsonObjectIn(body.toString('utf8')), status };
+    } catch (error) {
+      return { errors: [messageOf(error)] };
+    }
+  };
+}
+
 /** `operator upgrade check`. */
 export const upgradeCheck: Command = {
   name: 'operator upgrade check',
-  synopsis: 'Lists the objects that the compatibility setting or security fixes affect',
+  synopsis: 'Lists the stored objects whose meaning an upgrade changes',
   usage: '[options]',
-  help: 'Reports whether the server keeps the behavior of 0.3, and lists each policy and role whose meaning depends on that, with a remedy. Reads the namespace and all below it, and changes nothing. Exits with 0 if there is no such object or the setting is already off, 2 otherwise, and 1 if something could not be read.\n\nIt also lists the policies that the security fixes of 0.5.0 and 0.6.0 affect. Those do not change the exit code.\n\nWith Raft storage, it asks each voter for its free space, and exits with 2 if one falls below the disk reserve.\n\n    $ vault operator upgrade check',
+  help: [
+    "Run the new release's command against the cluster before you upgrade. It lists each stored object whose meaning changes, with a remedy. It reads the namespace and all below it, and changes nothing.",
+    'It also lists the objects that depend on the compatibility setting, and the policies that the security fixes of 0.5.0 and 0.6.0 affect. With Raft storage, it asks each voter for its free space.',
+    'The exit code is 1 if something could not be read. It is 2 if a change needs action, an object depends on the compatibility setting while that is on, or a voter falls below the disk reserve. Otherwise it is 0.',
+    '    $ vault operator upgrade check',
+  ].join('\n\n'),
   http: true,
   output: 'format',
   setupFailureCode: 1,
   arguments: { min: 0, max: 0 },
   async run({ probe, print }): Promise<number> {
-    const { UpgradeCheck } = await import('@coffer/server/upgrade-check');
-    const report = await new UpgradeCheck(async (method, path) => {
-      const { status, body } = await probe.sendRaw({ method, path });
-      return { ...jsonObjectIn(body.toString('utf8')), status };
-    }, probe.settings.namespace ?? '').run();
+    const { checkUpgrade } = await import('@coffer/server/upgrade-check');
+    const report = await checkUpgrade(requestsOf(probe), probe.settings.namespace ?? '');
+    const release = await readRelease(nodeClient(probe));
     const disks = await checkDiskReserve((address) => nodeClient(probe, address));
     if (!print.value({ ...report, disk_reserve: disks })) {
+      printChangedObjects(report, release, print);
       printReport(report, print);
-      const advice = await releaseAdvice(nodeClient(probe));
-      if (advice !== undefined) print.line(`\n${advice}`);
+      if (release.advice !== undefined) print.line(`\n${release.advice}`);
       printDiskReserve(disks, print);
     }
     if (!report.complete) return 1;
+    const needsAction = !release.hasSaferDefaults && report.changed_objects.some((object) => object.needs_action);
     const dependsOnSetting = report.objects.length > 0 && report.compatibility.enabled !== false;
-    return dependsOnSetting || disks.nodes.some(lacksSpace) ? 2 : 0;
+    return needsAction || dependsOnSetting || disks.nodes.some(lacksSpace) ? 2 : 0;
   },
 };
 

@@ -59,8 +59,13 @@ export class Reader {
 
   /** @throws Unreadable, ConnectionError */
   async list(path: string): Promise<readonly string[]> {
-    const keys = (await this.#send({ method: 'GET', path, query: { list: 'true' } }))?.keys;
+    const keys = (await this.listing(path))?.keys;
     return Array.isArray(keys) ? keys.map(String) : [];
+  }
+
+  /** As `read`, for all data of a list. */
+  listing(path: string): Promise<Data | undefined> {
+    return this.#send({ method: 'GET', path, query: { list: 'true' } });
   }
 
   /** The server's `api_addr`, as far as it tells. @throws Unreadable, ConnectionError */

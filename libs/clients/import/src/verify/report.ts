@@ -7,6 +7,12 @@ import type { StepUpProblem } from './step-up-check.ts';
 /** `incomplete`: no difference was found, but something could not be checked. */
 export type VerificationResult = 'passed' | 'different' | 'incomplete';
 
+/** Returns the result of several checks together. */
+export function worstResult(results: readonly VerificationResult[]): VerificationResult {
+  if (results.includes('different')) return 'different';
+  return results.includes('incomplete') ? 'incomplete' : 'passed';
+}
+
 export interface ReportTable {
   readonly title: string;
   readonly columns: readonly string[];

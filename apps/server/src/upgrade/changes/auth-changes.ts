@@ -1,0 +1,93 @@
+import type { JsonObject } from '@coffer/sdk';
+import { isRestricting } from '../affected-rules.ts';
+import { allOf, objectsWhere } from './change.ts';
+import type { Change, Find, Source } from './change.ts';
+
+const DAY_MS = 86_400_000;
+const CRLS = { mounts: 'authMethods', type: 'cert', path: 'crls/' } as const;
+
+const distributionPointOf = (crl: JsonObject): JsonObject => (crl.cdp ?? {}) as JsonObject;
+
+/**
+ * Logins fail once a CRL is overdue by its validity period, and at least by a day. The API does not show that period.
+ * A CRL without a nextUpdate has the year 1.
+ */
+function isOverdue(crl: JsonObject, { nowMs }: Source): boolean {
+  const dueMs = Date.parse(String(distributionPointOf(crl).valid_until));
+  return dueMs > 0 && dueMs + DAY_MS < nowMs;
+}
+
+const configsWith = (type: string, setting: string): Find =>
+  objectsWhere({ mounts: 'authMethods', type, path: 'config' }, (config) => config[setting] === true);
+
+/** Which groups map to which policies is not compared, since identity groups can pass policies on through their parents. */
+const mayLoseRestriction = (config: JsonObject, { policies }: Source): boolean =>
+  config.use_token_groups === true && config.deny_unreadable_groups !== true && policies.rules.some(isRestricting);
+
+export const AUTH_CHANGES: readonly Change[] = [
+  {
+    code: 'check-policies-on-renewal',
+    needsAction: false,
+    change: 'check_policies_on_renewal rejects a renewal only if the role has lost a policy, not if it has gained one',
+    remedy: 'To give clients a new policy, revoke their tokens or let them log in again',
+    find: objectsWhere(
+      { mounts: 'authMethods', type: 'approle', path: 'role/' },
+      (role) => role.check_policies_on_renewal === true,
+    ),
+  },
+  {
+    code: 'crl-overdue',
+    needsAction: true,
+    change: 'Certificates of this CA cannot log in or renew once the CRL is overdue by its validity period',
+    remedy: 'Repair the URL, or delete the CRL',
+    find: objectsWhere(CRLS, isOverdue),
+  },
+  {
+    code: 'crl-url',
+    needsAction: false,
+    change: 'If the URL fails until the CRL is overdue by its validity period, certificates of this CA cannot log in',
+    remedy: 'Alert on the condition crl-overdue, or set deny_overdue_crl=false afterwards',
+    find: objectsWhere(CRLS, (crl, source) => Boolean(distributionPointOf(crl).url) && !isOverdue(crl, source)),
+  },
+  {
+    code: 'deny-overdue-crl',
+    needsAction: false,
+    change: 'deny_overdue_crl waits for the validity period of a CRL, at least a day, and ignores uploaded CRLs',
+    remedy: 'Give each CRL a URL, and alert on the condition crl-overdue',
+    find: configsWith('cert', 'deny_overdue_crl'),
+  },
+  {
+    code: 'cert-renewals',
+    needsAction: false,
+    change: "Despite disable_binding, a renewal checks the login's certificate against the role and the CRLs",
+    remedy: 'Let clients log in again when a renewal fails',
+    find: configsWith('cert', 'disable_binding'),
+  },
+  {
+    code: 'kubernetes-periodic-tokens',
+    needsAction: false,
+    change: "If the token reviewer may not get service accounts, a periodic token ends at the mount's maximum TTL",
+    remedy: 'Grant the reviewer get on serviceaccounts, or set deny_unchecked_renewals=false afterwards',
+    find: objectsWhere(
+      { mounts: 'authMethods', type: 'kubernetes', path: 'role/' },
+      (role) => Number(role.token_period) > 0,
+    ),
+  },
+  {
+    code: 'deny-unchecked-renewals',
+    needsAction: false,
+    change: "deny_unchecked_renewals allows unchecked renewals up to the mount's maximum TTL",
+    remedy: "Grant the reviewer get on serviceaccounts, or lower the mount's max_lease_ttl",
+    find: configsWith('kubernetes', 'deny_unchecked_renewals'),
+  },
+  {
+    code: 'unreadable-groups',
+    needsAction: false,
+    change: 'A user with an unreadable group cannot log in or renew, if that could be a group whose policy restricts',
+    remedy: 'Let binddn read all groups, or set deny_unreadable_groups=false afterwards',
+    find: allOf(
+      objectsWhere({ mounts: 'authMethods', type: 'ldap', path: 'config' }, mayLoseRestriction),
+      objectsWhere({ mounts: 'authMethods', type: 'kerberos', path: 'config/ldap' }, mayLoseRestriction),
+    ),
+  },
+];
