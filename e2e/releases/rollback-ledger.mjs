@@ -50,11 +50,6 @@ export class Ledger {
     await this.#store?.close();
   }
 
-  /** Method, path and body of a request that needs the format after the release's. */
-  get newFeature() {
-    return ['POST', 'sys/secrets/move', { from: 'apps/to-move', to: 'apps/moved' }];
-  }
-
   async writeSecret(node) {
     const path = `kv/secret-${this.#checks.length}`;
     await this.#site.must('PUT', path, { path }, { node });
@@ -98,11 +93,31 @@ export class Ledger {
     }
   }
 
+  /** Creates a user, or creates it again. @returns {Promise<string[]>} a service token and a batch token of that user */
+  async tokensOfUser(name) {
+    const tokens = [];
+    for (const type of ['service', 'batch']) {
+      const user = { password: 'p', token_policies: 'reader', token_type: type };
+      await this.#site.must('POST', `auth/userpass/users/${name}`, user);
+      const { auth } = await this.#site.must('POST', `auth/userpass/login/${name}`, { password: 'p' });
+      tokens.push(auth.client_token);
+    }
+    return tokens;
+  }
+
+  /** Asserts the status with which each node responds to a read with each token. */
+  async assertReads(tokens, expected) {
+    for (const node of this.#site.nodes)
+      for (const token of tokens) {
+        const { status } = await this.#site.request('GET', 'kv/guarded', undefined, { node, token });
+        assert.equal(status, expected, node.id);
+      }
+  }
+
   async #startSync() {
     this.#store = await startStore('gh', { writesMax: Infinity });
     await this.#site.must('POST', 'sys/mounts/apps', { type: 'kv-v2' });
     await this.#site.must('POST', DESTINATION, this.#store.fields);
-    await this.#associate('to-move');
   }
 
   async #associate(name) {
@@ -124,7 +139,10 @@ export class Ledger {
       await this.#site.must('POST', `apps/data/${name}`, { data: { key: `${name}/${round}` } });
     await eventually('the copies are current', async () => {
       const values = this.#store.names().map((name) => this.#store.value(name));
-      assert.deepEqual(values.sort(), [...this.#synced.map((name) => `${name}/${round}`), 'to-move']);
+      assert.deepEqual(
+        values.sort(),
+        this.#synced.map((name) => `${name}/${round}`),
+      );
       return true;
     });
   }

@@ -25,8 +25,19 @@ const FINALIZE = ['PUT', 'sys/upgrade/finalize', undefined];
 const markOf = ({ folder }) => JSON.parse(readFileSync(join(folder, 'version.json'), 'utf8')).format;
 const statusOf = async (site) => (await site.must('GET', 'sys/upgrade/status')).data;
 
+/** Asserts that a site rejects what needs the new format: a snapshot of a cluster that this build initialized. */
+async function assertKeepsFormat(site, reason) {
+  const other = await Site.start();
+  const archive = await save(other.cluster, other.nodes[0]).finally(() => other.stop());
+  const { status, text } = await restore(site.cluster, await site.cluster.active(), archive, { force: true });
+  assert.equal(status, 400, text);
+  assert.match(text, reason);
+}
+
 function threeNodes() {
   let site, cluster, ledger, archive;
+  /** The tokens of two users of one name. This build deletes the first, and the release creates the second. */
+  let ofLeaver, ofNewcomer;
   before(async () => {
     site = await Site.start({ nodes: 3, ...OPTIONS });
     ({ cluster } = site);
@@ -34,6 +45,7 @@ function threeNodes() {
     appendFileSync(cluster.nodes[2].configFile, HOLD);
     ledger = await Ledger.start(site);
     await ledger.write();
+    ofLeaver = await ledger.tokensOfUser('ann');
     await allHealthyVoters(cluster);
   });
   after(() => Promise.all([site?.stop(), ledger?.close()]));
@@ -81,8 +93,7 @@ function threeNodes() {
     await switchTo(NEW);
     await ledger.write();
     await ledger.check();
-    for (const node of cluster.nodes)
-      await site.refuses(...ledger.newFeature, 400, /hold_data_format is set on node-3/, { node });
+    await assertKeepsFormat(site, /hold_data_format is set on node-3/);
     const { stdout } = await cluster.cli(cluster.nodes[0], ['operator', 'upgrade', 'status', '-format=json']);
     assert.deepEqual(JSON.parse(stdout), {
       data_format: latestRelease.format,
@@ -92,6 +103,12 @@ function threeNodes() {
       waiting_for: [],
     });
     archive = await save(cluster, await cluster.active());
+  });
+
+  it("end a deleted user's tokens before the format rises", async () => {
+    await ledger.assertReads(ofLeaver, 200);
+    await site.must('DELETE', 'auth/userpass/users/ann');
+    await ledger.assertReads(ofLeaver, 403);
   });
 
   it('save a snapshot that the release restores', async (t) => {
@@ -118,6 +135,7 @@ function threeNodes() {
     );
     await ledger.write();
     await ledger.check();
+    ofNewcomer = await ledger.tokensOfUser('ann');
   });
 
   it('are upgraded again and finalized, with nothing lost', async (t) => {
@@ -127,9 +145,10 @@ function threeNodes() {
     const { code, stderr } = await cluster.cli(standby, ['operator', 'upgrade', 'finalize']);
     assert.equal(code, 0, stderr);
     await site.must(...FINALIZE);
-    await site.must(...ledger.newFeature);
     await ledger.write();
     t.diagnostic(`${await ledger.check()} checks`);
+    await ledger.assertReads(ofLeaver, 403);
+    await ledger.assertReads(ofNewcomer, 200);
     await ledger.releaseHeldWrites();
     assert.deepEqual(cluster.nodes.map(markOf), Array(3).fill(DATA_FORMAT));
     const verified = await cluster.cli(standby, ['operator', 'raft', 'verify']);
@@ -149,8 +168,7 @@ function threeNodes() {
 async function twoSites(t) {
   const [primary, secondary] = await Promise.all([Site.start(OPTIONS), Site.start(OPTIONS)]);
   t.after(() => Promise.all([primary.stop(), secondary.stop()]));
-  const ledger = await Ledger.start(primary);
-  t.after(() => ledger.close());
+  await primary.cluster.mountKv();
   await link(primary, secondary, 'b');
   secondary.nodes[0].env = { COFFER_HOLD_DATA_FORMAT: 'true' };
   const written = [];
@@ -164,7 +182,7 @@ async function twoSites(t) {
 
   await switchTo(NEW, secondary, primary);
   assert.deepEqual((await statusOf(primary)).held_by, ['site b']);
-  await primary.refuses(...ledger.newFeature, 400, /is set on site b/);
+  await assertKeepsFormat(primary, /is set on site b/);
   await secondary.refuses(...FINALIZE, 400, /finalize the upgrade there/);
   await secondary.kill();
   await eventually('it is silent', async () => (await statusOf(primary)).waiting_for.includes('site b'));

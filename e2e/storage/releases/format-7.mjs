@@ -21,7 +21,7 @@ async function tokenOfNewUser(cluster, name, type) {
   return auth.client_token;
 }
 
-/** @type {Kind} */
+/** A deletion before the upgrade ends no token, and one after it does. @type {Kind} */
 const loginTokens = {
   async store(cluster) {
     const service = await tokenOfNewUser(cluster, 'service-user', 'service');
@@ -35,6 +35,15 @@ const loginTokens = {
   },
   async check(cluster, tokens) {
     for (const [name, token] of Object.entries(tokens)) assert.equal(await statusOfRead(cluster, token), 200, name);
+    const sources = {
+      service: 'auth/userpass/users/service-user',
+      batch: 'auth/userpass/users/batch-user',
+      ofRole: 'auth/approle/role/lasting',
+    };
+    for (const [name, path] of Object.entries(sources)) {
+      await cluster.must('DELETE', path);
+      assert.equal(await statusOfRead(cluster, tokens[name]), 403, name);
+    }
   },
 };
 
