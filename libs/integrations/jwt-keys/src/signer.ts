@@ -4,7 +4,7 @@ import { badRequest } from '@coffer/sdk';
 import type { KeySource } from './key-source.ts';
 import type { VerifiedToken } from './verify-jwt.ts';
 
-/** Who signed the JWT of a login, as its token keeps it for renewals. */
+/** The key that signed the JWT of a login, as its token keeps it for renewals. */
 export interface Signer extends Pick<VerifiedToken, 'algorithm'> {
   readonly fingerprint: string;
   /** The places that the keys were fetched from. Empty if an operator wrote them down. */
@@ -24,8 +24,8 @@ export function signerOf({ key, algorithm }: VerifiedToken, urls: readonly strin
 }
 
 /**
- * Checks that the configuration still trusts a signer. An issuer that rotates the keys at its URL withdraws nothing, but an
- * operator who removes a key or a URL does, unless the key is also among those that remain.
+ * Checks that the configuration still trusts a signer. An issuer that rotates the keys at its URL withdraws nothing,
+ * but an operator who removes a key or a URL does, unless the key is also among those that remain.
  *
  * @param urls the places that `source` fetches from
  * @returns the signer to keep, with the places that have its key by now

@@ -10,7 +10,7 @@ import type { Principal } from './tenant.ts';
 import { bindsResources, confirmedByClaims, verifyResource } from './verify-resource.ts';
 import type { Place } from './verify-resource.ts';
 
-/** Who has logged in, as the token keeps it for renewals. */
+/** The client of a login, as the token keeps it for renewals. */
 export interface Caller {
   readonly principal: Principal;
   /** As the client sent it. */
@@ -21,7 +21,7 @@ export interface Caller {
   readonly resourceBounds: string;
 }
 
-/** Whose access tokens a complete configuration accepts. */
+/** The issuer and the audience of the access tokens that a complete configuration accepts. */
 export const trustOf = ({ environment, tenantId, resource }: Config): Pick<Caller, 'tenant' | 'audience'> => ({
   tenant: `${cloudOf(environment).authority}/${tenantId}`.toLowerCase(),
   audience: resource,

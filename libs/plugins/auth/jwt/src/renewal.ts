@@ -15,7 +15,7 @@ import type { StoredLogin } from './stored-login.ts';
 
 const changed = (what: string): Error => badRequest(`${what} has changed since the login: log in again`);
 
-/** Renews while the configuration and the role would accept the login's JWT, had it not expired. @throws RequestError */
+/** Renews while configuration and role would accept the login's JWT, had it not expired. @throws RequestError */
 export async function renew(
   engine: JwtMount,
   auth: Pick<LoginToRenew, 'internal' | 'isWaiting'>,

@@ -9,7 +9,7 @@ import type { ServiceAccount } from './service-account.ts';
 
 type Login = {
   readonly role: string;
-  /** The time of the login. Imported tokens, and those of earlier releases, get that of their first unchecked renewal. */
+  /** The time of the login. Imported and older tokens get that of their first unchecked renewal. */
   readonly sinceMs?: number;
 } & (
   | { readonly sealedToken: string }

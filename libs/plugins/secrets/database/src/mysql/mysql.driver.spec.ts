@@ -57,6 +57,8 @@ describe('the driver for MySQL', () => {
       plugin_name: 'mysql-database-plugin',
       connection_url,
       allowed_roles: '*',
+      // The user `maker` lacks the rights for it, which would be logged too.
+      terminate_sessions: false,
       ...login,
     });
     await engine.update('roles/app', { db_name: 'db', creation_statements: CREATE });
