@@ -1,5 +1,5 @@
 /** Requests with input that a route does not use, by this build's declarations. */
-import { isBodyOperation, usesField } from '../../../libs/sdk/sdk/dist/index.js';
+import { isBodyOperation, protectionOf, usesField } from '../../../libs/sdk/sdk/dist/index.js';
 
 /**
  * @typedef {{name: string, operation: string, declared: object}} Route
@@ -39,34 +39,49 @@ export function probesOf(route) {
   const probe = (kind, place, data) => ({ kind, names: Object.keys(data), [place]: data });
   const probes = (kind, place, fields) => {
     // A query string cannot hold a map.
-    const samples = fields
-      .filter(([name, field]) => field.kind !== 'map' && !declared.protocolParameters?.test(name))
-      .map(([name, field]) => [name, sampleOf(field)]);
-    const chunks = Object.values(Object.groupBy(samples, (_, index) => Math.floor(index / NAMES_MAX)));
-    return chunks.map((chunk) => probe(kind, place, Object.fromEntries(chunk)));
+    const sendable = fields.filter(([name, field]) => field.kind !== 'map' && !declared.protocolParameters?.test(name));
+    // A field that may stop its request is sent alone, so that it hides no missing warning.
+    const chunkOf = ([name, field], index) =>
+      protectionOf(name, field) !== 'none' || field.default === true ? name : Math.floor(index / NAMES_MAX);
+    return Object.values(Object.groupBy(sendable, chunkOf)).map((chunk) =>
+      probe(kind, place, Object.fromEntries(chunk.map(([name, field]) => [name, sampleOf(field)]))),
+    );
   };
   const { used, unused } = fieldsOf(route);
+  const others = used.filter((entry) => !mustTakeEffect(entry));
   const misplaced = `in the ${other} of a ${isWrite ? 'write' : 'read, list or delete'}`;
   const takesAnyBody = isWrite && (declared.arbitraryFields || declared.moreFields || declared.rawBody);
   return [
     ...(takesAnyBody ? [] : [probe('unknown', own, UNKNOWN), ...probes('of another operation', own, unused)]),
     ...(isWrite && declared.streamedBody
       ? []
-      : [probe(misplaced, other, UNKNOWN), ...probes(misplaced, other, EITHER_PLACE.test(route.name) ? [] : used)]),
+      : [probe(misplaced, other, UNKNOWN), ...probes(misplaced, other, EITHER_PLACE.test(route.name) ? [] : others)]),
   ];
 }
 
-/** Safety options that cannot take effect, so that a destructive route must reject them. @param {Route} route */
-export function unsafeProbesOf({ declared, operation }) {
-  const options = declared.destructive?.[operation];
-  if (!options) return [];
-  const [own, other] = operation === 'update' && !declared.streamedBody ? ['body', 'query'] : ['query', 'body'];
-  return [...options, 'preview'].flatMap((name) => {
-    const value = sampleOf(declared.fields[name] ?? { kind: 'bool' });
-    return [
-      { name, [own]: { [name]: '' } },
-      { name, [own]: { [name.toUpperCase().replace('_', '-')]: value } },
-      ...(declared.streamedBody ? [] : [{ name, [other]: { [name]: value } }]),
-    ];
+/** Whether any value of a field protects. Of a switch, only one value may. */
+const mustTakeEffect = ([name, field]) =>
+  protectionOf(name, field) === 'safety-option' ||
+  (protectionOf(name, field) === 'limit' && !['bool', 'map'].includes(field.kind));
+
+/** Protections that cannot take effect, so that the route must reject them. @param {Route} route */
+export function unsafeProbesOf(route) {
+  const { declared, operation } = route;
+  const isWrite = isBodyOperation(operation);
+  const [own, other] = isWrite && !declared.streamedBody ? ['body', 'query'] : ['query', 'body'];
+  const takesAnyBody = isWrite && (declared.arbitraryFields || declared.moreFields || declared.rawBody);
+  const hasEffects = isWrite || operation === 'delete' || declared.operations[operation].runs === 'active';
+  const rejectsUnsupported = hasEffects && !declared.protocolParameters;
+  const protections = fieldsOf(route).used.filter(mustTakeEffect);
+  if (rejectsUnsupported) protections.push(['preview', { kind: 'bool' }], ['sweep_ttl', { kind: 'duration' }]);
+  return protections.flatMap(([name, field]) => {
+    const value = sampleOf(field);
+    const misspelt = name === 'sweep_ttl' ? name : name.toUpperCase().replace('_', '-');
+    const probes = [];
+    if (!takesAnyBody) probes.push({ name, [own]: { [misspelt]: value } });
+    if (!takesAnyBody && protectionOf(name, field) === 'safety-option') probes.push({ name, [own]: { [name]: '' } });
+    if (!(isWrite && declared.streamedBody) && !EITHER_PLACE.test(route.name))
+      probes.push({ name, [other]: { [name]: value } });
+    return probes;
   });
 }

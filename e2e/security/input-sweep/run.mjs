@@ -107,8 +107,8 @@ async function sweep(route, reads, heldToken) {
   for (const probe of unsafeProbesOf(route)) {
     // A route that acts as another one cannot be held.
     const { status, envelope } = await send(route, probe, route.declared.actsAs ? undefined : heldToken);
-    if (status < 400) count('safety option', 'silent', `${route.name} ${JSON.stringify(probe)}`);
-    else if (release || envelope.errors.join().includes(probe.name)) count('safety option', 'rejected');
+    if (status < 400) count('protection', 'silent', `${route.name} ${JSON.stringify(probe)}`);
+    else if (release || envelope.errors.join().includes(probe.name)) count('protection', 'rejected');
     else failures.push(`${route.name} ${JSON.stringify(probe)}: ${envelope.errors}`);
   }
 }

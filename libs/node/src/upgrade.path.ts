@@ -48,7 +48,6 @@ export function upgradePaths(
     }),
     definePath('upgrade/finalize', {
       fields: {},
-      destructive: { update: [] },
       help: {
         synopsis: 'Raises the data format to that of this release. Earlier releases cannot use the data afterwards.',
       },

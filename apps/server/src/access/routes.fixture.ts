@@ -41,7 +41,7 @@ export function declaredEffectOf({ declared, operation }: Route): string | undef
 export const readRouteProperties = (): ReadonlyMap<string, string> => parseRouteTable().properties;
 
 const WORDS: Readonly<
-  Record<Exclude<keyof ServerTraits, 'sinceFormat' | 'destructive' | 'protocolParameters'>, string>
+  Record<Exclude<keyof ServerTraits, 'sinceFormat' | 'toleratedParameters' | 'protocolParameters'>, string>
 > = {
   publicOperations: '+public',
   onSecondary: '+secondary',
@@ -73,10 +73,6 @@ export function declaredPropertiesOf({ declared, path }: Route): string {
       const value = declared[trait as keyof typeof WORDS];
       if (!value) return [];
       return value === true ? word : `${word}=${String(value)}`;
-    }),
-    ...(['update', 'delete'] as const).flatMap((operation) => {
-      const options = declared.destructive?.[operation];
-      return options ? [`+destructive=${operation}`, ...options].join(':') : [];
     }),
     ...formatWords(declared.sinceFormat),
     ...Object.entries(declared.fields).flatMap(([name, { sinceFormat }]) => formatWords(sinceFormat, name)),

@@ -106,13 +106,11 @@ describe('a destructive route', () => {
 
 describe('other unused input', () => {
   it.each<[string, number, string, unknown]>([
-    ['POST auth/token/create?policies=hidden&ttl=1m', 200, '[policies ttl]', {}],
-    ['POST sys/policies/acl/p?cas=hidden', 204, '[cas]', { policy: READ }],
+    ['POST auth/token/create?display_name=hidden&colour=hidden', 200, '[colour display_name]', {}],
     ['POST sys/policies/acl/p', 204, '[name]', { policy: READ, name: 'hidden' }],
     ['POST sys/leases/revoke/kv/a', 204, '[lease_id]', { lease_id: 'hidden' }],
-    ['DELETE sys/policies/acl/p?cas=0', 204, '[cas]', undefined],
-    ['DELETE kv/a?dry_run', 204, '[dry_run]', undefined],
-    ['DELETE kv/a', 204, '[versions]', { versions: 'hidden' }],
+    ['DELETE kv/a?dry_run=false', 204, '[dry_run]', undefined],
+    ['DELETE kv/a', 204, '[reason]', { reason: 'hidden' }],
     ['DELETE kv/a', 204, 'the request body', '{hidden'],
     ['GET kv/a', 200, 'the request body', 'hidden'.repeat(4000)],
     ['GET kv/none?version=hidden', 404, '[version]', undefined],

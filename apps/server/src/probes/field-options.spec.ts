@@ -16,6 +16,8 @@ const fields = {
   deprecated: field.string('Is old.', { deprecated: true }),
   idle: field.int('Does nothing.', { noEffect: 'there is no cache' }),
   barred: field.duration('Cannot work.', { rejected: 'nothing rotates' }),
+  fence: field.string('Restricts, which its name does not say.', { protection: 'limit' }),
+  options: field.map('Holds options.', { knownOptions: { max_age: field.int('Restricts.') } }),
   secret: field.string('Is hashed.', { secret: true }),
   colour: field.string('Has values to choose from.', { allowedValues: ['red', 'blue'] }),
   renamed: field.string('Has an alias.', { aliases: ['alias'] }),
@@ -124,6 +126,15 @@ const PROBES: Readonly<Record<keyof FieldOptions<unknown>, () => Promise<void>>>
     const { status, body } = await node.ask('POST', 'probe/fields', { barred: '1h' });
     expect([status, body.errors]).toEqual([400, ['"barred" is not supported: nothing rotates']]);
     expect((await node.ask('POST', 'probe/fields', { barred: 0 })).status).toBe(200);
+  },
+  async protection() {
+    const statusOf = async (query: string) => (await node.ask('POST', `probe/fields?${query}`, {})).status;
+    expect([await statusOf('fence=x'), await statusOf('plain=x')]).toEqual([400, 200]);
+  },
+  async knownOptions() {
+    expect((await node.ask('POST', 'probe/fields', { max_age: 5 })).body.errors).toEqual([
+      'max_age must be sent in the map options; nothing was changed',
+    ]);
   },
   async secret() {
     await node.ask('PUT', 'sys/audit/memory', { type: 'memory' });

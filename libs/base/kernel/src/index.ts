@@ -67,6 +67,7 @@ export * from './network/refuse-upgrade.ts';
 export * from './network/same-origin.ts';
 export * from './text/saved-text.ts';
 export * from './text/short-list.ts';
+export * from './text/similar-names.ts';
 export * from './text/slashes.ts';
 export * from './text/text-budget.ts';
 export * from './text/truth.ts';

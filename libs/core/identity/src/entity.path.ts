@@ -23,6 +23,7 @@ import { searchFields, searchList } from './search.ts';
 import { searchableEntities } from './searchable.ts';
 import { entitiesResponse, entityResponse, savedEntityResponse } from './responses.ts';
 import { asOperation, pathsOf, pathsOfEntities } from './stored-paths.ts';
+import { parametersOfTerraform } from './terraform-parameters.ts';
 
 export const entityFields = {
   id: field.string('ID of the entity.'),
@@ -189,6 +190,7 @@ export function entityPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
       fields: { ...entityFields, id: field.name('ID of the entity.') },
       help: { synopsis: 'Reads, updates or deletes an entity.' },
       storedPaths: entityPathsOf,
+      toleratedParameters: parametersOfTerraform,
       whileLocked: onlyDisables,
       read: {
         summary: 'Read an entity',

@@ -188,7 +188,6 @@ const entityPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
       creation_time: field.time('When the entity was created.', { sinceFormat: 4 }),
       replace: replaceField,
     },
-    destructive: { update: [] },
     help: {
       synopsis: 'Imports an entity with its ID.',
       description: 'An existing entity is changed only with "replace". IDs are sent without a namespace suffix.',
@@ -248,7 +247,6 @@ const importedGroupResponse = returns.data(schema.map('The group, as identity/gr
 const importedGroupPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
   definePath('group/import/:id', {
     fields: { id: field.name('ID of the group, without its namespace suffix.') },
-    destructive: { delete: [] },
     help: { synopsis: 'Reads or deletes a group by the ID with which it was imported. Requires a root token.' },
     sudo: true,
     sinceFormat: 5,
@@ -277,7 +275,6 @@ const importedGroupPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
 const importedEntityPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
   definePath('entity/import/:id', {
     fields: { id: field.name('ID of the entity, without its namespace suffix.') },
-    destructive: { delete: [] },
     help: { synopsis: 'Reads or deletes an entity by the ID with which it was imported. Requires a root token.' },
     sudo: true,
     sinceFormat: 6,
@@ -314,7 +311,6 @@ const groupPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
       creation_time: field.time('When the group was created.', { sinceFormat: 4 }),
       replace: replaceField,
     },
-    destructive: { update: [] },
     help: {
       synopsis: 'Imports a group with its ID.',
       description:

@@ -51,7 +51,6 @@ export const importPath: PathDeclaration<LeaseService> = definePath('leases/impo
 
 export const forgetPath: PathDeclaration<LeaseService> = definePath('leases/import/:lease_id+', {
   fields: { lease_id: field.name('ID of the lease.') },
-  destructive: { delete: [] },
   help: {
     synopsis: 'Deletes an imported lease that the source server has revoked.',
     description: 'Used by `coffer operator import`. The credential is not revoked.',

@@ -52,7 +52,6 @@ async function importMethod(
 export const importPaths: readonly PathDeclaration<MfaService>[] = [
   definePath('mfa/import/totp/:method_id', {
     fields: { ...totpFields, method_id: idField, replace },
-    destructive: { update: [] },
     help: { synopsis: 'Imports a TOTP method with its ID.', description },
     sudo: true,
     rootNamespaceOnly: true,
@@ -65,7 +64,6 @@ export const importPaths: readonly PathDeclaration<MfaService>[] = [
   ...PROVIDERS.map((provider) =>
     definePath(`mfa/import/${provider.type}/:method_id`, {
       fields: { ...fieldsOf(provider), method_id: idField, replace },
-      destructive: { update: [] },
       help: { synopsis: `Imports an MFA method of ${provider.title} with its ID.`, description },
       sudo: true,
       rootNamespaceOnly: true,
@@ -91,7 +89,6 @@ export const importPaths: readonly PathDeclaration<MfaService>[] = [
         sinceFormat: 4,
       }),
     },
-    destructive: { update: [] },
     help: {
       synopsis: 'Imports the TOTP key of an entity, with its settings.',
       description,

@@ -76,12 +76,13 @@ export const importHoldPaths: readonly PathDeclaration<MountService>[] = [
   }),
   definePath('import-cut-over', {
     fields: {
-      source: field.string('ID of the source to cut over from. Default: all sources with staged mounts.'),
+      source: field.string('ID of the source to cut over from. Default: all sources with staged mounts.', {
+        protection: 'safety-option',
+      }),
       force: field.bool('Cut over even if the last import did not reach its end, or rejected objects.', {
         default: false,
       }),
     },
-    destructive: { update: ['source'] },
     help: {
       synopsis: 'Makes Coffer take over the staged mounts of an import.',
       description: 'From then on they revoke leases, rotate passwords and issue credentials. This cannot be undone.',

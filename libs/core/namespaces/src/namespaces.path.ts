@@ -36,7 +36,6 @@ async function auditedName(context: RequestContext, sent: string): Promise<strin
 
 const onePath: PathDeclaration<NamespaceService> = definePath('namespaces/:path+', {
   fields: { path, custom_metadata: customMetadata },
-  destructive: { delete: [] },
   help: {
     synopsis: 'Creates, reads, updates or deletes a namespace.',
     description: 'Deletion runs in the background and revokes all leases and tokens of the namespace.',

@@ -11,7 +11,6 @@ export const importPath = definePath('plugins/import', {
     value: field.string('The entry, in base64.', { default: '', secret: true }),
     delete: field.bool('Delete the entry instead.', { default: false }),
   },
-  destructive: { update: [] },
   help: {
     synopsis: 'Imports one storage entry of an external plugin, as it is.',
     description: 'Used by `coffer operator import`. Requires a root token, and a staged mount.',

@@ -49,13 +49,13 @@ export const FEATURE_FORMATS = {
   groupAliasVersions: 7,
   /** Every node writes `REPLACED_KEY` when it replaces the state. */
   replacedStateMark: 7,
-  /** Every node rejects a misplaced or misspelt safety option. */
-  safetyOptions: 7,
   /** A sync association follows a move. An older node would ignore `namedAfter`, and rename the copies. */
   syncMoves: 7,
 
   /** Every new token records the generations of its user and roles. */
   tokenSources: 8,
+  /** Every node rejects a request whose protections would be ignored. */
+  ignoredProtections: 8,
 } as const;
 
 /** Whether all nodes and sites support a feature. Ask in the transaction that would write its records. */

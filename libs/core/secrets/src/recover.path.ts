@@ -84,14 +84,13 @@ export function recoverPaths(
     definePath('secrets/recover', {
       fields: {
         path: field.string('Path of a secret, or a prefix that ends with "/", including the mount.', { default: '' }),
-        to: field.string('Destination path. Default: the original path.', { default: '' }),
+        to: field.string('Destination path. Default: the original path.', { default: '', protection: 'safety-option' }),
         overwrite: field.bool('Replace existing secrets, including all their versions.', {
           default: false,
         }),
         dry_run: field.bool('Report what would change without writing anything.', { default: false }),
       },
       auditPublicFields: ['path', 'to'],
-      destructive: { update: ['dry_run', 'to'] },
       help: {
         synopsis: 'Recovers secrets from a snapshot, with their versions and metadata. Other data is unchanged.',
         description:

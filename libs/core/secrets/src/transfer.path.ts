@@ -24,7 +24,6 @@ function transferPath(kind: 'copy' | 'move', summary: string): PathDeclaration<S
       dry_run: field.bool('Report what would change without writing anything.', { default: false }),
     },
     auditPublicFields: ['from', 'to'],
-    destructive: { update: ['dry_run'] },
     help: {
       synopsis: `${kind === 'copy' ? 'Copies' : 'Moves'} a secret or a whole prefix, with versions and metadata.`,
       description: `The operation is atomic. ${RIGHTS}`,

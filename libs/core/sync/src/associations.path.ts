@@ -213,7 +213,6 @@ export const associationPaths: readonly PathDeclaration<SyncService>[] = [
   definePath('sync/destinations/:type/:name/associations/set', {
     ...traits,
     fields: { ...setFields, take_over: TAKE_OVER },
-    destructive: { update: [] },
     help: {
       synopsis: 'Syncs a secret to a destination, now and whenever it changes.',
       description:
@@ -276,13 +275,13 @@ export const associationPaths: readonly PathDeclaration<SyncService>[] = [
     ...traits,
     fields: removeFields,
     whileLocked: true,
-    destructive: { update: ['keep_remote'], rejectsUnknown: true },
     help: {
       synopsis: 'Stops syncing a secret to a destination, and deletes its copies.',
       description: 'If the mount is gone, send its accessor as mount.',
     },
     update: {
       summary: 'Remove an association',
+      rejectsUnknown: true,
       // Its response shows the outcome, and warns only if that is not success.
       removes: ({ deps }: SyncService, fields, { namespace, isPreview }): CoreRemoval => {
         const accessor = deps.router.mount(namespace, asFolder(fields.mount))?.entry.accessor ?? fields.mount;

@@ -73,7 +73,6 @@ export const configPaths: readonly PathDeclaration<SyncService>[] = [
     fields: {
       overwrite: field.bool('Also overwrite copies that may be newer than their secrets.', { default: false }),
     },
-    destructive: { update: [] },
     help: { synopsis: 'Resumes secrets sync after a restore or a promotion, and checks all copies.' },
     sudo: true,
     sinceFormat: 6,

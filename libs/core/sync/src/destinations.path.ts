@@ -200,7 +200,6 @@ function destinationPath(entry: readonly [string, DestinationDeclaration]): Path
   };
   return definePath(`sync/destinations/${type}/:name`, {
     fields: { name: destinationFields.name, ...settingFields, ...deleteFields, take_over: TAKE_OVER },
-    destructive: { delete: [], rejectsUnknown: 'purge' },
     help: {
       synopsis: `Manages a sync destination in ${title}.`,
       description: 'Changing it requires read on all its secrets. Omitted fields are unchanged.',
@@ -222,6 +221,7 @@ function destinationPath(entry: readonly [string, DestinationDeclaration]): Path
     patch: { summary: 'Update a sync destination', response, handler },
     delete: {
       summary: 'Delete a sync destination',
+      rejectsUnknown: 'purge',
       removes: (_: SyncService, { name, purge }, { namespace }): CoreRemoval => ({
         targets: [{ kind: 'associations', namespace, destination: `${type}/${name}`, keepsCopies: !purge }],
       }),

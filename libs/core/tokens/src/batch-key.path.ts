@@ -44,7 +44,6 @@ export const batchKeyPaths: readonly PathDeclaration<TokenService>[] = [
   }),
   definePath('rotate/batch-token-key/retire', {
     fields: {},
-    destructive: { update: [] },
     help: {
       synopsis: 'Deletes all versions of the batch token key but the newest.',
       description: 'This revokes their tokens in all namespaces, and the leases of those tokens.',

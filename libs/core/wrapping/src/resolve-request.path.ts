@@ -134,7 +134,6 @@ export const resolveRequestPaths: readonly PathDeclaration<ControlGroups & Route
         sinceFormat: 7,
       }),
     },
-    destructive: { update: [] },
     help: {
       synopsis: 'Runs an approved request with the calling token, and returns its response.',
       description:

@@ -29,8 +29,11 @@ export const clockPaths = (hold: Pick<ClockHold, 'state' | 'confirm'>): readonly
     },
   }),
   definePath('clock/confirm', {
-    fields: { time: field.time("The current time. If given, the server's clock must be within a minute of it.") },
-    destructive: { update: ['time'] },
+    fields: {
+      time: field.time("The current time. If given, the server's clock must be within a minute of it.", {
+        protection: 'safety-option',
+      }),
+    },
     help: {
       synopsis: 'Confirms that the clock is right, which ends the grace period after a clock jump.',
       description: 'Everything that has expired by that clock is then deleted or revoked. This cannot be undone.',

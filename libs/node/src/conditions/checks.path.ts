@@ -94,18 +94,20 @@ const acknowledgementPath = (cluster: ClusterConditions): PathDeclaration<unknow
     fields: {
       code: field.string('Code of the production check.'),
       reason: field.string('Why its findings are accepted. Required.'),
-      ttl: field.duration('How long the acknowledgement lasts. Default: until it is deleted.'),
+      ttl: field.duration('How long the acknowledgement lasts. Default: until it is deleted.', {
+        protection: 'safety-option',
+      }),
     },
     help: { synopsis: 'Accepts the current findings of a production check, for requests in this namespace.' },
     sudo: true,
     rootNamespaceOnly: false,
-    destructive: { update: ['ttl'], rejectsUnknown: true },
     sinceFormat: 7,
     effect: 'ordinary',
     // Forwarded, it would acknowledge the primary's findings, which the caller has not seen.
     onSecondary: 'reject',
     update: {
       summary: 'Acknowledge a production check',
+      rejectsUnknown: true,
       response: returns.empty,
       handler: async (_: unknown, { code, reason = '', ttl }, context): Promise<undefined> => {
         const { request, nowMs, view } = context;

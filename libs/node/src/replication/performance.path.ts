@@ -92,7 +92,6 @@ const ownOperations = (available: Available): readonly Path[] => [
     },
   }),
   operationPath(available, 'performance/primary/disable', {
-    destructive: { update: [] },
     synopsis: 'Revokes all performance secondaries. This cluster stays a DR primary.',
     fields: {},
     async run(_, { site, context }) {

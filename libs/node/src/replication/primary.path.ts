@@ -89,7 +89,6 @@ const tokenPath = (available: Available): PathDeclaration<unknown> =>
 const demotePath = (available: Available): PathDeclaration<unknown> =>
   operationPath(available, 'dr/primary/demote', {
     response: demotionResponse,
-    destructive: { update: [] },
     synopsis: 'Stops all writes, hands the last one to the secondaries, and makes this cluster a secondary.',
     fields: { timeout: field.duration('How long to wait for a secondary.', { default: 30 }) },
     async run({ timeout }, { site, replication }) {
@@ -172,7 +171,6 @@ export const primaryPaths = (available: Available): readonly PathDeclaration<unk
   }),
   tokenPath(available),
   operationPath(available, 'dr/primary/revoke-secondary', {
-    destructive: { update: [] },
     synopsis: 'Revokes a secondary, which stops its replication. It keeps its copy.',
     fields: idField,
     async run({ id }, { site, context }) {
@@ -191,7 +189,6 @@ export const primaryPaths = (available: Available): readonly PathDeclaration<unk
   }),
   demotePath(available),
   operationPath(available, 'dr/primary/disable', {
-    destructive: { update: [] },
     synopsis: 'Ends replication on the primary. Secondaries keep their copies.',
     fields: {},
     async run(_, { site, context }) {
@@ -201,7 +198,6 @@ export const primaryPaths = (available: Available): readonly PathDeclaration<unk
     },
   }),
   operationPath(available, 'dr/resume', {
-    destructive: { update: [] },
     synopsis: 'Resumes service, lease expiry, rotations and webhooks after a drill, or while no secondary responds.',
     sudo: true,
     fields: {},

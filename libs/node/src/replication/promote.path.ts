@@ -25,7 +25,6 @@ function lossWarning({ wal, dataLoss, ageMs }: Promotion, time: string, wasPrima
 export const promotePath = (available: NodeReplication | undefined): PathDeclaration<unknown> =>
   operationPath(available, 'dr/secondary/promote', {
     response: promotionResponse,
-    destructive: { update: [] },
     synopsis: 'Makes this secondary the primary.',
     fields: {
       ...operationTokenField,

@@ -54,7 +54,6 @@ async function holdsData({ mounts, policies, namespaces }: NodeServices): Promis
 
 const enablePath = (available: Available): PathDeclaration<unknown> =>
   operationPath(available, 'dr/secondary/enable', {
-    destructive: { update: [] },
     synopsis: "Makes this cluster a disaster recovery secondary. The primary's data replaces its own.",
     sudo: true,
     fields: {
@@ -86,7 +85,6 @@ const enablePath = (available: Available): PathDeclaration<unknown> =>
 
 const updatePrimaryPath = (available: Available): PathDeclaration<unknown> =>
   operationPath(available, 'dr/secondary/update-primary', {
-    destructive: { update: [] },
     synopsis: 'Points this secondary, or a former primary, at the present primary.',
     fields: {
       ...operationTokenField,
@@ -145,7 +143,6 @@ const checkPath = (available: Available): PathDeclaration<unknown> =>
 
 const resyncPath = (available: Available, name: string): PathDeclaration<unknown> =>
   operationPath(available, name, {
-    destructive: { update: [] },
     synopsis: "Verifies both sites, saves a secondary's copy, and replaces it with a new snapshot of the primary.",
     fields: {
       ...operationTokenField,
@@ -186,7 +183,6 @@ export const secondaryPaths = (available: Available): readonly PathDeclaration<u
   checkPath(available),
   ...['recover', 'reindex', 'dr/secondary/recover', 'dr/secondary/reindex'].map((name) => resyncPath(available, name)),
   operationPath(available, 'dr/secondary/disable', {
-    destructive: { update: [] },
     synopsis: 'Makes this secondary a cluster of its own, for a drill: it changes nothing outside until it is resumed.',
     fields: operationTokenField,
     async run(_, { site, replication }) {

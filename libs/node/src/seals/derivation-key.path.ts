@@ -38,7 +38,6 @@ export function derivationKeyPath(services: () => NodeServices): PathDeclaration
   const rotated = new WeakSet<Request>();
   return definePath('rotate/derivation-key', {
     fields: {},
-    destructive: { update: [] },
     help: {
       synopsis: 'Rotates the key from which the keys of audit chains, sessions and batch tokens are derived.',
       description: 'This revokes all batch tokens and their leases, and ends all web UI sessions.',

@@ -14,7 +14,6 @@ export const restoreHoldPath = (
 ): PathDeclaration<unknown> =>
   definePath('storage/raft/restore-hold', {
     fields: {},
-    destructive: { delete: [] },
     help: {
       synopsis: 'Shows and ends the quarantine of a restored cluster.',
       description: 'After the release, the cluster revokes expired leases and rotates credentials.',

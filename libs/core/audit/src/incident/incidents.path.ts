@@ -24,8 +24,10 @@ const reportFields = {
     spelling: 'policy-name',
     asWritten: true,
   }),
-  start_time: field.time('Ignore audit entries before this time, in RFC 3339 or Unix seconds.'),
-  end_time: field.time('Ignore audit entries after this time.'),
+  start_time: field.time('Ignore audit entries before this time, in RFC 3339 or Unix seconds.', {
+    protection: 'safety-option',
+  }),
+  end_time: field.time('Ignore audit entries after this time.', { protection: 'safety-option' }),
   device: field.string('Audit device to search. Default: a device that writes to files.'),
   format: field.string('Format of the report.', { default: 'json', allowedValues: ['json', 'csv'] }),
 };
@@ -86,11 +88,19 @@ export const incidentPaths: readonly PathDeclaration<IncidentService>[] = [
   definePath('incidents/respond', {
     fields: {
       ...reportFields,
-      revoke: field.bool('Revoke the tokens, their leases and the credentials that they issued.', { default: true }),
-      rotate: field.bool('Rotate the static roles whose credentials were read.', { default: true }),
-      mark: field.bool('Mark the KV secrets that were read as exposed.', { default: true }),
+      revoke: field.bool('Revoke the tokens, their leases and the credentials that they issued.', {
+        default: true,
+        protection: 'safety-option',
+      }),
+      rotate: field.bool('Rotate the static roles whose credentials were read.', {
+        default: true,
+        protection: 'safety-option',
+      }),
+      mark: field.bool('Mark the KV secrets that were read as exposed.', {
+        default: true,
+        protection: 'safety-option',
+      }),
     },
-    destructive: { update: ['revoke', 'rotate', 'mark', 'start_time', 'end_time'] },
     help: {
       synopsis:
         'Revokes leaked tokens and their leases, rotates the static roles and marks the secrets that they read.',
@@ -139,7 +149,6 @@ export const incidentPaths: readonly PathDeclaration<IncidentService>[] = [
   }),
   definePath('incidents/exposed/:path+', {
     fields: { path: field.name('Mount and name of the secret, such as secret/app/db.') },
-    destructive: { delete: [] },
     help: {
       synopsis: 'Reads or dismisses the exposure mark of a KV secret.',
       description:

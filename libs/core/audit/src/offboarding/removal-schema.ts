@@ -9,10 +9,14 @@ export const REMOVAL_FIELDS = {
     asWritten: true,
   }),
   dry_run: field.bool('Only preview the removal.', { default: true }),
-  fingerprint: field.string('The `fingerprint` of a preview. The request fails if the name now means somebody else.'),
+  fingerprint: field.string('The `fingerprint` of a preview. The request fails if the name now means somebody else.', {
+    protection: 'safety-option',
+  }),
   include_services: field.bool('Also revoke or delete what the person set up for services.', { default: false }),
   confirm_self: field.bool('Allow a removal that ends your own token.', { default: false }),
-  start_time: field.time('Ignore audit entries before this time, in RFC 3339 or Unix seconds.'),
+  start_time: field.time('Ignore audit entries before this time, in RFC 3339 or Unix seconds.', {
+    protection: 'safety-option',
+  }),
 };
 
 const ROW = {

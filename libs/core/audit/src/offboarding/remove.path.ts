@@ -7,7 +7,6 @@ import { REMOVAL_FIELDS, REMOVAL_REPORT } from './removal-schema.ts';
 
 export const removePath: PathDeclaration<IncidentService> = definePath('access/remove', {
   fields: REMOVAL_FIELDS,
-  destructive: { update: ['dry_run', 'fingerprint', 'start_time'] },
   help: {
     synopsis: "Previews or ends a person's logins, tokens, leases, memberships and pending requests.",
     description: "Each action is authorized by the caller's policies, and audited. The response names what remains.",

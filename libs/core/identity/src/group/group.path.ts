@@ -22,6 +22,7 @@ import { saveGroup } from './save-group.ts';
 import type { GroupChange } from './save-group.ts';
 import { groupResponse, groupsResponse, savedGroupResponse } from '../responses.ts';
 import { pathsOf } from '../stored-paths.ts';
+import { parametersOfTerraform } from '../terraform-parameters.ts';
 
 /** A group of a child namespace gets a member from elsewhere. IDs come as a list, or separated by commas. */
 const ANCESTOR_MEMBER: SinceFormat = {
@@ -195,6 +196,7 @@ export function groupPaths(deps: IdentityPathDeps): readonly PathDeclaration<nul
       fields: { ...fields, id: field.name('ID of the group.') },
       help: { synopsis: 'Reads, updates or deletes a group.' },
       storedPaths: groupPathsOf,
+      toleratedParameters: parametersOfTerraform,
       dependsOn,
       read: {
         summary: 'Read a group',

@@ -36,7 +36,6 @@ async function pathsOfGroup(id: string, lookup: PathLookup): Promise<readonly Ot
 /** Only for a disabled entity: it overrides identity providers, and leaving a group can lift a restriction. */
 const memberPath: PathDeclaration<null> = definePath('group/id/:id/members/:entity_id', {
   fields: { id: fields.id, entity_id: field.name('ID of the entity.') },
-  destructive: { delete: [] },
   help: { synopsis: 'Removes a disabled entity from a group of any type, and keeps the other members.' },
   // A policy that protects one group could not name this path.
   otherPaths: ({ captures: { id = '' } }) => [{ path: `group/id/${id}`, operation: 'update', obeys: 'restrictions' }],

@@ -82,7 +82,6 @@ const keyPath = definePath('oidc/import/key/:name', {
     }),
     replace: replaceField,
   },
-  destructive: { update: [] },
   help: { synopsis: 'Imports a signing key.', description },
   sudo: true,
   update: {
@@ -117,7 +116,6 @@ const clientPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
       client_secret: field.string('The client secret, unless the client is public.', { secret: true, default: '' }),
       replace: replaceField,
     },
-    destructive: { update: [] },
     help: {
       synopsis: 'Imports an OIDC client with its ID and secret.',
       description,

@@ -2,9 +2,16 @@ import { assert, whenReady } from '@coffer/kernel';
 import { isNowhere } from '@coffer/core-router';
 import type { Router } from '@coffer/core-api';
 import type { MaybePromise } from '@coffer/kernel';
-import { ERRORS, ROOT_NAMESPACE, RequestError, badRequest, coerceFields, errorsInAList } from '@coffer/sdk';
+import {
+  ERRORS,
+  ROOT_NAMESPACE,
+  RequestError,
+  badRequest,
+  coerceFields,
+  errorsInAList,
+  ignoredProtectionError,
+} from '@coffer/sdk';
 import type { Operation, Request } from '@coffer/sdk';
-import { safetyError } from '../input/safety-options.ts';
 import type { CoreServices } from '../node-status.ts';
 import { isRouted } from '../run.ts';
 import type { CallerRun, LocatedRun, Run, ServingRun } from '../run.ts';
@@ -119,7 +126,7 @@ export function typeFields(run: LocatedRun): void {
     path.arbitraryFields ?? path.moreFields ?? path.protocolParameters !== undefined,
     run.services?.isLegacy,
   );
-  const unsafe = path.destructive && safetyError(path, request);
+  const unsafe = ignoredProtectionError(path, route.captures, request, route.mount.entry.external !== undefined);
   if (unsafe) throw unsafe;
   run.fields = typed.values;
   run.dropsInput = typed.dropsInput && !run.services?.isLegacy('write-statuses');

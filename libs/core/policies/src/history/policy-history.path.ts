@@ -86,9 +86,11 @@ export const policyHistoryPaths: readonly PathDeclaration<PolicyService>[] = [
     fields: {
       name: NAME,
       revision: field.int('The revision whose text is returned. Default: the latest.', { inQuery: true }),
-      from: field.int('The revision to compare it with. Default: the one before.', { inQuery: true }),
+      from: field.int('The revision to compare it with. Default: the one before.', {
+        inQuery: true,
+        protection: 'limit',
+      }),
     },
-    destructive: { delete: ['revision', 'from'] },
     help: {
       synopsis: 'Returns or erases the revisions of an ACL policy.',
       description: 'Also requires the same capability on the policy itself.',
@@ -138,9 +140,10 @@ export const policyHistoryPaths: readonly PathDeclaration<PolicyService>[] = [
     fields: {
       name: NAME,
       revision: field.int('The revision to restore.'),
-      cas: field.int("Check-and-set: the policy's expected current version, or -1 if it is deleted."),
+      cas: field.int("Check-and-set: the policy's expected current version, or -1 if it is deleted.", {
+        protection: 'safety-option',
+      }),
     },
-    destructive: { update: ['cas'] },
     help: {
       synopsis: 'Writes an earlier revision of an ACL policy as a new one.',
       description: 'Also requires permission to read the policy, and to write that text to it.',

@@ -42,7 +42,7 @@ const fields = {
   ),
   repeat_revocations: field.bool(
     'For a restore, in the query string: before serving, repeat the revocations that the restore would undo.',
-    { default: false, sinceFormat: 7 },
+    { default: false, sinceFormat: 7, protection: 'safety-option' },
   ),
 };
 
@@ -100,7 +100,6 @@ export function raftSnapshotPaths(
   return [
     definePath('storage/raft/snapshot', {
       fields,
-      destructive: { update: ['hold', 'repeat_revocations'] },
       help: SNAPSHOT_HELP,
       // A caller that can replace the whole state can do everything.
       sudo: ['update'],
@@ -133,7 +132,6 @@ export function raftSnapshotPaths(
     }),
     definePath('storage/raft/snapshot-force', {
       fields: forceFields,
-      destructive: { update: ['hold', 'repeat_revocations'] },
       help: FORCE_HELP,
       sudo: true,
       streamedBody: true,

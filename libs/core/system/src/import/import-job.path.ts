@@ -51,7 +51,6 @@ function statusPath(jobs: ImportJobs): PathDeclaration<unknown> {
   return definePath('import-job', {
     ...RIGHTS,
     fields: NO_FIELDS,
-    destructive: { delete: [] },
     help: {
       synopsis: 'Imports data from Vault or OpenBao.',
       description: 'The job is kept in the memory of the active node.',
@@ -174,7 +173,6 @@ function runPath(jobs: ImportJobs): PathDeclaration<unknown> {
         default: false,
       }),
     },
-    destructive: { update: ['dry_run', 'hold'] },
     help: { synopsis: 'Imports what the report lists.' },
     sinceFormat: 4,
     update: {

@@ -161,17 +161,18 @@ export function readTuning(sent: Readonly<Record<string, unknown>>): TuningChang
   });
 }
 
-const LOCKOUT_MEMBERS: ReadonlySet<string> = new Set([
-  'lockout_counter_reset',
-  'lockout_counter_reset_duration',
-  'lockout_disable',
-  'lockout_duration',
-  'lockout_threshold',
-]);
+/** The members of `user_lockout_config`. */
+export const lockoutOptions = {
+  lockout_counter_reset: field.any('Time after which the count of failed logins is reset.'),
+  lockout_counter_reset_duration: field.any('Another name of lockout_counter_reset.'),
+  lockout_disable: field.bool('Turn the lockout off.'),
+  lockout_duration: field.any('How long a user stays locked out.'),
+  lockout_threshold: field.any('Number of failed logins that locks a user out.'),
+};
 
 /** Warns of members of `user_lockout_config` that `readTuning` does not know. */
 export const unknownInLockout = (sent: unknown): readonly string[] =>
-  unknownMembers('user_lockout_config', sent, LOCKOUT_MEMBERS);
+  unknownMembers('user_lockout_config', sent, lockoutOptions);
 
 function readLockout(sent: unknown): Partial<UserLockoutTuning> | undefined {
   if (typeof sent !== 'object' || sent === null || Array.isArray(sent))

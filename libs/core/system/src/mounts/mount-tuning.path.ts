@@ -5,7 +5,7 @@ import { coreContext, hasSudo, requireAccess } from '@coffer/core-authorizer';
 import { runningVersion } from '@coffer/core-engine-host';
 import { prefixOf } from '@coffer/core-router';
 import type { ManagedKeyRegistry, MountEntry, Mounts } from '@coffer/core-api';
-import { effectiveTtls, lockoutData, readTuning, tuningData, unknownInLockout } from './mount-data.ts';
+import { effectiveTtls, lockoutData, lockoutOptions, readTuning, tuningData, unknownInLockout } from './mount-data.ts';
 import type { SystemTtl } from './mount-data.ts';
 import { checkMountVersion, shownVersion } from './plugin-version.ts';
 import { judgeTuning } from './tuning-rules.ts';
@@ -40,7 +40,7 @@ export const tuneFields = {
     'Accessors of the auth methods to which the engine may delegate authentication.',
   ),
   token_type: field.string('Type of token that logins return.', { sameValues: sameTokenTypes }),
-  user_lockout_config: field.map('User lockout settings for failed logins.'),
+  user_lockout_config: field.map('User lockout settings for failed logins.', { knownOptions: lockoutOptions }),
   plugin_version: field.string('Version of the plugin.'),
   trim_request_trailing_slashes: field.bool('Trim the trailing slash from the path of write requests.', {
     sinceFormat: 4,

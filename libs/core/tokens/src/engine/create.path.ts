@@ -58,6 +58,11 @@ const createFields = {
     asWritten: true,
   }),
 };
+/** Without its role, a token would have neither the role's policies nor its period. */
+const fieldsWithoutRole = {
+  ...createFields,
+  role_name: field.string('Not supported.', { aliases: ['role'], rejected: 'write to auth/token/create/ROLE instead' }),
+};
 type CreateFields = FieldValues<typeof createFields>;
 
 interface TokenRequest {
@@ -368,7 +373,7 @@ async function create(deps: TokenEngineDeps, asked: RoutedRequest): Promise<Resp
 /** Reads the role, and returns the policies that the token gets if the request names none. */
 async function dependsOn(
   _: null,
-  sent: { readonly policies: readonly string[]; readonly role_name?: string },
+  sent: { readonly policies: readonly string[]; readonly role_name?: string | undefined },
   { view, caller }: RequestContext,
 ): Promise<readonly string[] | undefined> {
   const role = sent.role_name ? await roles.get(view, sent.role_name) : undefined;
@@ -397,7 +402,7 @@ async function withRole(
 export function createPaths(deps: TokenEngineDeps): readonly PathDeclaration<null>[] {
   return [
     definePath('create', {
-      fields: createFields,
+      fields: fieldsWithoutRole,
       dependsOn,
       previewToken: (_: null, sent, context) => preview(deps, withoutRole(sent, context, false)),
       help: { synopsis: 'Creates a child of the calling token.' },
@@ -411,7 +416,7 @@ export function createPaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
       },
     }),
     definePath('create-orphan', {
-      fields: createFields,
+      fields: fieldsWithoutRole,
       dependsOn,
       previewToken: (_: null, sent, context) => preview(deps, withoutRole(sent, context, true)),
       help: {
@@ -431,7 +436,7 @@ export function createPaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
       fields: {
         ...createFields,
         no_parent: { ...createFields.no_parent, usedBy: [] },
-        role_name: field.name('Name of the role.'),
+        role_name: field.name('Name of the role.', { protection: 'limit' }),
       },
       dependsOn,
       previewToken: async (_: null, sent, context) => preview(deps, await withRole(sent, context)),

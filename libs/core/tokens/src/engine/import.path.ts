@@ -98,7 +98,6 @@ async function internalOf(
 const tokenPath = (deps: TokenEngineDeps): PathDeclaration<null> =>
   definePath('import', {
     fields,
-    destructive: { update: [] },
     help: { synopsis: 'Imports a token that another server issued.', description },
     sudo: true,
     rootNamespaceOnly: true,
@@ -142,7 +141,6 @@ const cubbyholePath = (deps: TokenEngineDeps): PathDeclaration<null> =>
       remove: field.bool('Delete the secret instead. The token is then named by "accessor".', { default: false }),
       accessor: fields.accessor,
     },
-    destructive: { update: [] },
     help: { synopsis: "Imports a secret into a token's cubbyhole.", description },
     sudo: true,
     rootNamespaceOnly: true,

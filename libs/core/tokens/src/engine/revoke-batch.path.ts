@@ -10,10 +10,18 @@ const fields = {
   expire_time: field.time('With "id": when the token expires. Optional for an orphan that a token created.'),
   entity_id: field.string("Revoke this entity's tokens, also agents' JWTs. Default: tokens without an entity.", {
     default: '',
+    protection: 'safety-option',
   }),
-  issued_after: field.time('Only tokens issued at or after this time. Required without "id" and "entity_id".'),
-  issued_before: field.time('Only tokens issued at or before this time. Default and maximum: now.'),
-  creation_ttl: field.duration('Only tokens that were issued with this TTL.', { default: 0 }),
+  issued_after: field.time('Only tokens issued at or after this time. Required without "id" and "entity_id".', {
+    protection: 'safety-option',
+  }),
+  issued_before: field.time('Only tokens issued at or before this time. Default and maximum: now.', {
+    protection: 'safety-option',
+  }),
+  creation_ttl: field.duration('Only tokens that were issued with this TTL.', {
+    default: 0,
+    protection: 'safety-option',
+  }),
 };
 type Sent = FieldValues<typeof fields>;
 
@@ -67,7 +75,6 @@ async function revokeByTime(deps: TokenEngineDeps, sent: Sent, context: RequestC
 export const revokeBatchPath = (deps: TokenEngineDeps): PathDeclaration<null> =>
   definePath('revoke-batch', {
     fields,
-    destructive: { update: ['entity_id', 'issued_after', 'issued_before', 'creation_ttl'] },
     help: { synopsis: 'Revokes batch tokens and their leases, by ID or by entity and issue time.' },
     sudo: true,
     effect: 'revocation',

@@ -120,7 +120,6 @@ export function lostWritesPaths(available: NodeReplication | undefined): readonl
         ...operationTokenField,
         id: field.string('The ID of an object in the report. Deleting "all" discards the report.'),
       },
-      destructive: { delete: [] },
       help: { synopsis: 'One object of the report of lost writes.' },
       sudo: ['delete'],
       onSecondary: 'serve',

@@ -18,6 +18,7 @@ const fields = {
   max_retry_delay: field.duration('Maximum delay between retries.', {
     default: DEFAULT_CONFIG.retryDelaySecondsMax,
     noEffect,
+    protection: 'none',
   }),
 };
 

@@ -22,7 +22,6 @@ const usersPath = listPath('users', users, 'Lists the users.', 'List the users')
 
 const userPath = definePath('users/:name', {
   fields: { name: userName, ...tokenFields },
-  destructive: { delete: [] },
   help: {
     synopsis: 'Creates, reads, updates and deletes a user.',
     description: 'A user needs a passkey to log in. users/<name>/enrolment creates an invitation to register one.',
@@ -82,7 +81,6 @@ const passkeysPath = definePath('users/:name/passkeys', {
 
 const passkeyPath = definePath('users/:name/passkeys/:id', {
   fields: { name: userName, id: field.name('ID of the passkey.') },
-  destructive: { delete: [] },
   help: { synopsis: 'Reads and deletes a passkey.' },
   read: {
     summary: 'Read a passkey',

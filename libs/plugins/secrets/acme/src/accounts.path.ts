@@ -32,7 +32,6 @@ export const accountPath = definePath('accounts/:name', {
       display: { editType: 'textarea' },
     }),
   },
-  destructive: { delete: [] },
   help: { synopsis: 'Registers an ACME account with a CA. The account key never leaves the mount.' },
   exists: (_: Acme, { name }, { view }) => accounts.has(view, name),
   read: {

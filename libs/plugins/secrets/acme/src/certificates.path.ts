@@ -32,7 +32,6 @@ export const certificatesPath = listPath('certificates', certificates, 'Lists th
 
 export const certificatePath = definePath('certificates/:name', {
   fields,
-  destructive: { delete: [] },
   help: { synopsis: 'Manages a certificate that is ordered and renewed automatically.' },
   exists: (_: Acme, { name }, { view }) => certificates.has(view, name),
   read: {

@@ -52,7 +52,6 @@ export const revokePath = definePath('revoke/:name', {
     reason: field.string('Why.', { default: 'unspecified', allowedValues: [...REASONS.keys()] }),
     reissue: field.bool('Order a replacement for the current certificate.', { default: true }),
   },
-  destructive: { update: [] },
   help: { synopsis: 'Requests revocation of a certificate from the CA.' },
   effect: 'revocation',
   update: {

@@ -50,7 +50,6 @@ export const importRolePath = definePath('import/roles/:name', {
   help: { synopsis: 'Imports a role from another server, with the application of persist_app.', description },
   sudo: true,
   actsAs: ({ name }, operation) => [[operation === 'delete' ? 'delete' : 'create', `roles/${name}`]],
-  destructive: { delete: [] },
   update: {
     summary: 'Import a role',
     response: returns.empty,

@@ -9,7 +9,6 @@ export const cleanupsPath = listPath('cleanup', cleanupItems, 'Lists pending cle
 export const cleanupPath = definePath('cleanup/:id', {
   fields: { id: field.name('ID of the cleanup.', { word: true }) },
   help: { synopsis: 'Shows or cancels the pending removal of a service account, a key or bindings.' },
-  destructive: { delete: [] },
   read: {
     summary: 'Read a pending cleanup',
     response: returns.data({

@@ -25,7 +25,6 @@ const importAccountPath = (kind: Kind): PathDeclaration<Gcp> =>
     },
     help: { synopsis: `Imports the ${nounOf(kind)} from another server, with its service account.`, description },
     sudo: true,
-    destructive: { delete: [] },
     actsAs: ({ name }, operation) => [[operation === 'delete' ? 'delete' : 'create', `${kind}/${name}`]],
     update: {
       summary: `Import the ${nounOf(kind)}`,

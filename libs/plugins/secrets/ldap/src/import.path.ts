@@ -67,7 +67,6 @@ const libraryPath = definePath('import/library/:name+', {
     max_ttl: field.duration('Maximum duration of a check-out.', { default: 0 }),
     disable_check_in_enforcement: field.bool('Allow others than the borrower to check in.', { default: false }),
   },
-  destructive: { delete: [] },
   help: {
     synopsis: 'Imports a library from another server, keeping its passwords and check-outs.',
     description: 'Used by `coffer operator import`. An existing library is never overwritten.',

@@ -28,7 +28,6 @@ const otpPath = definePath('import/otp/:id', {
     ip: field.string('IP address of the host that it is valid for.', { default: '' }),
     role: field.string('Name of the role that issued it.', { default: '' }),
   },
-  destructive: { delete: [] },
   help: {
     synopsis: 'Imports an unused one-time password (OTP) from another server.',
     description: 'Used by `coffer operator import`. An ID that was imported before is ignored.',

@@ -76,7 +76,7 @@ it.each(
     harmless: true,
     checksOtherPaths: true,
     protocolParameters: /^state$/,
-    destructive: { update: [] },
+    toleratedParameters: () => [],
   } satisfies Required<ServerTraits>),
 )("rejects the server's trait %s", (name, value) => {
   expect(() => check([path('a', { [name]: value })])).toThrow(`declares ${name}, which an external plugin cannot have`);

@@ -50,7 +50,7 @@ const TRAITS: Readonly<
   sinceFormat: REMOVE,
   publicOperations: REMOVE,
   protocolParameters: REMOVE,
-  destructive: REMOVE,
+  toleratedParameters: REMOVE,
   onSecondary: REMOVE,
   awaitsServingSites: REMOVE,
   onFullDisk: REMOVE,

@@ -1,5 +1,12 @@
 import { askEngine, refuseUnlisted } from '@coffer/core-engine-host';
-import { RequestError, badRequest, coerceFields, inputWarnings, mergeInputWarnings } from '@coffer/sdk';
+import {
+  RequestError,
+  badRequest,
+  coerceFields,
+  ignoredProtectionError,
+  inputWarnings,
+  mergeInputWarnings,
+} from '@coffer/sdk';
 import { WARNING_HEADER, formatWarningHeader } from '@coffer/kernel';
 import type { Coerced, Operation, PathMatch, RequestContext, Response } from '@coffer/sdk';
 import { revokeUnsent, wireSecret } from './serve-lease.ts';
@@ -57,6 +64,8 @@ export async function servePath(running: RunningEngine, asked: PathRequest): Pro
   const declared = path.operations[isUpdate ? 'update' : asked.operation];
   if (!declared) throw new RequestError('unsupported-operation');
   const [work, fields] = prepare(running, asked);
+  const unsafe = ignoredProtectionError(path, asked.match.captures, work.request, true);
+  if (unsafe) throw unsafe;
   const unused = inputWarnings(path, asked.match.captures, work.request, true);
   const done = await running.transact({ ...work, isHandler: true }, async (given, own) => {
     // Another request may have written since the server's existence check.

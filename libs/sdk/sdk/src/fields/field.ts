@@ -55,11 +55,18 @@ export interface FieldOptions<D> {
   readonly deprecated?: boolean;
   /**
    * Why a field of Vault's API does nothing here. A value other than the zero value or the default draws a warning
-   * with this reason. Not for fields that restrict access or schedule something: see `rejected`.
+   * with this reason, or 400 if the field is a `protection`.
    */
   readonly noEffect?: string;
   /** As `noEffect`, but the request fails with 400: nobody must count on what the field promises. */
   readonly rejected?: string;
+  /**
+   * A request that would ignore a protection is rejected: if the field is misplaced, misspelt or sent twice, or the
+   * operation does not use it. A `limit` restricts access or a lifetime. A `safety-option` prevents or narrows what a
+   * destructive operation does, and must not be empty either. Declare it only where `protectionOf` derives the wrong
+   * kind from the field's name and other options.
+   */
+  readonly protection?: 'limit' | 'safety-option' | 'none';
   /**
    * The data format that added it. The zero value and the default need none, since clients send them for what the user
    * left out. Ignored in an external plugin.
@@ -91,6 +98,8 @@ export interface FieldOptions<D> {
   readonly alsoIn?: string;
   /** Of a map: members that are parameters of another path. A policy that names one restricts it here, too. */
   readonly members?: Fields;
+  /** Of a map of options that has no `members`: those that the handler reads. Policies do not know them. */
+  readonly knownOptions?: Fields;
   /**
    * Of a list of objects that each stand for one request: the fields that an item has in place of the request's.
    * Policies check each item as they would check that request.

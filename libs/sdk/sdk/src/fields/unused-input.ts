@@ -41,34 +41,14 @@ export function unusedInput(input: Input, arbitrary: boolean): UnusedInput {
   return { warnings: [...warnings, ...idle], dropsInput };
 }
 
-/**
- * For a field that is an object, or a list of them: the warning of members that hold a value and that nobody reads.
- *
- * @returns one warning, or none
- */
-export function unknownMembers(fieldName: string, sent: unknown, known: ReadonlySet<string>): readonly string[] {
-  const unknown = new Set<string>();
-  for (const item of Array.isArray(sent) ? (sent as readonly unknown[]) : [sent]) {
-    if (typeof item !== 'object' || item === null) continue;
-    for (const name in item) if (!known.has(name) && !isBlank((item as JsonObject)[name])) unknown.add(name);
-  }
-  if (unknown.size === 0) return [];
-  return [`Endpoint ignored these unrecognized parameters in ${fieldName}: [${listed([...unknown])}]`];
-}
-
-/** For a path with `moreFields`. @returns the warning of undeclared parameters if one holds a value, or none */
-export function unknownParameters(data: JsonObject, fields: Fields): readonly string[] {
-  const unknown = unknownNames(data, fields);
-  return unknown.some((name) => !isBlank(data[name])) ? [unrecognizedWarning(unknown)] : [];
-}
-
 export const replacedWarning = (names: readonly string[]): string =>
   `Endpoint replaced the value of these parameters with the values captured from the endpoint's path: [${listed(names)}]`;
 
 export const unrecognizedWarning = (names: readonly string[]): string =>
   `Endpoint ignored these unrecognized parameters: [${listed(names)}]`;
 
-function unknownNames(data: JsonObject, fields: Fields): string[] {
+/** The parameters that no field has as its name or alias. */
+export function unknownNames(data: JsonObject, fields: Fields): string[] {
   const undeclared = Object.keys(data).filter((name) => !Object.hasOwn(fields, name));
   if (undeclared.length === 0) return undeclared;
   const aliases = new Set(Object.values(fields).flatMap((declared) => declared.aliases ?? []));

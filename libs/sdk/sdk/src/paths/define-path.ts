@@ -122,7 +122,7 @@ const TRAITS: Readonly<Record<keyof PathTraits, true>> = {
   sinceFormat: true,
   publicOperations: true,
   protocolParameters: true,
-  destructive: true,
+  toleratedParameters: true,
   onSecondary: true,
   awaitsServingSites: true,
   onFullDisk: true,

@@ -54,6 +54,8 @@ export interface OperationDeclaration<E, F extends Fields> {
    * Vault lacks are never reset: see `keptSettings`.
    */
   readonly resetsLimits?: readonly string[];
+  /** Any unknown parameter is rejected: always, or if this boolean field is true. */
+  readonly rejectsUnknown?: true | string;
   /** @deprecated Has no effect: `handler` serves every request. */
   // eslint-disable-next-line tidy/unread-member -- existing engines declare it
   readonly draft?: Draftable;
@@ -174,7 +176,7 @@ export interface PathTraits extends ServerTraits {
   /** Fields whose names are not declared reach the handler in `context.request.data` (KV version 1, cubbyhole). */
   readonly arbitraryFields?: boolean;
   /**
-   * Some requests have further fields, which the handler takes from `context.request.data`. It warns of those that it
+   * Some requests have further fields, which the handler takes from `context.request.data`. It reports those that it
    * ignores (`unknownParameters`). Unlike with `arbitraryFields`, policies know the declared fields.
    */
   readonly moreFields?: boolean;

@@ -1,12 +1,5 @@
+import type { JsonObject } from '../request.ts';
 import type { SinceFormat } from './since-format.ts';
-
-/** The destructive operations of a path, each with its safety options: the fields that prevent or limit the damage. */
-export interface Destructive {
-  readonly update?: readonly string[];
-  readonly delete?: readonly string[];
-  /** Any unknown parameter is rejected: always, or if this boolean field is true. */
-  readonly rejectsUnknown?: true | string;
-}
 
 /** Traits of the server's own paths. An external plugin cannot declare them. */
 export interface ServerTraits {
@@ -23,10 +16,10 @@ export interface ServerTraits {
   /** Parameters that clients of the path's protocol send routinely. Ignoring them causes no warning. */
   readonly protocolParameters?: RegExp;
   /**
-   * A request is rejected if a safety option is misplaced, empty, misspelt, contradictory or unsupported. Not for
-   * routes of Vault Community, whose clients expect such input to be ignored.
+   * The names in a request that look like protections, but that a widely used client sends although they have no
+   * effect. They cause a warning instead of an error.
    */
-  readonly destructive?: Destructive;
+  readonly toleratedParameters?: (data: JsonObject) => readonly string[];
   /**
    * What a replication secondary does with a request.
    *

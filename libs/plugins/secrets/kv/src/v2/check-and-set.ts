@@ -1,13 +1,21 @@
 import { RequestError, badRequest, coerce, field, unknownMembers } from '@coffer/sdk';
+import type { JsonObject } from '@coffer/sdk';
 import type { KeyRecord, Kv2Config } from './records.ts';
 
 const casField = field.int('Expected current version (check-and-set).');
 
-const OPTIONS: ReadonlySet<string> = new Set(['cas']);
+/** The members of `options` in a write. */
+export const writeOptions = { cas: casField };
 
-/** The `warnings` of a write: a misspelt `cas` lets it overwrite. */
+/**
+ * Terraform's provider sends `cas` beside `options` in every write, as 0 unless it is set, and expects it to be ignored.
+ * Without `options`, the client is another one, and has misplaced the check.
+ */
+export const casOfTerraform = (data: JsonObject): readonly string[] => (Object.hasOwn(data, 'options') ? ['cas'] : []);
+
+/** The `warnings` of a write with unknown options. */
 export function warningsOfOptions(options: unknown): { readonly warnings?: readonly string[] } {
-  const warnings = unknownMembers('options', options, OPTIONS);
+  const warnings = unknownMembers('options', options, writeOptions);
   return warnings.length === 0 ? {} : { warnings };
 }
 

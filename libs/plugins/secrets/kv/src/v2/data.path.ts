@@ -3,7 +3,7 @@ import { RequestError, confirmedMs, definePath, field, returns, trustedMs } from
 import type { ReadableView } from '@coffer/sdk';
 import { refuseFolder } from '../refuse-folder.ts';
 import { authorOf, deletedNow, withVersions } from './author.ts';
-import { checkAndSet, warningsOfOptions } from './check-and-set.ts';
+import { casOfTerraform, checkAndSet, warningsOfOptions, writeOptions } from './check-and-set.ts';
 import { elsewhere } from './elsewhere.ts';
 import type { Kv2 } from './kv2.ts';
 import { configOf, isGone, keyRecords, newKey, versionData, versionOf } from './records.ts';
@@ -42,7 +42,7 @@ export const dataPath = definePath('data/:path*', {
   fields: {
     path: field.name('Location of the secret.'),
     data: field.any('The keys and values of the secret, as an object.', { secret: true }),
-    options: field.map('Write options: `cas`, the expected current version.'),
+    options: field.map('Write options: `cas`, the expected current version.', { knownOptions: writeOptions }),
     version: field.int('The version to read; the newest if left out.', { default: 0, inQuery: true, usedBy: ['read'] }),
   },
   help: {
@@ -51,6 +51,7 @@ export const dataPath = definePath('data/:path*', {
       'Each write creates a version. With `cas` in `options`, the write succeeds only if that is the current version (0: the secret must not exist).',
   },
   otherPaths: ofData,
+  toleratedParameters: casOfTerraform,
   exists: (_: Kv2, { path }, { view }) => keyRecords.has(view, path),
   preview: ({ path, options }, request) => previewData(path, options, request),
   read: {

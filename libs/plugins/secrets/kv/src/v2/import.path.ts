@@ -136,7 +136,6 @@ export const importPath = definePath('import/:path*', {
     metadata_cas_required: field.bool('Require check-and-set on every metadata write.', { default: false }),
     current_metadata_version: field.int('Version of the metadata.', { default: 0 }),
   },
-  destructive: { update: [] },
   help: {
     synopsis: 'Imports a secret from another server, with all its versions.',
     description: 'An existing secret is overwritten only with `replace`.',

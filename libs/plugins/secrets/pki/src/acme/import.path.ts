@@ -40,7 +40,6 @@ const accountPath = definePath('import/acme-account/:key_id', {
     eab_id: field.string('ID of the external account binding (EAB) that it registered with.', { default: '' }),
     eab_created_time: field.time('When that binding was created.', { default: 0 }),
   },
-  destructive: { delete: [] },
   help: {
     synopsis: 'Imports an ACME account from another server.',
     description: 'Used by `coffer operator import`. An existing account is never changed.',

@@ -76,7 +76,6 @@ export const importPath = definePath('certs/import', {
 
 export const tidiedCertificatePath = definePath('import/cert/:serial', {
   fields: { serial: field.name('Serial number of the certificate, in hex with colons or hyphens.') },
-  destructive: { delete: [] },
   help: {
     synopsis: 'Deletes an expired certificate that tidy removed on the source server.',
     description: 'Used by `coffer operator import`. A certificate that has not expired cannot be deleted.',

@@ -29,12 +29,13 @@ import { bundleResponse, csrResponse } from '../responses.ts';
 
 const { not_before_duration, max_path_length } = authorityFields;
 
+const NOT_IN_CSR = 'it is not part of a CSR: send it to the CA that signs';
+
 const requestFields = {
   ...authorityFields,
-  ...withoutEffect(
-    { ...timeFields, not_before_duration, max_path_length, ...nameLimitFields },
-    'it is not part of a CSR: send it to the CA that signs',
-  ),
+  // Vault's manual sends `ttl` both here and to the CA that signs, which alone decides the validity.
+  ...withoutEffect({ ...timeFields, not_before_duration }, NOT_IN_CSR, { protection: 'none' }),
+  ...withoutEffect({ max_path_length, ...nameLimitFields }, NOT_IN_CSR),
   ...keyFields,
   key_usage: field.commaStrings('Key usages to request in the CSR.', { default: [], sinceFormat: 4 }),
   add_basic_constraints: field.bool('Add a Basic Constraints extension with CA set to true to the CSR.', {

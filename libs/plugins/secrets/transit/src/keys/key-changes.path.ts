@@ -28,13 +28,18 @@ export const keyConfigPath = definePath('keys/:name/config', {
   fields: {
     ...nameField,
     min_decryption_version: field.int('Minimum key version allowed for decryption and verification.'),
-    min_encryption_version: field.int('Minimum key version allowed for encryption and signing; 0 for the latest.'),
+    min_encryption_version: field.int('Minimum key version allowed for encryption and signing; 0 for the latest.', {
+      // Terraform's provider sends this spelling when it creates a key.
+      aliases: ['min_encryption_versoin'],
+    }),
     deletion_allowed: field.bool('Allow deleting the key.'),
     exportable: field.bool('Allow exporting the key. Cannot be disabled again.'),
     allow_plaintext_backup: field.bool('Allow plaintext backups of the key. Cannot be disabled again.'),
     auto_rotate_period: field.duration('Interval of automatic rotation; 0 disables it.'),
   },
   help: { synopsis: 'Configures a key.' },
+  // A client that edits what it read from `keys/:name` sends it here.
+  toleratedParameters: (data) => (Object.hasOwn(data, 'latest_version') ? ['min_available_version'] : []),
   target: (_: Transit, { name }, { view }) => keys.has(view, name),
   update: {
     summary: 'Update the configuration of a key',

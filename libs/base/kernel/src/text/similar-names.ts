@@ -8,6 +8,14 @@ export const normalizedName = (name: string): string =>
     .toLowerCase()
     .replace(/[^a-z0-9]/g, '');
 
+/** The words of a name, in lower case: `maxTTL`, `max-ttl` and `max_ttl` have the same. */
+export const wordsOfName = (name: string): readonly string[] =>
+  name
+    .slice(0, LENGTH_MAX)
+    .replace(/([a-z0-9])([A-Z])/g, '$1_$2')
+    .toLowerCase()
+    .match(/[a-z0-9]+/g) ?? [];
+
 /** Whether a letter is missing, added, replaced or swapped with the next one; up to two in a long name. */
 export const isTypoOf = (sent: string, name: string): boolean =>
   name.length > 2 && isWithinEdits(sent, name, name.length > 9 ? 2 : 1);

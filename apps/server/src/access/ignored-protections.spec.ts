@@ -1,0 +1,257 @@
+import { TestServer } from './test-server.fixture.ts';
+import type { Reply } from './test-server.fixture.ts';
+
+const server = await TestServer.start();
+afterAll(() => server.stop());
+for (const type of ['kv-v1', 'kv-v2', 'transit', 'pki', 'ssh', 'ldap', 'consul', 'database', 'azure', 'gcp'])
+  await server.write(`sys/mounts/${type}`, { type });
+for (const type of ['userpass', 'approle', 'okta', 'gcp', 'aws', 'oidc'])
+  await server.write(`sys/auth/${type}`, { type });
+await server.write('sys/namespaces/team');
+await server.write('auth/token/roles/limited', { allowed_policies: 'default' });
+await server.write('kv-v1/app', { value: 'a' });
+await server.write('kv-v2/data/app', { data: { value: 'a' } });
+await server.write('transit/keys/app');
+const { certificate } = (await server.write('pki/root/generate/internal', { common_name: 'ca' })).data;
+const { csr } = (await server.write('pki/intermediate/generate/exported', { common_name: 'a.test', key_type: 'ec' }))
+  .data;
+await server.write('pki/roles/app', { allow_any_name: true, key_type: 'ec', ttl: '1h' });
+
+const READ = 'path "x" { capabilities = ["read"] }';
+const SECRET = { data: { value: 'b' } };
+const USER = 'POST auth/userpass/users/ann';
+
+function send(line: string, body?: unknown, token?: string): Promise<Reply> {
+  const [method = '', path = ''] = line.split(' ');
+  const text = typeof body === 'string' ? body : (JSON.stringify(body) ?? '');
+  const type = method === 'PATCH' ? 'application/merge-patch+json' : 'application/json';
+  const headers = { 'content-length': String(Buffer.byteLength(text)), 'content-type': type };
+  return server.call({ method, path, body: text, headers, ...(token !== undefined && { token }) });
+}
+
+const read = async (path: string): Promise<Readonly<Record<string, unknown>>> => (await server.must({ path })).data;
+
+function warningsOf({ headers, text }: Reply): string {
+  const { warnings } = JSON.parse(text || '{}') as { readonly warnings?: unknown };
+  return [headers['x-coffer-warning'], warnings].flat().join('');
+}
+
+async function expectSuccess(line: string, body?: unknown): Promise<Reply> {
+  const reply = await send(line, body);
+  expect(reply.status < 300 ? 'success' : reply.text).toBe('success');
+  return reply;
+}
+
+/** What the rejected requests would have changed. */
+async function state(): Promise<readonly string[]> {
+  const paths = [
+    'auth/token/accessors?list=true',
+    'auth/userpass/users?list=true',
+    'auth/token/roles?list=true',
+    'sys/policies/acl?list=true',
+    'sys/mounts',
+    'sys/auth/userpass/tune',
+    'kv-v1/app',
+    'kv-v2/metadata/app',
+    'transit/keys/app',
+  ];
+  const replies = await Promise.all(paths.map((path) => server.call({ path })));
+  return replies.map(({ text }) => JSON.stringify((JSON.parse(text) as { readonly data?: unknown }).data));
+}
+
+describe('a protection that would be ignored', () => {
+  it.each<[string, unknown, string]>([
+    // Misplaced.
+    ['POST auth/token/create?policies=default&ttl=1m', {}, 'policies must be sent in the top level of the body'],
+    ['POST team/auth/token/create?num_uses=1', {}, 'num_uses must be sent in'],
+    ['POST auth/token/create?renewable=false', {}, 'renewable must be sent in'],
+    ['POST auth/token/create', { data: { policies: ['default'] } }, 'policies must be sent in'],
+    ['POST auth/token/create', { wrap_ttl: '1m' }, 'wrap_ttl must be sent in the header X-Vault-Wrap-TTL'],
+    ['GET kv-v1/app?wrap_ttl=1m', undefined, 'wrap_ttl must be sent in the header'],
+    ['POST kv-v2/data/app?cas=0', SECRET, 'cas must be sent in the map options'],
+    ['POST kv-v2/data/app', { ...SECRET, cas: 0 }, 'cas must be sent in the map options'],
+    ['POST sys/policies/acl/p?cas=1', { policy: READ }, 'cas must be sent in'],
+    ['POST sys/mounts/new', { type: 'kv', max_lease_ttl: '1h' }, 'max_lease_ttl must be sent in the map config'],
+    ['POST sys/auth/userpass/tune', { config: { max_lease_ttl: '1h' } }, 'max_lease_ttl must be sent in the top'],
+    ['POST sys/auth/userpass/tune', { lockout_threshold: 3 }, 'must be sent in the map user_lockout_config'],
+    // Contradicted.
+    ['POST auth/token/create?ttl=1m', { ttl: '1h' }, 'ttl was sent twice'],
+    ['POST auth/token/create', '{"policies":["default"],"policies":[]}', 'policies was sent twice'],
+    ['POST auth/token/create/limited', { role_name: 'other' }, 'role_name was sent twice'],
+    // Misspelt.
+    ['POST auth/token/create', { policy: 'default' }, 'unknown parameter policy: did you mean policies?'],
+    ['POST auth/token/create', { token_policies: 'default' }, 'did you mean policies?'],
+    ['POST auth/token/create', { numUses: 1 }, 'did you mean num_uses?'],
+    ['POST auth/token/create', { tll: '1m' }, 'did you mean ttl?'],
+    [USER, { password: 'p', token_bound_cidr: '10.0.0.0/8' }, 'did you mean token_bound_cidrs?'],
+    [USER, { password: 'p', token_polices: 'a' }, 'did you mean token_policies?'],
+    ['POST transit/keys/app/config', { deletion_alowed: false }, 'did you mean deletion_allowed?'],
+    ['POST pki/roles/other', { allow_local_host: false }, 'did you mean allow_localhost?'],
+    ['POST pki/root/generate/internal', { max_path_lenght: 0 }, 'did you mean max_path_length?'],
+    ['PATCH pki/roles/app', { allow_subdomain: false }, 'did you mean allow_subdomains?'],
+    ['POST kv-v2/data/app', { ...SECRET, options: { CAS: 0 } }, 'did you mean cas?'],
+    ['POST sys/mounts/new', { type: 'kv', config: { max_lease_tll: '1h' } }, 'did you mean max_lease_ttl?'],
+    ['POST sys/auth/userpass/tune', { user_lockout_config: { lockout_treshold: 3 } }, 'mean lockout_threshold?'],
+    ['POST transit/encrypt/app', { batch_input: [{ plaintext: '', asociated_data: 'YQ==' }] }, 'associated_data?'],
+    // Unsupported.
+    ['DELETE kv-v2/metadata/app?dry_run=true', undefined, 'dry_run is not supported by this operation: remove it'],
+    ['DELETE kv-v2/metadata/app?version=1', undefined, 'version is not supported'],
+    ['DELETE kv-v2/data/app', { versions: [7] }, 'versions is not supported'],
+    ['DELETE kv-v1/app?dry_run', undefined, 'dry_run is not supported'],
+    ['DELETE sys/mounts/kv-v1', { dryRun: true }, 'dry_run is not supported'],
+    ['DELETE sys/policies/acl/p?cas=0', undefined, 'cas is not supported'],
+    ['POST kv-v1/app?cas=0', { value: 'b' }, 'cas is not supported'],
+    ['POST kv-v2/data/app', { ...SECRET, delete_version_after: '1h' }, 'delete_version_after is not supported'],
+    ['POST kv-v2/destroy/app', { versions: [1], dry_run: true }, 'dry_run is not supported'],
+    ['POST auth/token/create', { bound_cidrs: '10.0.0.0/8' }, 'bound_cidrs is not supported'],
+    ['POST auth/token/create', { max_ttl: '1h' }, 'max_ttl is not supported'],
+    [USER, { password: 'p', disabled: true }, 'disabled is not supported'],
+    [USER, { password: 'p', enabled: false }, 'enabled is not supported'],
+    ['GET database/creds/app?ttl=1m', undefined, 'ttl is not supported'],
+    ['POST auth/token/roles/new', { token_max_ttl: '1h' }, 'token_max_ttl is not supported by this operation: a token'],
+    ['POST auth/token/roles/new', { token_policies: 'a' }, 'use allowed_policies'],
+    ['POST pki/intermediate/generate/internal', { permitted_dns_domains: 'a.test' }, 'send it to the CA that signs'],
+    // As hvac's `create_orphan(role_name=…)` sends it.
+    ['POST auth/token/create-orphan', { role_name: 'limited' }, 'write to auth/token/create/ROLE'],
+  ])('stops %s with %j', async (line, body, error) => {
+    const before = await state();
+    expect(await send(line, body)).toMatchObject({ status: 400, text: expect.stringContaining(error) });
+    expect(await state()).toEqual(before);
+  });
+
+  it('tells nothing to a token that may not use the route', async () => {
+    const { client_token: token } = (await server.write('auth/token/create', { policies: 'default' })).auth;
+    expect((await send(USER, { token_bound_cidr: '10.0.0.0/8' }, token)).status).toBe(403);
+  });
+
+  it('shows no value, and no name that may be one', async () => {
+    const { status, text } = await send('POST auth/token/create', { 'my ttl is hidden': 'hidden' });
+    expect([status, text.includes('hidden')]).toEqual([400, false]);
+  });
+});
+
+describe('other ignored input', () => {
+  it.each<[string, unknown, string]>([
+    ['POST auth/token/create', { colour: 'red', display_nmae: 'a' }, '[colour display_nmae]'],
+    ['POST auth/token/create?ttl=60s&policies=a,b', { ttl: '1m', policies: ['a', 'b'] }, '[policies ttl]'],
+    ['POST auth/token/create', { policy: 'a', policies: ['a'] }, '[policy]'],
+    ['POST auth/token/create', { max_ttl: 0, bound_cidrs: [], dry_run: false }, 'max_ttl'],
+    ['POST auth/token/create', { metadata: { ttl: '1h' } }, '[metadata]'],
+    ['POST auth/userpass/users/bob?ttl=1h', { password: 'p', token_ttl: 3600 }, '[ttl]'],
+    ['POST transit/keys/other', { deletion_allowed: true }, '[deletion_allowed]'],
+    ['GET kv-v1/app?ttl=1m&dry_run=true', undefined, '[dry_run ttl]'],
+    ['POST pki/intermediate/generate/exported', { common_name: 'a', key_type: 'ec', ttl: '1h' }, '"ttl" has no effect'],
+  ])('%s with %j only warns', async (line, body, warning) => {
+    expect(warningsOf(await expectSuccess(line, body))).toContain(warning);
+  });
+
+  it('leaves the keys of a secret alone', async () => {
+    const secret = { ttl: '1h', cas: 0, dry_run: true, options: { cas: 1 } };
+    await expectSuccess('POST kv-v1/keys', secret);
+    await expectSuccess('POST kv-v2/data/keys', { data: secret });
+    expect([await read('kv-v1/keys'), (await read('kv-v2/data/keys')).data]).toEqual([secret, secret]);
+  });
+});
+
+describe("Terraform's provider", () => {
+  it('writes and updates a secret with a top-level cas, which only warns', async () => {
+    for (const cas of [7, 0, 0]) {
+      const reply = await expectSuccess('POST kv-v2/data/terraform', { ...SECRET, cas, options: {} });
+      expect(warningsOf(reply)).toContain('[cas]');
+    }
+    expect((await read('kv-v2/metadata/terraform')).current_version).toBe(3);
+  });
+
+  it.each([0, 1])('sets min_encryption_version to %i by its misspelling', async (version) => {
+    await server.write('transit/keys/terraform');
+    const reply = await expectSuccess('POST transit/keys/terraform/config', { min_encryption_versoin: version });
+    expect([warningsOf(reply), (await read('transit/keys/terraform')).min_encryption_version]).toEqual(['', version]);
+  });
+
+  it.each(['entity', 'group'])('updates an identity %s with external_policies', async (kind) => {
+    const { id = '' } = (await server.write(`identity/${kind}`, { name: 'terraform' })).data;
+    for (const external of [true, false])
+      await expectSuccess(`POST identity/${kind}/id/${id}`, { name: 'terraform', external_policies: external });
+  });
+
+  it('updates a TOTP method with its uuid', async () => {
+    const { method_id: id = '' } = (await server.write('identity/mfa/method/totp', { issuer: 'a' })).data;
+    await expectSuccess(`POST identity/mfa/method/totp/${id}`, { issuer: 'b', uuid: id });
+  });
+
+  it.each<[string, unknown]>([
+    ['POST pki/issuer/default/sign-intermediate', { csr, common_name: 'a.test', ttl: '1h', issuer_ref: 'default' }],
+    ['POST pki/sign/app', { csr, common_name: 'b.test' }],
+    ['PATCH pki/issuer/default', { disable_name_checks: true, disable_path_length_checks: true }],
+    ['PATCH pki/issuer/default', { disable_name_checks: false, disable_path_length_checks: false }],
+    ['POST pki/config/auto-tidy', { tidy_cmpv2_nonce_store: true }],
+  ])('sends %s', (line, body) => expectSuccess(line, body));
+});
+
+describe('hvac', () => {
+  it.each<[string, unknown]>([
+    ['POST auth/okta/users/ann', { username: 'ann', policies: 'a' }],
+    ['GET auth/okta/users/ann', { username: 'ann' }],
+    ['DELETE auth/okta/users/ann', { username: 'ann' }],
+    ['DELETE auth/gcp/role/app', { role: 'app' }],
+    ['POST auth/token/create/limited', { role_name: 'limited', no_parent: false, num_uses: 0, renewable: true }],
+    [
+      'POST ssh/roles/app',
+      { key_type: 'otp', default_user: 'a', key: '', admin_user: '', install_script: '', key_option_specs: '' },
+    ],
+    ['POST auth/approle/role/app', { enable_local_secret_ids: true }],
+    ['POST auth/aws/config/certificate/a', { cert_name: 'a', aws_public_cert: certificate, document_type: 'pkcs7' }],
+  ])('sends %s', (line, body) => expectSuccess(line, body));
+});
+
+describe('requests that need an outside service', () => {
+  it.each<[string, object, object]>([
+    [
+      'POST gcp/impersonated-account/app',
+      { service_account_email: '' },
+      { service_account_project: 'project' }, // From Terraform's provider.
+    ],
+    [
+      'GET auth/oidc/oidc/callback?state=s&code=c&nonce=n',
+      {},
+      { state: 's', code: 'c', nonce: 'n' }, // From hvac.
+    ],
+  ])('%s gets as far with the fields that a client adds', async (line, body, added) => {
+    const plain = await send(line, body);
+    expect(plain.text).not.toContain('nothing was changed');
+    expect(await send(line, { ...body, ...added })).toMatchObject({ status: plain.status, text: plain.text });
+  });
+});
+
+describe("an object's read response", () => {
+  it.each<[string, object, string?]>([
+    ['auth/token/roles/echo', { token_period: '1h', token_bound_cidrs: '10.0.0.0/8', allowed_policies: 'a' }],
+    ['auth/userpass/users/echo', { password: 'p', policies: 'a', ttl: '1h', bound_cidrs: '10.0.0.0/8' }],
+    ['auth/approle/role/echo', { policies: 'a', period: '1h', secret_id_ttl: '1h' }],
+    ['auth/aws/role/echo', { auth_type: 'ec2', bound_ami_id: 'ami-1', max_ttl: '1h' }],
+    ['sys/auth/userpass/tune', { user_lockout_config: { lockout_threshold: 3, lockout_duration: '1m' } }],
+    ['sys/policies/acl/echo', { policy: READ }],
+    ['sys/quotas/rate-limit/echo', { rate: 1000, path: 'consul/' }],
+    ['identity/entity/name/echo', { policies: 'a', disabled: true }],
+    ['identity/group/name/echo', { policies: 'a' }],
+    ['kv-v2/data/echo', SECRET],
+    ['kv-v2/metadata/echo', { max_versions: 3, delete_version_after: '1h' }],
+    ['transit/keys/echo', { auto_rotate_period: '24h' }],
+    ['pki/roles/echo', { max_ttl: '1h', allowed_domains: 'a.test' }],
+    ['ssh/roles/echo', { key_type: 'ca', allow_user_certificates: true, max_ttl: '1h' }],
+    ['consul/roles/echo', { consul_policies: 'a', ttl: '1h' }],
+    ['ldap/config', { binddn: 'cn=a', bindpass: 'p', url: 'ldaps://127.0.0.1:1' }],
+  ])('can be written back to %s', async (path, body) => {
+    await server.write(path, body);
+    await expectSuccess(`POST ${path}`, await read(path));
+  });
+
+  it("can be written to a trimmed transit key's config", async () => {
+    await server.write('transit/keys/trimmed');
+    await server.write('transit/keys/trimmed/rotate');
+    await server.write('transit/keys/trimmed/config', { min_decryption_version: 2, min_encryption_version: 2 });
+    await server.write('transit/keys/trimmed/trim', { min_available_version: 2 });
+    await expectSuccess('POST transit/keys/trimmed/config', await read('transit/keys/trimmed'));
+    expect((await send('POST transit/keys/trimmed/config', { min_available_version: 2 })).status).toBe(400);
+  });
+});
