@@ -30,9 +30,6 @@ initialize "logins" {
     data = { password = { eval_source = "request", request_name = "ann", field_selector = ["data", "password"] } }
   }
 }
-audit "file" "ignored" {
-  options = { file_path = "${join(folder, 'ignored.log')}", fallback = "true" }
-}
 initialize "secrets" {
   request "audit" {
     operation = "update"
@@ -105,11 +102,10 @@ describe('a new cluster with initialize blocks', () => {
     assert.deepEqual(read.body.data, { user: 'ann' });
   });
 
-  it('enables a filtered audit device by a request, and warns of an audit stanza', async () => {
+  it('enables a filtered audit device by a request', async () => {
     assert.deepEqual(Object.keys((await cluster.must('GET', 'sys/audit')).data), ['kv/']);
     await log('"path":"kv/first"');
     assert.doesNotMatch(node.process.log, /"mount_type":"system"/);
-    assert.match(node.process.log, /\.hcl:\d+.*audit.*effect/);
   });
 
   it('does it once, leaves no token of its own, and tells no password', async () => {

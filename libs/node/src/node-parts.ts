@@ -91,6 +91,8 @@ export interface NodeParts {
     readonly isDev: boolean;
     readonly dataDirectory: string | undefined;
     readonly plaintextListeners: readonly string[];
+    /** A message for each protection that the configuration asks for in vain. */
+    readonly ignoredProtections: readonly string[];
     unauthenticatedAccess(): readonly Finding[];
     processFindings(): readonly Finding[];
     /** Not empty if a restart would run another build. */

@@ -16,7 +16,7 @@ const section = ({ name, help, settings, notInEffect }) => [
     Object.entries(settings).map(([setting, [type, text, value]]) => [code(setting), type, code(value), text]),
   ),
   notInEffect &&
-    `Accepted with a warning, and without effect: ${Object.keys(notInEffect).sort().map(code).join(', ')}.`,
+    `Without effect, and [accepted with a warning unless they ask for a protection](configuration.md#ignored-settings): ${Object.keys(notInEffect).sort().map(code).join(', ')}.`,
 ];
 
 export const settingsPage = () => page('# Server settings', INTRODUCTION, STANZAS.map(section));

@@ -11,7 +11,9 @@ export function sealFindings(
 ): readonly Finding[] {
   const cautions: Finding[] = [];
   const mistakes = mistakesIn(NAME, () => {
-    const read = sealSettings(seals, env, (message) => void cautions.push({ name: NAME, status: 'warn', message }));
+    const read = sealSettings(seals, env, (message, protection) => {
+      cautions.push({ name: NAME, status: protection ? 'fail' : 'warn', message });
+    });
     if (entropy) sealEntropy(entropy, read);
     if (read.length > 0)
       cautions.unshift({ name: NAME, status: 'ok', message: read.map(({ name }) => name).join(', ') });

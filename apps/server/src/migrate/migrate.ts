@@ -1,4 +1,4 @@
-import { ConfigError, loadMigrateConfig } from '@coffer/config';
+import { ConfigError, loadMigrateConfig, refuseIgnoredProtections } from '@coffer/config';
 import type { MigrateConfig, StorageConfig } from '@coffer/config';
 import { LOG_LEVELS, systemClock, systemRandom } from '@coffer/kernel';
 import type { Log, LogLevel } from '@coffer/kernel';
@@ -45,6 +45,7 @@ export async function runMigrate(options: MigrateOptions): Promise<number> {
   keepFilesPrivate();
   try {
     const config = loadMigrateConfig(options.config);
+    refuseIgnoredProtections(config.notes);
     for (const { key, position, file } of config.notes)
       log.warn(`${file}:${String(position.line)}: "${key}" is not used by a migration`);
     if (samePlace(config.source, config.destination))

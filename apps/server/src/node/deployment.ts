@@ -1,3 +1,4 @@
+import { ignoredProtectionOf } from '@coffer/config';
 import type { Finding } from '@coffer/core-api';
 import type { NodeParts } from '@coffer/node';
 import { withOpens } from '../listeners/listeners.ts';
@@ -23,6 +24,7 @@ export const deploymentOf = (settings: ServerSettings): NodeParts['deployment'] 
   isDev: settings.isDev ?? false,
   dataDirectory: settings.storage.kind === 'raft' ? settings.storage.path : undefined,
   plaintextListeners: settings.listeners.filter(({ listener }) => !listener.tls && !listener.socket).map(addressOf),
+  ignoredProtections: (settings.ignoredProtections ?? []).map((note) => ignoredProtectionOf(note).message),
   unauthenticatedAccess: () =>
     settings.listeners.flatMap((listener) =>
       [...new Set(withOpens(listener, () => settings.opens ?? []).opens)]

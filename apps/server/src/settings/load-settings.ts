@@ -1,4 +1,10 @@
-import { ConfigError, loadServerConfig, redundancyZoneError, upgradeVersionError } from '@coffer/config';
+import {
+  ConfigError,
+  ignoredProtectionOf,
+  loadServerConfig,
+  redundancyZoneError,
+  upgradeVersionError,
+} from '@coffer/config';
 import type { ConfigNote, ListenerOpening, RetryJoinConfig, ServerConfig } from '@coffer/config';
 import { JoinError, parseDiscovery } from '@coffer/cluster';
 import type { Discovery, JoinSource, JoinTarget } from '@coffer/cluster';
@@ -8,6 +14,7 @@ import { authorityTimes } from '@coffer/node/cluster-tls';
 import { VERSION } from '@coffer/node/version';
 import { logFileSettings } from '../logging/log-file.ts';
 import { heading } from '../process/heading.ts';
+import { swapWarning } from '../process/swap.ts';
 import { nodeIdIn } from '../storage/node-id-file.ts';
 import { fileText } from './listener-tls.ts';
 import { registrationSettings } from './consul-settings.ts';
@@ -54,10 +61,15 @@ export function loadSettings(flags: LoadFlags, env: Environment = process.env): 
   const addresses = advertisedAddresses(config, env);
   const storage = storageSettings(config, env);
   const logFile = flags.logFile ?? config.logFile;
-  const cautions = [...(flags.warnings ?? []), ...config.notes.flatMap((note) => cautionOf(note) ?? [])];
+  const notes = config.notes.map(withSwapChecked);
+  const cautions = [...(flags.warnings ?? []), ...notes.flatMap((note) => cautionOf(note) ?? [])];
   const registration =
     config.registration ?? (config.storage.kind === 'consul' ? config.storage.registration : undefined);
-  const seals = sealSettings(config.seals, env, (caution) => cautions.push(caution));
+  const ignoredProtections = notes.filter(({ isProtection }) => isProtection);
+  const seals = sealSettings(config.seals, env, (caution, protection) => {
+    cautions.push(caution);
+    if (protection) ignoredProtections.push(protection);
+  });
   return {
     storage,
     declaredStorageType: config.storage.kind === 'raft' ? config.storage.declaredType : undefined,
@@ -91,8 +103,9 @@ export function loadSettings(flags: LoadFlags, env: Environment = process.env): 
     ui: switchOf(env, 'UI') ?? config.ui,
     seeds: config.seeds,
     sanitized: sanitized(config, addresses.apiAddress, addresses.clusterAddress),
-    notes: notesOf(config),
+    notes: notesOf(notes),
     cautions,
+    ignoredProtections,
     ...(config.pidFile === undefined ? {} : { pidFile: config.pidFile }),
   };
 }
@@ -129,7 +142,7 @@ function levelOf(text: string | undefined): LogLevel | undefined {
 const whereIs = ({ file, position }: ConfigNote): string =>
   `${file}:${String(position.line)}:${String(position.column)}`;
 
-function notesOf({ notes }: ServerConfig): readonly string[] {
+function notesOf(notes: readonly ConfigNote[]): readonly string[] {
   return notes
     .filter((note) => cautionOf(note) === undefined)
     .map(
@@ -137,8 +150,15 @@ function notesOf({ notes }: ServerConfig): readonly string[] {
     );
 }
 
-/** What an operator must not overlook: a misspelt setting. */
+/** `disable_mlock = false` asks that memory stays off the disk. Without swap it does, although it is never locked. */
+function withSwapChecked(note: ConfigNote): ConfigNote {
+  if (note.key !== 'disable_mlock' || note.kind === 'unknown' || swapWarning() === undefined) return note;
+  return { ...note, isProtection: true, reason: 'memory is never locked: turn swap off, or remove it' };
+}
+
+/** What an operator must not overlook: a misspelt setting, or a protection. */
 function cautionOf(note: ConfigNote): string | undefined {
+  if (note.isProtection) return ignoredProtectionOf(note).message;
   return note.kind === 'unknown' ? `${whereIs(note)}: unknown configuration key "${note.key}" was ignored` : undefined;
 }
 

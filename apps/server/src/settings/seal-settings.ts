@@ -1,5 +1,5 @@
-import { ConfigError } from '@coffer/config';
-import type { EntropyStanza, SealStanza } from '@coffer/config';
+import { ConfigError, remedyForUnknown } from '@coffer/config';
+import type { ConfigNote, EntropyStanza, SealStanza } from '@coffer/config';
 import { MixedRandom, parseTruth } from '@coffer/kernel';
 import type { ConfiguredSeal, SealEntropy } from '@coffer/node';
 import type { SealOptions } from '@coffer/sdk';
@@ -19,7 +19,7 @@ const TYPE_VARIABLES = ['COFFER_SEAL_TYPE', 'VAULT_SEAL_TYPE', 'BAO_SEAL_TYPE'];
 export function sealSettings(
   stanzas: readonly SealStanza[],
   env: Environment,
-  caution: (text: string) => void,
+  caution: Caution,
 ): readonly ConfiguredSeal[] {
   return withSealOfEnvironment(stanzas, env).map((stanza) => sealOf(stanza, env, caution));
 }
@@ -61,12 +61,15 @@ export function sealEntropy(
   throw new ConfigError(at.file, at.position, `entropy "seal": expected ${wanted} that provides entropy: ${types}`);
 }
 
+/** Is told what an operator should know. @param protection if the text is about one that takes no effect */
+type Caution = (text: string, protection?: ConfigNote) => void;
+
 /** A stanza, or what stands for one. */
 type Stanza = Omit<SealStanza, 'at'> & {
   readonly at: { readonly file: string; readonly position: SealStanza['at']['position'] | undefined };
 };
 
-function sealOf(stanza: Stanza, env: Environment, caution: (text: string) => void): ConfiguredSeal {
+function sealOf(stanza: Stanza, env: Environment, caution: Caution): ConfiguredSeal {
   const { type, name, priority, disabled, at } = stanza;
   const sealType = SEAL_TYPES.find((one) => one.type === type);
   if (!sealType) {
@@ -81,7 +84,7 @@ function readStanza<T>(
   sealType: { read(options: SealOptions): T },
   stanza: Stanza,
   env: Environment,
-  caution: (text: string) => void,
+  caution: Caution,
 ): T {
   const { type, options, at } = stanza;
   const asked = new Set<string>();
@@ -113,7 +116,14 @@ function readStanza<T>(
     },
   });
   const known = [...asked].toSorted().join(', ');
-  for (const name of options.keys())
-    if (!asked.has(name)) caution(refuse(name, `unknown option ${name} was ignored: expected ${known}`).message);
+  for (const [key, option] of options) {
+    if (asked.has(key)) continue;
+    const reason = remedyForUnknown(key, option.text, asked);
+    const note = { key, file: at.file, position: option.at, kind: 'unknown' } as const;
+    caution(
+      refuse(key, `unknown option ${key} was ignored: expected ${known}`).message,
+      reason === undefined ? undefined : { ...note, reason, isProtection: true },
+    );
+  }
   return open;
 }

@@ -1,4 +1,4 @@
-import type { Finding, ListenerOpening, SeedRequest, ServerConfig } from '@coffer/config';
+import type { ConfigNote, Finding, ListenerOpening, SeedRequest, ServerConfig } from '@coffer/config';
 import type { JoinSource } from '@coffer/cluster';
 import type { PluginSettings } from '@coffer/core-api';
 import type { ListenerOptions, HandlerOptions } from '@coffer/gateway';
@@ -115,6 +115,8 @@ export interface ServerSettings {
   readonly notes: readonly string[];
   /** Other warnings at the start. */
   readonly cautions: readonly string[];
+  /** Protections that the configuration asks for in vain. Only an upgraded node starts with one. */
+  readonly ignoredProtections?: readonly ConfigNote[];
   /** Where the process writes its number while it runs. */
   readonly pidFile?: string;
 }

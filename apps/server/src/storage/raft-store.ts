@@ -22,6 +22,7 @@ import { refuseDataOfVault } from './data-of-vault.ts';
 import { keepNodeId } from './node-id-file.ts';
 import type { Store } from './store.ts';
 import { PROGRAM, checkVersion, markDirectory, markedFormatOf } from './version-guard.ts';
+import { admitProtectionsOfRaftNode } from './ignored-protections.ts';
 
 /** Where a node is found, and where it listens for the others. */
 export interface RaftPlace {
@@ -106,6 +107,7 @@ export async function openRaftStore(
   await raft.open();
   try {
     await refuseMigrating(raft);
+    await admitProtectionsOfRaftNode(settings.ignoredProtections ?? [], raft, storage.path);
     await restoreFiles();
   } catch (error) {
     await raft.close();

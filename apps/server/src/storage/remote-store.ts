@@ -16,6 +16,7 @@ import type { ProgramGuard } from './newest-program.ts';
 import { openRemoteBackend } from './remote-backend.ts';
 import type { Store } from './store.ts';
 import { PROGRAM } from './version-guard.ts';
+import { admitProtectionsOfDatabaseNode } from './ignored-protections.ts';
 
 /** A machine that starts with its database may be the faster one. */
 const START_RETRIES = 10;
@@ -60,6 +61,7 @@ export async function openRemoteStore(
   );
   try {
     await refuseMigrating(backend);
+    await admitProtectionsOfDatabaseNode(settings.ignoredProtections ?? [], backend);
   } catch (error) {
     await backend.close();
     throw error;

@@ -1,4 +1,5 @@
 import { Module } from '@nestjs/common';
+import { refuseIgnoredProtections } from '@coffer/config';
 import type { Log } from '@coffer/kernel';
 import { Metrics } from '@coffer/metrics';
 import { InmemBackend, alwaysActive } from '@coffer/storage';
@@ -17,7 +18,7 @@ import type { Store } from './store.ts';
 })
 export class StorageModule {}
 
-/** Each kind is loaded only where it is used. @throws StorageError */
+/** Each kind is loaded only where it is used. @throws ConfigError, StorageError */
 async function openStore(settings: ServerSettings, runtime: ServerRuntime, log: Log, metrics: Metrics): Promise<Store> {
   const { storage, apiAddress, clusterAddress } = settings;
   if (storage.kind === 'raft') {
@@ -28,6 +29,7 @@ async function openStore(settings: ServerSettings, runtime: ServerRuntime, log: 
     const { openRemoteStore } = await import('./remote-store.ts');
     return openRemoteStore(storage, settings, runtime, log, metrics);
   }
+  refuseIgnoredProtections(settings.ignoredProtections ?? []);
   const self = { nodeId: 'inmem', apiAddress, clusterAddress };
   return { backend: storage.backend ?? new InmemBackend(), ha: alwaysActive(self, runtime.clock.nowMs()) };
 }

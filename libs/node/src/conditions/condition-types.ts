@@ -11,6 +11,7 @@ import { snapshotFailing } from '../snapshots/snapshot-failure.conditions.ts';
 import { pauseConditions } from '../replication/pause.conditions.ts';
 import { snapshotPaused } from '../snapshots/snapshot-pause.conditions.ts';
 import { sealConditions } from '../seals/seal.conditions.ts';
+import { protectionIgnored } from '../configuration.conditions.ts';
 import { deploymentChecks } from '../deployment.checks.ts';
 import { mountChecks } from '../mounts.checks.ts';
 import { sealChecks } from '../seals/seal.checks.ts';
@@ -33,6 +34,7 @@ export const NODE_CONDITIONS: readonly NodeCondition[] = [
   ...integrityConditions,
   formatHold,
   restartRequired,
+  protectionIgnored,
   listenerCertificateExpiry,
 ];
 

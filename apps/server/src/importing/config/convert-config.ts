@@ -98,9 +98,10 @@ export function convertConfig(paths: readonly string[]): ConvertedConfig {
   const config = removeRejected(settings, add, paths.join(', '));
   const accepted = linesOf(settings);
   reviewSeals(config, accepted, add);
-  for (const { kind, position, reason = 'it has no effect in Coffer' } of config.notes) {
+  for (const { kind, position, isProtection, reason = 'it has no effect in Coffer' } of config.notes) {
     const trail = accepted[position.line - 1]?.trail ?? [];
-    add('no-effect', trail, `was removed: ${kind === 'unknown' ? 'Coffer does not know it' : reason}`);
+    if (isProtection) add('unsupported', trail, `was removed, so its protection is missing: ${reason}`);
+    else add('no-effect', trail, `was removed: ${kind === 'unknown' ? 'Coffer does not know it' : reason}`);
     remove(settings, trail);
   }
   const lines = linesOf(settings);

@@ -235,7 +235,7 @@ describe('a configuration', () => {
   it('is told of keys that do nothing', async () => {
     const found = await diagnose(`storage "inmem" {}\n${PLAIN}frob = 1\naudit {}`);
     expect(troubles(found, 'Parse Configuration')).toEqual([
-      'warn: f.hcl:5:1: "audit" is not in effect',
+      'fail: f.hcl:5:1: the protection "audit" takes no effect',
       'warn: f.hcl:4:1: "frob" is unknown and ignored',
     ]);
     expect(troubles(await diagnose(`storage "inmem" {}\n${PLAIN}`), 'Parse Configuration')).toEqual([]);

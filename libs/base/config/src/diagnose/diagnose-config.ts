@@ -6,7 +6,7 @@ import { checkAuditFolders } from './check-audit.ts';
 import { checkListenerTls } from './check-certificates.ts';
 import { checkPidFile } from './check-pid-file.ts';
 import { checkStorage } from './check-storage.ts';
-import { ok, warn } from './finding.ts';
+import { fail, ok, warn } from './finding.ts';
 import type { Finding } from './finding.ts';
 
 const PARSE = 'Parse Configuration';
@@ -33,8 +33,9 @@ export async function diagnoseConfig(config: ServerConfig, clock: Clock = system
 
 function checkNotes({ notes }: ServerConfig): readonly Finding[] {
   if (notes.length === 0) return [ok(PARSE, 'every key is known and in effect')];
-  return notes.map(({ key, file, position, kind, reason }) => {
+  return notes.map(({ key, file, position, kind, reason, isProtection }) => {
     const where = `${file}:${String(position.line)}:${String(position.column)}`;
+    if (isProtection) return fail(PARSE, `${where}: the protection "${key}" takes no effect`, reason ?? 'Remove it.');
     return kind === 'unknown'
       ? warn(PARSE, `${where}: "${key}" is unknown and ignored`, 'Check its spelling, or remove it.')
       : warn(PARSE, `${where}: "${key}" is not in effect`, reason ?? 'Do not rely on it.');

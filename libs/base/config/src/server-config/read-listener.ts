@@ -59,7 +59,7 @@ function readTcp(reader: BlockReader): Transport {
   const address = readAddress(reader, 'address') ?? '127.0.0.1:8200';
   const clusterAddress = readAddress(reader, 'cluster_address');
   const disabled = reader.bool('tls_disable') ?? false;
-  if (disabled) for (const name of TLS_NAMES) reader.has(name);
+  const withoutTls = disabled ? notesWithoutTls(reader) : [];
   const proxies = readForwardedFor(reader);
   const { header, notes } = readCertificateHeader(reader, Boolean(proxies?.authorizedCidrs.length));
   return {
@@ -68,14 +68,19 @@ function readTcp(reader: BlockReader): Transport {
     ...optional('tls', disabled ? undefined : readTls(reader)),
     ...optional('forwardedFor', proxies && { ...proxies, ...optional('certificateHeader', header) }),
     ...optional('proxyProtocol', readProxyProtocol(reader)),
-    notes,
+    notes: [...withoutTls, ...notes],
   };
 }
 
 function readUnix(reader: BlockReader): Transport {
   const socket = readSocketFile(reader);
   reader.bool('tls_disable');
-  const notes = TLS_NAMES.flatMap((name) => reader.withoutEffect(name, 'a Unix socket has no TLS'));
+  const reason = 'a Unix socket has no TLS';
+  const notes = TLS_NAMES.flatMap((name) =>
+    name === REQUIRE_CLIENT_CERT && reader.bool(name)
+      ? reader.protectionWithoutEffect(name, `${reason}: remove it, and set socket_mode`)
+      : reader.withoutEffect(name, reason),
+  );
   return { address: socket.path, socket, notes };
 }
 
@@ -135,16 +140,24 @@ function readOpens(
   return { opens, closes, notes };
 }
 
+const REQUIRE_CLIENT_CERT = 'tls_require_and_verify_client_cert';
 const TLS_NAMES = [
   'tls_cert_file',
   'tls_key_file',
   'tls_client_ca_file',
-  'tls_require_and_verify_client_cert',
+  REQUIRE_CLIENT_CERT,
   'tls_disable_client_certs',
   'tls_min_version',
   'tls_max_version',
   'tls_cipher_suites',
 ];
+
+/** For a listener whose TLS is turned off. Its other TLS settings may stay, except one that would keep clients out. */
+export function notesWithoutTls(reader: BlockReader): readonly ConfigNote[] {
+  for (const name of TLS_NAMES) reader.has(name);
+  if (!reader.bool(REQUIRE_CLIENT_CERT)) return [];
+  return reader.protectionWithoutEffect(REQUIRE_CLIENT_CERT, 'the listener has no TLS: turn TLS on, or remove it');
+}
 
 export const readMinVersion = (reader: BlockReader): keyof typeof TLS_VERSIONS =>
   reader.word('tls_min_version', VERSION_WORDS) ?? 'tls12';
@@ -155,7 +168,7 @@ export function readTls(reader: BlockReader): ListenerTls {
   if (certFile === undefined || keyFile === undefined) {
     throw reader.error(reader.at, 'listener: expected tls_cert_file and tls_key_file, or tls_disable = true');
   }
-  const requireClientCert = reader.bool('tls_require_and_verify_client_cert') ?? false;
+  const requireClientCert = reader.bool(REQUIRE_CLIENT_CERT) ?? false;
   const disableClientCerts = reader.bool('tls_disable_client_certs') ?? false;
   if (requireClientCert && disableClientCerts) {
     throw reader.error(

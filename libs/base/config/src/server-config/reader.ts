@@ -2,6 +2,7 @@ import { ConfigError } from '@coffer/hcl';
 import type { HclItem, HclObject, HclValue, Position } from '@coffer/hcl';
 import { assertNever, parseDurationSeconds } from '@coffer/kernel';
 import type { MemberKind } from './known-members.ts';
+import { remedyForUnknown, remedyForUnsupported } from './protections.ts';
 
 /** Something in a file that is known but does nothing yet, or is not known at all; told in the log at the start. */
 export interface ConfigNote {
@@ -9,8 +10,10 @@ export interface ConfigNote {
   readonly file: string;
   readonly position: Position;
   readonly kind: 'unknown' | 'not-in-effect';
-  /** Why it has no effect, where that is not always so. */
+  /** Why it has no effect, where that is not always so. Of a protection: what to do. */
   readonly reason?: string;
+  /** It asks for a protection, so that ignoring it is unsafe: see `refuseIgnoredProtections`. */
+  readonly isProtection?: true;
 }
 
 /** The value of a member, and where it stands. */
@@ -35,6 +38,7 @@ export class BlockReader {
   readonly #file: string;
   readonly #items: readonly HclItem[];
   readonly #asked = new Set<string>();
+  readonly #knownWithoutEffect = new Set<string>();
   readonly at: Position;
 
   constructor(file: string, block: HclObject) {
@@ -207,6 +211,7 @@ export class BlockReader {
   /** Checks members that are known, but do nothing yet, and says where they are. */
   notInEffect(members: Readonly<Record<string, MemberKind>>): ConfigNote[] {
     const found = this.#items.filter((item) => Object.hasOwn(members, item.key));
+    for (const key of Object.keys(members)) this.#knownWithoutEffect.add(key);
     for (const key of new Set(found.map((item) => item.key))) this.#check(key, members[key] ?? 'any');
     return this.#notes('not-in-effect', found);
   }
@@ -214,6 +219,11 @@ export class BlockReader {
   /** Notes a member that cannot work as it is set. */
   withoutEffect(name: string, reason: string): ConfigNote[] {
     return this.notInEffect({ [name]: 'any' }).map((note) => ({ ...note, reason }));
+  }
+
+  /** Notes a protection that cannot work as it is set. @param remedy why, and what to do */
+  protectionWithoutEffect(name: string, remedy: string): ConfigNote[] {
+    return this.withoutEffect(name, remedy).map((note) => ({ ...note, isProtection: true }));
   }
 
   #check(name: string, kind: MemberKind): void {
@@ -253,7 +263,12 @@ export class BlockReader {
   }
 
   #notes(kind: ConfigNote['kind'], items: readonly HclItem[]): ConfigNote[] {
+    const known = [...this.#asked, ...this.#knownWithoutEffect];
     for (const item of items) this.#asked.add(item.key);
-    return items.map((item) => ({ key: item.key, file: this.#file, position: item.at, kind }));
+    return items.map(({ key, value, at }) => {
+      const note = { key, file: this.#file, position: at, kind };
+      const remedy = kind === 'unknown' ? remedyForUnknown(key, value, known) : remedyForUnsupported(key, value);
+      return remedy === undefined ? note : { ...note, reason: remedy, isProtection: true };
+    });
   }
 }

@@ -74,7 +74,7 @@ const TOP: Settings = {
     '131072',
   ],
   max_mount_metadata_size: ['int', "Maximum bytes of a mount's description, options and tuning together.", '16384'],
-  disable_mlock: ['bool', 'Memory is never locked; `false` logs a warning.', 'true'],
+  disable_mlock: ['bool', 'Memory is never locked; `false` stops the start where it can be swapped.', 'true'],
   storage: ['block', 'Where data is stored. Required. `backend` is an older name.'],
   ha_storage: ['block', 'A database stanza that only elects the active node. `ha_backend` is an older name.'],
   listener: ['block', 'Where the API is served. At least one is required.'],

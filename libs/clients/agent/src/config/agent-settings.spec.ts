@@ -20,6 +20,23 @@ describe("Vault's settings of an agent and a proxy", () => {
   const AUTH = `auto_auth { ${METHOD} }`;
   const template = (more = ''): string => `${AUTH} template { contents = "a" destination = "a" ${more} }`;
 
+  it.each<[string, AgentKind, string]>([
+    [template('prems = "0600"'), 'agent', 'did you mean perms?'],
+    [template('error_on_missing_keys = true'), 'agent', 'did you mean error_on_missing_key?'],
+    [`auto_auth { ${METHOD} sink "file" { wrap_tll = "1m" config = { path = "s" } } }`, 'agent', 'mean wrap_ttl?'],
+    ['listener "tcp" { tls_disable = true require_request_headers = true }', 'proxy', 'mean require_request_header?'],
+    ['listener "tcp" { tls_disable = true chroot_namespace = "a" }', 'proxy', '"chroot_namespace" takes no effect'],
+    ['listener "tcp" { tls_disable = true tls_require_and_verify_client_cert = true }', 'proxy', 'has no TLS'],
+    [`${LISTENER} vault { ca_crt = "ca.pem" }`, 'proxy', 'did you mean ca_cert?'],
+  ])('does not start with a protection that it would ignore: %s', (text, kind, error) => {
+    expect(() => loaded(text, kind)).toThrow(error);
+  });
+
+  it('starts with other unknown keys, and with certificates on a listener without TLS', () => {
+    const { notes } = loaded('colour = "red" listener "tcp" { tls_disable = true tls_cert_file = "c" }', 'proxy');
+    expect(notes.map(({ key }) => key)).toEqual(['colour']);
+  });
+
   it.each([
     ['416', 0o640, 0],
     ['384', 0o600, 0],

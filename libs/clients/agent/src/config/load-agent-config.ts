@@ -1,4 +1,13 @@
-import { ConfigError, filesOf, optional, parseFile, readAddress, readTls } from '@coffer/config';
+import {
+  ConfigError,
+  filesOf,
+  notesWithoutTls,
+  optional,
+  parseFile,
+  readAddress,
+  readTls,
+  refuseIgnoredProtections,
+} from '@coffer/config';
 import type { Block, BlockReader } from '@coffer/config';
 import { SUBSYSTEMS } from './agent-config.ts';
 import type { AgentConfig, AgentKind, AgentListenerConfig, Subsystem, TemplateSettings } from './agent-config.ts';
@@ -40,6 +49,7 @@ export function loadAgentConfig(paths: readonly string[], kind: AgentKind, env: 
     warnings: [...before.warnings, ...later.warnings],
   }));
   const whole = { ...config, templateSettings: { ...USUAL_SETTINGS, ...config.templateSettings } };
+  refuseIgnoredProtections(whole.notes);
   checkTogether(whole, first.name);
   return { ...whole, warnings: [...whole.warnings, ...warningsTogether(whole)] };
 }
@@ -136,6 +146,7 @@ const readListener = (file: FileReader, block: Block): AgentListenerConfig =>
     const address = isUnix ? reader.text('address') : (readAddress(reader, 'address') ?? '127.0.0.1:8200');
     if (!address) throw reader.error(block.at, 'listener "unix": address is missing: the path of the socket');
     const isPlain = reader.bool('tls_disable') ?? (isUnix && !reader.has('tls_cert_file'));
+    if (isPlain) file.notes.push(...notesWithoutTls(reader));
     const api = [file.only(reader, 'agent_api'), file.only(reader, 'proxy_api')].filter((one) => one !== undefined);
     const quits = api.map((one) => file.in(one, (inner) => inner.bool('enable_quit') ?? false));
     return {
