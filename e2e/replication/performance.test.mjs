@@ -57,8 +57,8 @@ describe('performance replication', () => {
     const { status, body } = await c.request('POST', 'sys/secrets/move?dry_run=true');
     assert.deepEqual([status, await forwarded(c)], [400, count]);
     assert.match(body.errors[0], /dry_run must be sent/);
-    const { warnings } = await c.must('POST', 'auth/token/create?ttl=1m', { policies: ['reader'] });
-    assert.match(warnings.join(), /query string.*\[ttl\]/);
+    const { warnings } = await c.must('POST', 'auth/token/create?display_name=a', { policies: ['reader'] });
+    assert.match(warnings.join(), /query string.*\[display_name\]/);
   });
 
   it('gives no wrong response right after a change on the primary', async () => {
@@ -152,8 +152,9 @@ describe('performance replication', () => {
       await a.refuses('POST', settingsOf('b'), fields, 400, text);
     await a.refuses('POST', settingsOf('none'), {}, 400, /id: no performance secondary/);
     await a.refuses('POST', `${PERFORMANCE}/primary/paths-filter/b`, { mode: 'deny' }, 400, /all data and keys/);
-    const { warnings } = await a.must('POST', 'team/sys/mounts/here', { type: 'kv', local: true });
-    assert.match(warnings[0], /local has no effect/);
+    await a.refuses('POST', 'team/sys/mounts/here', { type: 'kv', local: true }, 400, /local is not supported/);
+    // As an import creates it.
+    await a.must('POST', 'team/sys/mounts/here', { type: 'kv', local: true, accessor: 'kv_0123abcd' });
     await a.refuses('POST', TOKEN, { id: 'd' }, 400, /"team\/here\/" is local/);
     await a.must('POST', TOKEN, { id: 'd', force: true });
     for (const path of ['sys/generate-root/attempt', 'sys/storage/raft/snapshot-force'])

@@ -132,8 +132,8 @@ describe('a held write', () => {
     'fails if %s was created or deleted',
     async (path) => {
       for (const operation of ['update', 'delete'] as const) {
-        const held = await approved(path, { max_versions: 1 });
-        await must(path, { max_versions: 2 }, operation);
+        const held = await approved(path, { custom_metadata: { n: '1' } });
+        await must(path, { custom_metadata: { n: '2' } }, operation);
         expect(await unwrap(held)).toMatchObject(CONFLICT);
       }
       expect((await send(rootToken, path, {}, 'read')).status).toBe(404);

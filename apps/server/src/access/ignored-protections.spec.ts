@@ -3,7 +3,7 @@ import type { Reply } from './test-server.fixture.ts';
 
 const server = await TestServer.start();
 afterAll(() => server.stop());
-for (const type of ['kv-v1', 'kv-v2', 'transit', 'pki', 'ssh', 'ldap', 'consul', 'database', 'azure', 'gcp'])
+for (const type of ['kv-v1', 'kv-v2', 'transit', 'pki', 'ssh', 'ldap', 'consul', 'database', 'aws', 'gcp'])
   await server.write(`sys/mounts/${type}`, { type });
 for (const type of ['userpass', 'approle', 'okta', 'gcp', 'aws', 'oidc'])
   await server.write(`sys/auth/${type}`, { type });
@@ -19,6 +19,8 @@ await server.write('pki/roles/app', { allow_any_name: true, key_type: 'ec', ttl:
 
 const READ = 'path "x" { capabilities = ["read"] }';
 const SECRET = { data: { value: 'b' } };
+const NOWHERE = 'https://127.0.0.1:1';
+const POSTGRESQL = { plugin_name: 'postgresql-database-plugin', connection_url: 'postgres://127.0.0.1:1/a' };
 const USER = 'POST auth/userpass/users/ann';
 
 function send(line: string, body?: unknown, token?: string): Promise<Reply> {
@@ -111,9 +113,25 @@ describe('a protection that would be ignored', () => {
     ['POST auth/token/roles/new', { token_max_ttl: '1h' }, 'token_max_ttl is not supported by this operation: a token'],
     ['POST auth/token/roles/new', { token_policies: 'a' }, 'use allowed_policies'],
     ['POST pki/intermediate/generate/internal', { permitted_dns_domains: 'a.test' }, 'send it to the CA that signs'],
+    // In the options that a handler parses, or without effect beside another field.
+    ['POST sys/mounts/new', { type: 'kv-v2', options: { cas_required: 'true' } }, 'cas_required is not supported'],
+    ['POST sys/mounts/kv-v2/tune', { options: { max_versions: '3' } }, 'max_versions is not supported'],
+    ['POST sys/audit/new', { type: 'file', options: { file_path: 'discard', exlude: '[]' } }, 'mean exclude?'],
+    [
+      'POST sys/policies/password/p',
+      { policy: 'length = 8 rule "charset" { charset = "ab" min_chars = 2 }' },
+      'min_chars',
+    ],
+    ['POST database/config/db', { ...POSTGRESQL, sslmode: 'verify-full' }, 'sslmode is not supported'],
+    ['POST database/config/db', { ...POSTGRESQL, allowed_role: 'a' }, 'did you mean allowed_roles?'],
+    ['POST database/config/db', { ...POSTGRESQL, tls: true }, 'tls is not supported by postgresql'],
+    ['POST aws/roles/a', { credential_type: 'iam_user', iam_groups: 'a', max_sts_ttl: '1h' }, 'supply max_sts_ttl'],
+    ['POST auth/oidc/config', { oidc_discovery_url: NOWHERE, jwks_ca_pem: certificate }, 'oidc_discovery_ca_pem'],
+    ['POST auth/oidc/config', { jwks_pairs: [{ jwks_url: NOWHERE, jwks_ca_pen: certificate }] }, 'jwks_ca_pem?'],
+    ['POST transit/encrypt/app', { associated_data: 'YQ==', batch_input: [{ plaintext: '' }] }, 'in each item'],
     // As hvac's `create_orphan(role_name=…)` sends it.
     ['POST auth/token/create-orphan', { role_name: 'limited' }, 'write to auth/token/create/ROLE'],
-  ])('stops %s with %j', async (line, body, error) => {
+  ])('stops %s (%#)', async (line, body, error) => {
     const before = await state();
     expect(await send(line, body)).toMatchObject({ status: 400, text: expect.stringContaining(error) });
     expect(await state()).toEqual(before);

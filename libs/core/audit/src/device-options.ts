@@ -1,4 +1,4 @@
-import { badRequest } from '@coffer/sdk';
+import { badRequest, field, rejectUnknownProtections } from '@coffer/sdk';
 import { parseDeviceFilter } from './device-filter.ts';
 import { checkExclusions } from './exclusions.ts';
 
@@ -54,8 +54,15 @@ export async function checkOptions(
     throw badRequest(
       'option "prefix" must be an optional @, letters, digits or . _ -, a colon and an optional space, such as "@cee: "',
     );
-  return own ? unknownOptions(Object.keys(options), [...own, ...COMMON_OPTIONS]) : [];
+  if (!own) return [];
+  const known = [...own, ...COMMON_OPTIONS];
+  rejectUnknownProtections('options', options, Object.fromEntries(known.map((name) => [name, optionField(name)])));
+  return unknownOptions(Object.keys(options), known);
 }
+
+/** `exclude` and `mode` keep secrets from the readers of a log, which their names do not show. */
+const optionField = (name: string) =>
+  field.string('An option of an audit device.', name === 'exclude' || name === 'mode' ? { protection: 'limit' } : {});
 
 function unknownOptions(names: readonly string[], known: readonly string[]): readonly string[] {
   const unknown = names.filter((name) => !known.includes(name));

@@ -1,6 +1,7 @@
 import { ConfigError, itemsOnce, parseHclOrJson } from '@coffer/config';
 import type { HclItem, HclObject, HclValue } from '@coffer/config';
-import { badRequest } from '@coffer/sdk';
+import { isTypoOf, normalizedName } from '@coffer/kernel';
+import { badRequest, protectionOf } from '@coffer/sdk';
 import type { CharsetRule, PasswordPolicy } from './password-policy.ts';
 
 /** In UTF-16 units; more is no policy that somebody wrote. */
@@ -21,30 +22,33 @@ const PRINTABLE = /^[\p{L}\p{M}\p{N}\p{P}\p{S} ]+$/u;
 /** The names of members count in any case, as Vault has it. */
 const memberName = (written: string): string => written.toLowerCase();
 
+/** Is told of a key without effect, and whether its name says that it restricts passwords. */
+type IgnoreKey = (problem: string, isRestriction: boolean) => void;
+
 /**
  * Parses a password policy in HCL or JSON: `length`, and blocks `rule "charset"` with `charset` and `min-chars`.
  *
- * @param warn hears of members that have no effect
+ * @param ignore hears of members that have no effect
  * @throws RequestError `bad-request` for one that cannot be read or met, saying where and which rule
  */
-export function parsePasswordPolicy(text: string, warn: (text: string) => void): PasswordPolicy {
+export function parsePasswordPolicy(text: string, ignore: IgnoreKey): PasswordPolicy {
   if (text.length > TEXT_LENGTH_MAX)
     throw badRequest(`invalid password policy: expected at most ${String(TEXT_LENGTH_MAX)} characters`);
   try {
-    return policyOf(parseHclOrJson(text, 'policy'), warn);
+    return policyOf(parseHclOrJson(text, 'policy'), ignore);
   } catch (error) {
     if (error instanceof ConfigError) throw badRequest(`invalid password policy: ${error.message}`);
     throw error;
   }
 }
 
-function policyOf(document: HclObject, warn: (text: string) => void): PasswordPolicy {
+function policyOf(document: HclObject, ignore: IgnoreKey): PasswordPolicy {
   const isRule = ({ key }: HclItem): boolean => key === 'rule';
   const others = { ...document, items: document.items.filter((item) => !isRule(item)) };
   let length = 0;
   for (const item of itemsOnce(others, 'policy', memberName)) {
     if (memberName(item.key) === 'length') length = wholeNumber(item);
-    else warn(`"${item.key}" has no effect in a password policy`);
+    else ignore(`"${item.key}" has no effect in a password policy`, protectionOf(item.key) !== 'none');
   }
   if (length < PASSWORD_LENGTH_MIN || length > PASSWORD_LENGTH_MAX) {
     const bounds = `${String(PASSWORD_LENGTH_MIN)} and ${String(PASSWORD_LENGTH_MAX)}`;
@@ -58,7 +62,7 @@ function policyOf(document: HclObject, warn: (text: string) => void): PasswordPo
     );
   let required = 0;
   const rules = bodies.map((body, index) => {
-    const rule = charsetRule(body, `rule ${String(index + 1)}`, warn);
+    const rule = charsetRule(body, `rule ${String(index + 1)}`, ignore);
     required += rule.minChars;
     if (required > length) {
       const found = `specified rules require at least ${String(required)} characters but ${String(length)} is specified`;
@@ -97,14 +101,15 @@ function objectsOf(value: HclValue): readonly HclObject[] {
   });
 }
 
-function charsetRule(body: HclObject, name: string, warn: (text: string) => void): CharsetRule {
+function charsetRule(body: HclObject, name: string, ignore: IgnoreKey): CharsetRule {
   let charset = '';
   let minChars = 0;
   for (const item of itemsOnce(body, 'policy', memberName)) {
     const { value, at } = item;
     const key = memberName(item.key);
     if (key === 'min-chars') minChars = wholeNumber(item);
-    else if (key !== 'charset') warn(`${name}: "${item.key}" has no effect; expected charset and min-chars`);
+    else if (key !== 'charset')
+      ignore(`${name}: "${item.key}" has no effect; expected charset and min-chars`, restricts(item.key));
     else if (value.kind === 'string') charset = value.value;
     else throw new ConfigError('policy', at, `${name}: charset: expected a string, found ${value.kind}`);
   }
@@ -113,6 +118,9 @@ function charsetRule(body: HclObject, name: string, warn: (text: string) => void
   // As in Vault, less than none is none.
   return { charset: [...new Set(charset)], minChars: Math.max(0, minChars) };
 }
+
+const restricts = (key: string): boolean =>
+  protectionOf(key) !== 'none' || isTypoOf(normalizedName(key), normalizedName('min-chars'));
 
 function wholeNumber({ key, value, at }: HclItem): number {
   if (value.kind === 'number' && Number.isSafeInteger(value.value)) return value.value;

@@ -68,8 +68,16 @@ describe('sys/policies/password', () => {
 
   it('warns of what has no effect', async () => {
     const { ask, warnings } = world();
-    await ask('update', '/p', { policy: 'length = 8\nrule "charset" {\n charset = "ab"\n min_chars = 4\n}' });
-    expect(warnings).toEqual(['rule 1: "min_chars" has no effect; expected charset and min-chars']);
+    await ask('update', '/p', { policy: 'length = 8\nrule "charset" {\n charset = "ab"\n note = 4\n}' });
+    expect(warnings).toEqual(['rule 1: "note" has no effect; expected charset and min-chars']);
+  });
+
+  it.each([
+    ['min_chars', 'length = 8 rule "charset" { charset = "ab" min_chars = 4 }'],
+    ['minchar', 'length = 8 rule "charset" { charset = "ab" minchar = 4 }'],
+    ['max_repeats', 'length = 8 max_repeats = 2 rule "charset" { charset = "ab" }'],
+  ])('rejects the restriction %s, which has no effect', async (key, policy) => {
+    await expect(world().ask('update', '/p', { policy })).rejects.toThrow(`"${key}" has no effect`);
   });
 
   it.each([

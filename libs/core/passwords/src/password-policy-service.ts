@@ -54,7 +54,10 @@ export class PasswordPolicyService {
     policy: StoredPasswordPolicy,
     warn: (text: string) => void,
   ): void {
-    parsePasswordPolicy(policy.text, warn);
+    parsePasswordPolicy(policy.text, (problem, isRestriction) => {
+      if (isRestriction) throw badRequest(`invalid password policy: ${problem}: correct or remove it`);
+      warn(problem);
+    });
     tx.put(recordKey(namespace, name), encodeJson(policy));
   }
 

@@ -40,7 +40,7 @@ export * from './fields/basic-pair.ts';
 export * from './fields/cidr.ts';
 export * from './work/fair-turns.ts';
 export * from './fields/coerce.ts';
-export { isLeftOut } from './fields/unused-input.ts';
+export { isLeftOut, unknownParameters } from './fields/unused-input.ts';
 export * from './fields/unknown-members.ts';
 export { protectionOf } from './fields/protections.ts';
 export { isBlank, isZeroValue, valueOfNull } from './fields/zero-value.ts';

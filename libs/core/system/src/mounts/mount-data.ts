@@ -1,4 +1,4 @@
-import { badRequest, coerce, field, isRawJson, unknownMembers } from '@coffer/sdk';
+import { badRequest, coerce, field, isRawJson, rejectUnknownProtections, unknownMembers } from '@coffer/sdk';
 import type { Infer } from '@coffer/sdk';
 import { isOfNamespace, runningVersion, shownType } from '@coffer/core-engine-host';
 import type { MountEntry, MountTuning, TuningChange, UserLockoutTuning } from '@coffer/core-api';
@@ -173,6 +173,20 @@ export const lockoutOptions = {
 /** Warns of members of `user_lockout_config` that `readTuning` does not know. */
 export const unknownInLockout = (sent: unknown): readonly string[] =>
   unknownMembers('user_lockout_config', sent, lockoutOptions);
+
+/**
+ * A built-in engine reads no option but `version`: its limits are in its own configuration.
+ *
+ * @param stored options that the mount already has, and that may be written back
+ * @throws RequestError `bad-request`
+ */
+export function rejectProtectionsInOptions(
+  sent: Readonly<Record<string, string>>,
+  stored?: Readonly<Record<string, string>> | null,
+): void {
+  const changed = Object.entries(sent).filter(([name, value]) => stored?.[name] !== value);
+  rejectUnknownProtections('options', Object.fromEntries(changed), ['version']);
+}
 
 function readLockout(sent: unknown): Partial<UserLockoutTuning> | undefined {
   if (typeof sent !== 'object' || sent === null || Array.isArray(sent))

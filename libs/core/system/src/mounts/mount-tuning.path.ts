@@ -5,7 +5,15 @@ import { coreContext, hasSudo, requireAccess } from '@coffer/core-authorizer';
 import { runningVersion } from '@coffer/core-engine-host';
 import { prefixOf } from '@coffer/core-router';
 import type { ManagedKeyRegistry, MountEntry, Mounts } from '@coffer/core-api';
-import { effectiveTtls, lockoutData, lockoutOptions, readTuning, tuningData, unknownInLockout } from './mount-data.ts';
+import {
+  effectiveTtls,
+  lockoutData,
+  lockoutOptions,
+  readTuning,
+  rejectProtectionsInOptions,
+  tuningData,
+  unknownInLockout,
+} from './mount-data.ts';
 import type { SystemTtl } from './mount-data.ts';
 import { checkMountVersion, shownVersion } from './plugin-version.ts';
 import { judgeTuning } from './tuning-rules.ts';
@@ -140,6 +148,7 @@ export function tunePath(
           ...(entry.external ? [] : checkMountVersion(version ?? '', running)),
           ...unknownInLockout(fields.user_lockout_config),
         ];
+        if (!entry.external) rejectProtectionsInOptions(fields.options ?? {}, entry.options);
         const tuning = readTuning({ ...fields, force_no_cache: undefined });
         // Also at `sys/mounts/auth/…/tune`, which needs none otherwise: lockout is what stops password guessing.
         if (tuning.userLockout && !hasSudo(context))

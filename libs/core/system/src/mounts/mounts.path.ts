@@ -5,7 +5,7 @@ import { hasRootToken, hasSudo } from '@coffer/core-authorizer';
 import { runningVersion } from '@coffer/core-engine-host';
 import { checkSourceId } from '@coffer/core-records';
 import type { MountEntry, PluginSource } from '@coffer/core-api';
-import { mountData, readTuning, unknownInLockout } from './mount-data.ts';
+import { mountData, readTuning, rejectProtectionsInOptions, unknownInLockout } from './mount-data.ts';
 import { mountRemoval } from './mount-removal.ts';
 import { NOUNS, findMount, servingMount, tuneFields, tunePath } from './mount-tuning.path.ts';
 import type { TuningDeps } from './mount-tuning.path.ts';
@@ -18,7 +18,7 @@ export interface MountPathDeps extends TuningDeps {
   readonly hasServingSites?: () => boolean;
 }
 
-const LOCAL_IS_COPIED = 'local has no effect: performance secondaries copy and serve this mount, too';
+const LOCAL_IS_COPIED = 'local is not supported: performance secondaries copy and serve every mount. Remove it';
 
 const mountFields = {
   path: field.name('Path to mount at.', { spelling: 'folder' }),
@@ -139,6 +139,12 @@ function mountPath(pattern: string, table: 'secret' | 'auth', deps: MountPathDep
         const config = fields.config ?? {};
         const version = String(config.plugin_version || fields.plugin_version || '');
         const warnings = [...unusedSettings(config), ...unknownInLockout(config.user_lockout_config)];
+        // An import keeps the mount as its source had it.
+        if (!fields.accessor) {
+          if (fields.local && deps.hasServingSites?.()) throw badRequest(LOCAL_IS_COPIED);
+          const isBuiltIn = deps.plugins.list(table).some(({ names }) => names.includes(type));
+          if (isBuiltIn) rejectProtectionsInOptions({ ...optionsOf(fields.config), ...fields.options });
+        }
         const tuning = readTuning(config);
         if (tuning.allowedManagedKeys) await deps.managedKeys().authorizeGrant(context, tuning.allowedManagedKeys);
         const { external } = await deps.mounts().enable({
@@ -162,7 +168,6 @@ function mountPath(pattern: string, table: 'secret' | 'auth', deps: MountPathDep
           tuning,
         });
         if (!external) warnings.unshift(...checkMountVersion(version, runningVersion(deps)));
-        if (fields.local && deps.hasServingSites?.()) return { warnings: [LOCAL_IS_COPIED, ...warnings] };
         return warnings.length === 0 || context.isLegacy?.('write-statuses') ? undefined : { warnings };
       },
     },

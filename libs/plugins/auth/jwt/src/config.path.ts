@@ -145,6 +145,13 @@ export const configPath = definePath('config', {
       const guard = await credentialGuard(context);
       const before = await configs.get(view);
       const config = configOf(sent, before, engine.mount.random.uuid(), guard);
+      if (
+        config.unusedCaPem &&
+        config.unusedCaPem !== before?.unusedCaPem &&
+        sent.oidc_discovery_url &&
+        !sent.oidc_discovery_ca_pem
+      )
+        throw badRequest('jwks_ca_pem verifies only jwks_url: send the CA in oidc_discovery_ca_pem');
       const failure = await tryConfig(engine.mount, config, sent);
       if (failure !== undefined) legacy200(warn)(failure);
       if (config.unusedCaPem) legacy200(warn)('"jwks_ca_pem" has no effect without jwks_url');

@@ -1,4 +1,4 @@
-import { badRequest, refuseLargeJson } from '@coffer/sdk';
+import { badRequest, refuseLargeJson, rejectUnknownProtections } from '@coffer/sdk';
 import type { KeySetPlace } from './config.ts';
 
 /**
@@ -25,6 +25,7 @@ function listIn(text: string): readonly unknown[] {
 function placeOf(item: unknown): KeySetPlace {
   const { jwks_url: url, jwks_ca_pem: caPem = '' } = (item ?? {}) as Readonly<Record<string, unknown>>;
   if (typeof url !== 'string' || url === '' || typeof caPem !== 'string') throw badRequest(EXPECTED);
+  rejectUnknownProtections('jwks_pairs', item as Readonly<Record<string, unknown>>, ['jwks_url', 'jwks_ca_pem']);
   return { url, caPem };
 }
 

@@ -8,6 +8,7 @@ import {
   field,
   legacy200,
   listPath,
+  rejectUnknownProtections,
   returns,
   unknownParameters,
 } from '@coffer/sdk';
@@ -273,6 +274,17 @@ function warnOfUnverifiedServer(connection: Connection, { warn }: RequestContext
   );
 }
 
+/** Before the driver connects, which would send the password without the protection. @throws RequestError */
+function rejectIgnoredProtections(connection: Connection, fields: Fields, sent: JsonObject): void {
+  rejectUnknownProtections('request body', sent, connectionFields);
+  const { unusedFields, pluginName } = driverTypeOf(connection);
+  const ignored = (['tls', 'tls_min_version', 'tls_server_name'] as const).find(
+    (name) => Boolean(fields[name]) && unusedFields.includes(name),
+  );
+  if (ignored === undefined) return;
+  throw badRequest(`${ignored} is not supported by ${pluginName}: remove it, and configure TLS with the other fields`);
+}
+
 /** Warnings of what was sent for a built-in driver, and only an external plugin could read. */
 function unusedByDrivers(fields: Fields, sent: JsonObject): readonly string[] {
   const unused = PASSED_ON.filter((name) => Boolean(fields[name as keyof Fields]));
@@ -296,6 +308,7 @@ export async function writeConnection(
   const { data, signal } = context.request;
   const external = await externalOf(database, fields, before);
   const wanted = connectionOf(fields, data, before, external);
+  if (!external && !isOffline) rejectIgnoredProtections(wanted, fields, data);
   if (before && !before.external) keepUrlPasswordHere(before, wanted, fields.connection_url);
   const guard = await credentialGuard(context);
   if (before && external) keepSecretsHere(before, wanted, data, guard);

@@ -1,4 +1,4 @@
-import { definePath, listPath, returns, schema } from '@coffer/sdk';
+import { badRequest, definePath, listPath, returns, schema } from '@coffer/sdk';
 import type { DataOf, PathDeclaration, Removal } from '@coffer/sdk';
 import { retire, writeAccount } from './account-changes.ts';
 import { accountFields, applyAccountFields } from './account-fields.ts';
@@ -61,7 +61,7 @@ const accountPath = (kind: Kind): PathDeclaration<Gcp> =>
         const before = await accounts(kind).get(context.view, sent.name);
         const wanted = applyAccountFields(kind, sent, before);
         if (sent.token_scopes?.length && wanted.scopes.length === 0)
-          context.warn('token_scopes has no effect unless secret_type is access_token');
+          throw badRequest('token_scopes limits only access tokens: remove it, or set secret_type to access_token');
         return writeAccount(gcp, context, { kind, name: sent.name, before }, wanted);
       },
     },

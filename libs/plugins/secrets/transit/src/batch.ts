@@ -76,8 +76,14 @@ export function checkContexts(items: readonly BatchItem[]): void {
     throw badRequest('context should be set either in all the request blocks or in none');
 }
 
-/** As in Vault, the items of a batch inherit no such field from the request. */
+/**
+ * As in Vault, the items of a batch inherit no such field from the request.
+ *
+ * @throws RequestError if an item would lose the associated data that binds its ciphertext
+ */
 export function warnOfFieldsBesideBatch(sent: BatchItem, warn: (text: string) => void): void {
+  if (sent.associated_data && !(sent.batch_input as readonly BatchItem[]).every((item) => item.associated_data))
+    throw badRequest('associated_data has no effect together with batch_input: set it in each item of the batch');
   for (const name of TEXTS)
     if (sent[name]) warn(`${name} has no effect together with batch_input: set it in each item of the batch`);
 }

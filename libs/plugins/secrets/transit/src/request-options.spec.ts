@@ -89,8 +89,10 @@ describe('beside batch_input', () => {
       });
   });
 
-  it('associated_data draws a warning, since the items do not inherit it', async () => {
-    await engine.update('encrypt/aes', { associated_data: HELLO, batch_input: [{ plaintext: HELLO }] });
+  it('associated_data is rejected unless each item has its own, since the items do not inherit it', async () => {
+    const encrypt = (item: object) => engine.update('encrypt/aes', { associated_data: HELLO, batch_input: [item] });
+    await expect(encrypt({ plaintext: HELLO })).rejects.toThrow('set it in each item');
+    await encrypt({ plaintext: HELLO, associated_data: HELLO });
     expect(engine.warnings).toEqual([
       expect.stringContaining('associated_data has no effect together with batch_input'),
     ]);

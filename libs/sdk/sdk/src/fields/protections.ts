@@ -29,17 +29,17 @@ const LIMIT_WORDS = wordPattern([
   // Who may use something, and from where.
   'bound|cidrs?|polic(y|ies)|(dis)?allowed|deny|denied|permitted|excluded|(allow|deny|white|black|block)list',
   // Checks and switches.
-  'require[ds]?|enforced?|restrict(ed|ions?)?|lockout|disabled|read only|seal wrap',
+  'require[ds]?|enforced?|restrict(ed|ions?)?|lockout|disabled|read only|seal wrap|tls|ssl(mode)?',
 ]);
 
 /** These make a declared field a limit. They say too little about a name that nobody declared. */
 const FIELD_LIMIT_WORDS = wordPattern([
   'lease|increment|rate|threshold|bind|audiences?|scopes?|principals|critical options|usages?|boundary|associated data',
-  'tls|starttls|ca (cert|pem)|verify|verification|ocsp|mfa|revocation statements|local',
+  'starttls|ca (cert|pem)|verify|verification|ocsp|mfa|revocation statements|local',
 ]);
 
 /** A switch with one of these words in its name permits something, so it protects when it is turned off. */
-const PERMISSION_WORDS = wordPattern(['allow(ed)?|enabled|exportable|insecure|renewable|skip']);
+const PERMISSION_WORDS = wordPattern(['allow(ed)?|enabled|exportable|insecure|renewable|skip|disable tls|tls disable']);
 
 /** Where other permissions are unsupported they are not granted, but these hold unless they are turned off. */
 const ON_UNLESS_TURNED_OFF: readonly string[] = ['enabled', 'renewable'];

@@ -9,7 +9,7 @@ import {
   unsupportedLimit,
   unsupportedSafetyOption,
 } from './ignored-parameter.ts';
-import { listed, unknownNames, unrecognizedWarning } from './unused-input.ts';
+import { listed, unknownNames } from './unused-input.ts';
 import { isBlank } from './zero-value.ts';
 
 const UNTYPED = field.any('A member whose type the handler checks.');
@@ -65,16 +65,4 @@ export function unknownMembers(
   const members = Array.isArray(sent) ? Object.fromEntries(unknown) : (sent as JsonObject);
   rejectUnknownProtections(fieldName, members, known);
   return [`Endpoint ignored these unrecognized parameters in ${fieldName}: [${listed([...unknown.keys()])}]`];
-}
-
-/**
- * For a path with `moreFields`.
- *
- * @returns the warning of undeclared parameters if one holds a value, or none
- * @throws RequestError `bad-request` if one is a protection
- */
-export function unknownParameters(data: JsonObject, fields: Fields): readonly string[] {
-  rejectUnknownProtections('request body', data, fields);
-  const unknown = unknownNames(data, fields);
-  return unknown.some((name) => !isBlank(data[name])) ? [unrecognizedWarning(unknown)] : [];
 }

@@ -41,6 +41,12 @@ export function unusedInput(input: Input, arbitrary: boolean): UnusedInput {
   return { warnings: [...warnings, ...idle], dropsInput };
 }
 
+/** For a path with `moreFields`. @returns the warning of undeclared parameters if one holds a value, or none */
+export function unknownParameters(data: JsonObject, fields: Fields): readonly string[] {
+  const unknown = unknownNames(data, fields);
+  return unknown.some((name) => !isBlank(data[name])) ? [unrecognizedWarning(unknown)] : [];
+}
+
 export const replacedWarning = (names: readonly string[]): string =>
   `Endpoint replaced the value of these parameters with the values captured from the endpoint's path: [${listed(names)}]`;
 

@@ -176,8 +176,9 @@ export interface PathTraits extends ServerTraits {
   /** Fields whose names are not declared reach the handler in `context.request.data` (KV version 1, cubbyhole). */
   readonly arbitraryFields?: boolean;
   /**
-   * Some requests have further fields, which the handler takes from `context.request.data`. It reports those that it
-   * ignores (`unknownParameters`). Unlike with `arbitraryFields`, policies know the declared fields.
+   * Some requests have further fields, which the handler takes from `context.request.data`. Of those that it
+   * ignores, it rejects the protections (`rejectUnknownProtections`), and warns of the rest (`unknownParameters`).
+   * Unlike with `arbitraryFields`, policies know the declared fields.
    */
   readonly moreFields?: boolean;
   /** Request fields that the audit log may show in clear. */

@@ -43,12 +43,11 @@ describe('max_crl_entries', () => {
     expect(await authority.listed()).toHaveLength(2102);
   });
 
-  it('reads as the default from a record without it, and ignores what is no limit', async () => {
+  it('reads as the default from a record without it, and rejects what is no limit', async () => {
     await authority.engine.mount.transact((view) => crlConfig.put(view, USUAL_CRL_CONFIG));
     expect((await authority.engine.read('config/crl'))?.data).toMatchObject({ max_crl_entries: 100_000 });
     expect(await authority.ask('config/crl', { max_crl_entries: 0 })).toMatchObject({ max_crl_entries: 100_000 });
-    expect(await authority.ask('config/crl', { max_crl_entries: -2 })).toMatchObject({ max_crl_entries: 100_000 });
-    expect(String(authority.engine.warnings)).toContain('max_crl_entries has no effect');
+    await expect(authority.ask('config/crl', { max_crl_entries: -2 })).rejects.toThrow('max_crl_entries: expected');
   });
 });
 
