@@ -825,6 +825,7 @@ tasks:
   security/fips: { tier: rotating, seconds: 28, needs: [debootstrap, micromamba, openssl, root] }
   security/fuzz: { tier: rotating, seconds: 26 }
   security/handshakes: { tier: rotating, seconds: 4, needs: [openssl] }
+  security/ignored-protections: { tier: rotating, seconds: 25, needs: [releases] }
   security/input-sweep: { tier: core, seconds: 55, needs: [netns, releases], run: e2e/security/input-sweep/run.mjs }
   security/joining: { tier: rotating, seconds: 22 }
   security/judged-again: { tier: rotating, seconds: 13 }

@@ -49,14 +49,20 @@ const responding = (response: Response) =>
 
 it('reports the unused input of a delete, and keeps status 204', async () => {
   const operation = { summary: 'Do nothing', handler: (): undefined => undefined };
-  const fields = { cas: field.int('Version.') };
+  const fields = { size: field.int('Size.') };
   const { ask } = mounted({
     paths: [definePath('a', { fields, help: { synopsis: 'A.' }, update: operation, delete: operation })],
   });
-  const { data, response } = await ask('delete', 'a', { cas: '1' });
+  const { data, response } = await ask('delete', 'a', { size: '1' });
   expect(data?.http_status_code).toBe(204);
-  expect(JSON.stringify(response?.headers)).toMatch(/x-coffer-warning.*\[cas\]/i);
+  expect(JSON.stringify(response?.headers)).toMatch(/x-coffer-warning.*\[size\]/i);
   expect((await ask('delete', 'a')).response).toBeUndefined();
+});
+
+it('rejects a misspelt limit before the handler runs', async () => {
+  const { ask, host } = mounted({ paths: [{ ...responding({}), fields: { max_ttl: field.duration('Limit.') } }] });
+  const { error } = await ask('update', 'a', { max_tll: '1h' });
+  expect([error?.message, host.entries.size]).toEqual([expect.stringContaining('did you mean max_ttl?'), 0]);
 });
 
 describe('transactions of a plugin', () => {

@@ -1,0 +1,52 @@
+/** A standby lets no request through whose protection would be ignored, whichever release the active node runs. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Cluster } from '../harness/cluster.mjs';
+import { eventually } from '../harness/program.mjs';
+import { RELEASE_TIMING, releaseOf, serverCommandOf } from '../releases/releases.mjs';
+
+/** The last release that only warned on Vault's routes. */
+const LENIENT_RELEASE = releaseOf('62e2d1faf');
+const UNSAFE = [
+  ['POST', 'auth/token/create?policies=default&ttl=1m', {}, /policies must be sent in/],
+  ['POST', 'auth/token/create', { policy: 'default' }, /did you mean policies/],
+  ['POST', 'auth/token/create-orphan', { role_name: 'app' }, /role_name.* is not supported/],
+  ['POST', 'auth/userpass/users/ann', { password: 'p', token_bound_cidr: '10.0.0.0/8' }, /token_bound_cidrs/],
+  ['DELETE', 'kv/metadata/app?dry_run=true', undefined, /dry_run is not supported/],
+  ['DELETE', 'kv/metadata/app', { dry_run: true }, /dry_run is not supported/],
+];
+
+async function assertRejectedBy(cluster, standby) {
+  for (const [method, path, body, error] of UNSAFE) {
+    const response = await cluster.request(standby, method, path, body);
+    assert.equal(response.status, 400, `${method} ${path}`);
+    assert.match(response.body.errors[0], error);
+  }
+  await cluster.must('GET', 'kv/data/app');
+  assert.equal((await cluster.must('LIST', 'auth/token/accessors')).data.keys.length, 1);
+  // As Terraform writes a secret.
+  const accepted = await cluster.request(standby, 'POST', 'kv/data/app?ticket=1', { data: {}, options: {}, cas: 0 });
+  assert.equal(accepted.status, 200);
+}
+
+test('through a standby, during and after an upgrade', async (t) => {
+  const command = await serverCommandOf(LENIENT_RELEASE);
+  const cluster = await Cluster.start({ nodes: 3, command, ...RELEASE_TIMING });
+  t.after(() => cluster.stop());
+  await cluster.must('POST', 'sys/auth/userpass', { type: 'userpass' });
+  await cluster.must('POST', 'sys/mounts/kv', { type: 'kv-v2' });
+  await cluster.must('POST', 'kv/data/app', { data: { a: 'b' } });
+
+  const active = await cluster.active();
+  const [first, second] = await cluster.standbys();
+  await cluster.upgrade(first);
+  assert.equal(await cluster.active(), active);
+  await assertRejectedBy(cluster, first);
+
+  for (const node of [second, active]) await cluster.upgrade(node);
+  await eventually(
+    'the data format rises',
+    async () => (await cluster.must('GET', 'sys/upgrade/status')).data.finalized,
+  );
+  for (const standby of await cluster.standbys()) await assertRejectedBy(cluster, standby);
+});
