@@ -132,7 +132,7 @@ describe('events', () => {
     const token = await tokenFor(rules('kv/data/mine/*', 'kv-v2/data-*'));
     const { next } = await subscribe('kv*', {}, token);
     for (const path of ['data/others', 'metadata/mine/a', 'data/mine/a'])
-      await write(`kv/${path}`, { data: {}, max_versions: 3 });
+      await write(`kv/${path}`, path.startsWith('data') ? { data: {} } : { max_versions: 3 });
     expect((await next?.())?.event.metadata.path).toBe('kv/data/mine/a');
     await write('sys/policies/acl/listener', { policy: rules('kv/data/others', '*') });
     for (const path of ['data/mine/a', 'data/others']) await write(`kv/${path}`, { data: {} });

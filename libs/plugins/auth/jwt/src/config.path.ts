@@ -1,4 +1,13 @@
-import { credentialGuard, definePath, field, legacy200, returns, schema, warnOfResetLimits } from '@coffer/sdk';
+import {
+  badRequest,
+  credentialGuard,
+  definePath,
+  field,
+  legacy200,
+  returns,
+  schema,
+  warnOfResetLimits,
+} from '@coffer/sdk';
 import type { CredentialGuard, FieldValues } from '@coffer/sdk';
 import { KEYS_MAX, isSigningAlgorithm } from '@coffer/jwt-keys';
 import { tryConfig } from './check-config.ts';

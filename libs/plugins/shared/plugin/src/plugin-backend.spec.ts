@@ -61,8 +61,8 @@ it('reports the unused input of a delete, and keeps status 204', async () => {
 
 it('rejects a misspelt limit before the handler runs', async () => {
   const { ask, host } = mounted({ paths: [{ ...responding({}), fields: { max_ttl: field.duration('Limit.') } }] });
-  const { error } = await ask('update', 'a', { max_tll: '1h' });
-  expect([error?.message, host.entries.size]).toEqual([expect.stringContaining('did you mean max_ttl?'), 0]);
+  const { data } = await ask('update', 'a', { max_tll: '1h' });
+  expect([data?.error, host.stored.size]).toEqual([expect.stringContaining('did you mean max_ttl?'), 0]);
 });
 
 describe('transactions of a plugin', () => {
