@@ -18,14 +18,15 @@ const UNSAFE = [
 
 async function assertRejectedBy(cluster, standby) {
   for (const [method, path, body, error] of UNSAFE) {
-    const response = await cluster.request(standby, method, path, body);
+    const response = await cluster.request(standby, method, path, { body });
     assert.equal(response.status, 400, `${method} ${path}`);
     assert.match(response.body.errors[0], error);
   }
   await cluster.must('GET', 'kv/data/app');
   assert.equal((await cluster.must('LIST', 'auth/token/accessors')).data.keys.length, 1);
   // As Terraform writes a secret.
-  const accepted = await cluster.request(standby, 'POST', 'kv/data/app?ticket=1', { data: {}, options: {}, cas: 0 });
+  const body = { data: {}, options: {}, cas: 0 };
+  const accepted = await cluster.request(standby, 'POST', 'kv/data/app?ticket=1', { body });
   assert.equal(accepted.status, 200);
 }
 

@@ -466,7 +466,7 @@ tasks:
   in-process/sync/sites: { tier: rotating, seconds: 35, cores: 0.5 }
 
   access/model: { tier: core, seconds: 100, run: e2e/access/run.mjs --seeds=100 --seed=101 }
-  conditions/configuration: { tier: rotating, seconds: 40, needs: [releases] }
+  conditions/configuration: { tier: rotating, seconds: 30, needs: [releases] }
   conditions/restart: { tier: rotating, seconds: 25, needs: [openssl] }
   conditions/silent-nodes: { tier: rotating, seconds: 50, needs: [releases] }
   access/vault: { tier: rotating, seconds: 20, needs: [netns, releases, vault], run: e2e/access/vault.mjs --seed=1 }

@@ -74,7 +74,7 @@ const hasEffects = ({ operation, declared }: RoutedRequest): boolean =>
   operation === 'delete' || isBodyOperation(operation) || declared.runs === 'active';
 
 const isUsed = ({ path, operation }: RoutedRequest, field: Field<unknown>): boolean =>
-  field.noEffect === undefined && usesField(path, operation, field);
+  (field.noEffect ?? field.rejected) === undefined && usesField(path, operation, field);
 
 function unreadBody(request: RoutedRequest): string | undefined {
   const unparsed = request.ignored?.unparsed;
