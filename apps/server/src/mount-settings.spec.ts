@@ -79,9 +79,9 @@ describe('the plugin version of a mount', () => {
 
 describe('settings of a mount that have no effect', () => {
   it('draw a warning unless they are empty', async () => {
-    const config = { allowed_managed_keys: ['a'], max_ttl: '1h', identity_token_key: '', force_no_cache: true };
+    const config = { allowed_managed_keys: ['a'], colour: 'red', identity_token_key: '', force_no_cache: true };
     expect((await mount('idle', { config })).body.warnings).toEqual([
-      'config: these settings have no effect: [max_ttl]',
+      'config: these settings have no effect: [colour]',
     ]);
   });
 });

@@ -129,8 +129,13 @@ describe('server -test', () => {
   });
 
   it('names a setting that nobody knows', async () => {
-    expect(await runTest({ configPaths: [configured('good.pem', 'good.key', 'tls_mni_version = "tls12"')] })).toBe(0);
-    expect(said).toContain('"tls_mni_version" is unknown and ignored');
+    expect(await runTest({ configPaths: [configured('good.pem', 'good.key', 'colour = "red"')] })).toBe(0);
+    expect(said).toContain('"colour" is unknown and ignored');
+  });
+
+  it('fails for a misspelt protection', async () => {
+    expect(await runTest({ configPaths: [configured('good.pem', 'good.key', 'tls_mni_version = "tls12"')] })).toBe(1);
+    expect(said).toContain('the protection "tls_mni_version" takes no effect');
   });
 });
 

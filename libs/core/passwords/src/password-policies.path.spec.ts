@@ -77,7 +77,10 @@ describe('sys/policies/password', () => {
     ['minchar', 'length = 8 rule "charset" { charset = "ab" minchar = 4 }'],
     ['max_repeats', 'length = 8 max_repeats = 2 rule "charset" { charset = "ab" }'],
   ])('rejects the restriction %s, which has no effect', async (key, policy) => {
-    await expect(world().ask('update', '/p', { policy })).rejects.toThrow(`"${key}" has no effect`);
+    expect(await world().ask('update', '/p', { policy })).toEqual([
+      400,
+      expect.stringContaining(`"${key}" has no effect`),
+    ]);
   });
 
   it.each([

@@ -62,7 +62,9 @@ it('reports the unused input of a delete, and keeps status 204', async () => {
 it('rejects a misspelt limit before the handler runs', async () => {
   const { ask, host } = mounted({ paths: [{ ...responding({}), fields: { max_ttl: field.duration('Limit.') } }] });
   const { data } = await ask('update', 'a', { max_tll: '1h' });
-  expect([data?.error, host.stored.size]).toEqual([expect.stringContaining('did you mean max_ttl?'), 0]);
+  expect([data?.error, host.stored.has('a')]).toEqual([expect.stringContaining('did you mean max_ttl?'), false]);
+  await ask('update', 'a', { max_ttl: '1h' });
+  expect(host.stored.has('a')).toBe(true);
 });
 
 describe('transactions of a plugin', () => {
