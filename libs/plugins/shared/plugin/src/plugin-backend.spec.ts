@@ -60,11 +60,14 @@ it('reports the unused input of a delete, and keeps status 204', async () => {
 });
 
 it('rejects a misspelt limit before the handler runs', async () => {
-  const { ask, host } = mounted({ paths: [{ ...responding({}), fields: { max_ttl: field.duration('Limit.') } }] });
+  let runs = 0;
+  const update = { summary: 'Count', handler: (): undefined => void runs++ };
+  const fields = { max_ttl: field.duration('Limit.') };
+  const { ask } = mounted({ paths: [definePath('a', { fields, help: { synopsis: 'A.' }, update })] });
   const { data } = await ask('update', 'a', { max_tll: '1h' });
-  expect([data?.error, host.stored.has('a')]).toEqual([expect.stringContaining('did you mean max_ttl?'), false]);
+  expect([data?.error, runs]).toEqual([expect.stringContaining('did you mean max_ttl?'), 0]);
   await ask('update', 'a', { max_ttl: '1h' });
-  expect(host.stored.has('a')).toBe(true);
+  expect(runs).toBe(1);
 });
 
 describe('transactions of a plugin', () => {
