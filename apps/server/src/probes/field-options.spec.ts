@@ -31,6 +31,8 @@ const fields = {
   written: field.string('Has no case, and is shown as sent.', { spelling: 'folded', asWritten: true }),
   file: field.string('Is a JSON object.', { jsonText: true }),
   few: field.strings('Has few items.', { itemsMax: 2 }),
+  until: field.time('May be empty.', { clearable: true }),
+  since: field.time('May not be empty.'),
   shown: field.string('Has a label.', { display: { name: 'A label', group: 'A group' } }),
 };
 
@@ -183,6 +185,10 @@ const PROBES: Readonly<Record<keyof FieldOptions<unknown>, () => Promise<void>>>
   async itemsMax() {
     expect(await write({ few: ['a', 'b'] })).toMatchObject({ few: ['a', 'b'] });
     expect((await node.ask('POST', 'probe/fields', { few: ['a', 'b', 'c'] })).status).toBe(400);
+  },
+  async clearable() {
+    expect(await write({ until: '' })).toMatchObject({ until: 0 });
+    expect((await node.ask('POST', 'probe/fields', { since: '' })).status).toBe(400);
   },
   async spelling() {
     expect(await write({ folded: 'ANN', plain: 'ANN' })).toMatchObject({ folded: 'ann', plain: 'ANN' });

@@ -1,7 +1,6 @@
 import { withEndSlash } from '@coffer/kernel';
 import {
   badRequest,
-  coerce,
   definePath,
   field,
   foldName,
@@ -41,7 +40,7 @@ const policyFields = {
   allow_slashes_in_identity_templates: field.bool('Allow slashes in the values of template parameters.'),
   allow_wildcards_in_identity_templates: field.bool('Allow wildcards in the values of template parameters.'),
   ttl: field.duration('Time until the policy expires. 0: never.', { newerName: 'expiration', opaque: true }),
-  expiration: field.string('Time at which the policy expires, in RFC 3339 or Unix seconds. Empty: never.'),
+  expiration: field.time('Time at which the policy expires. Empty: never.', { clearable: true }),
   detailed: field.bool('Not needed: a read always returns the version and the settings.', {
     inQuery: true,
     usedBy: ['read'],
@@ -159,9 +158,9 @@ const removal = (namespace: NamespaceRef, name: string): CoreRemoval => ({
 
 type SentSettings = Omit<FieldValues<typeof policyFields>, 'name' | 'policy' | 'rules' | 'detailed'>;
 
-/** Returns 0 for never, and undefined if the request sets no expiration. @throws RequestError `bad-request` */
+/** Returns 0 for never, and undefined if the request sets no expiration. */
 function expiresMsOf({ expiration, ttl }: SentSettings, nowMs: number): number | undefined {
-  if (expiration) return Number(coerce('expiration', field.time('The expiration.'), expiration));
+  if (expiration) return expiration;
   if (ttl) return nowMs + ttl * 1000;
   return expiration === undefined && ttl === undefined ? undefined : 0;
 }

@@ -70,7 +70,7 @@ export async function reviewFields(
   const readRoute = deps.router.route(namespace, read.path);
   const stored = reader && readRoute && (await inspector?.read(transaction, readRoute, namespace, reader.decision));
   if (stored) await recordRead(deps, read, route, context);
-  const limits = operation === 'update' ? (route.path?.operations.update?.resetsLimits ?? []) : [];
+  const limits = operation === 'update' ? (review?.resets ?? route.path?.operations.update?.resetsLimits ?? []) : [];
   const sent = Object.entries(route.path?.fields ?? {})
     .filter(([name, { aliases = [] }]) => [name, ...aliases].some((one) => Object.hasOwn(held.data, one)))
     .flatMap(([name, { newerName }]) => [name, newerName]);

@@ -176,7 +176,7 @@ function typedValue(name: string, declared: Field<unknown>, sent: unknown): unkn
     case 'key-values':
       return asKeyValues(name, value, itemsMaxOf(declared));
     case 'time':
-      return asTime(name, value);
+      return value === '' && declared.clearable ? 0 : asTime(name, value);
     case 'any':
       return sent;
   }

@@ -112,6 +112,8 @@ export interface FieldOptions<D> {
   readonly jsonText?: boolean;
   /** How many texts a list may have; 10,000 if left out. */
   readonly itemsMax?: number;
+  /** Of a time: an empty text stands for 0, which is no time. Otherwise it is rejected. */
+  readonly clearable?: boolean;
   /** Groups of values that do the same: who denies one denies the others. Who allows one allows no other. */
   readonly sameValues?: readonly (readonly unknown[])[];
   /**

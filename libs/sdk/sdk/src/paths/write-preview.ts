@@ -35,6 +35,8 @@ export type Previewer<V> = (fields: V, request: Pick<Request, 'operation' | 'dat
 export interface WriteReview {
   /** A `read` of it returns the stored object. */
   readonly readPath: string;
+  /** Limits that the write resets if it omits them. Default: `resetsLimits` of the operation. */
+  readonly resets?: readonly string[] | undefined;
   /** For a write to an ACL policy. */
   readonly policy?: {
     readonly name: string;
