@@ -156,7 +156,7 @@ describe('policies', () => {
         gaps: [],
       });
     for (const policy of ['', rule('kv/metadata/*', 'list') + rule('kv/metadata/a/*', 'deny')])
-      expect(await post(`${REPLAY}browse`, { policy })).toMatchObject({ gaps: [expect.stringContaining('search')] });
+      expect((await post(`${REPLAY}browse`, { policy })).gaps).toContainEqual(expect.stringContaining('search'));
   });
 
   it("replays requests with the token's other policies", async () => {

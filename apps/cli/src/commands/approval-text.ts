@@ -102,7 +102,7 @@ export function reviewText(review: Review, withValues: boolean): string {
     Sends: !changes && review.fields.join(', '),
   };
   const rows = Object.entries(facts).flatMap(([name, value]) => (value ? [[name, visibleLine(value)]] : []));
-  // What was sent for a token's terms may not be what it gets.
+  // A token's real terms take the place of those that the request sent.
   const parameters = (review.field_changes ?? []).filter(({ field }) => !Object.hasOwn(review.token ?? {}, field));
   const fields = parameters.map(({ field, from, to }) => [displayKey(field), cell(from), cell(to)]);
   const head = [

@@ -1,4 +1,4 @@
-/* Whatever a token creates can do no more than the token, unless a token role or `sudo` delegates it. */
+/* A created token can do no more than its creator, unless a token role or `sudo` delegates it. */
 import { jest } from '@jest/globals';
 import { systemClock } from '@coffer/kernel';
 import { SeededRandom } from '@coffer/testing';

@@ -1,6 +1,6 @@
 /*
- * The policies that `coffer project` generates only add access. A project's owners choose who holds them, so their rules,
- * which are more specific than most, must not take the place of what an administrator has written.
+ * The policies that `coffer project` generates only add access. A project's owners choose who holds them, so their
+ * rules, which are more specific than most, must not take the place of what an administrator has written.
  */
 import type { Access, Acl, Decision, StoredPolicy } from '@coffer/core-api';
 import { isGrant } from '@coffer/core-authorizer';

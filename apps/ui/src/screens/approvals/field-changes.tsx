@@ -35,7 +35,7 @@ const textBefore = ({ diff }: Policy): string =>
 /** What a request would change in anything but a KV secret. */
 export function FieldChanges({ review }: { readonly review: Review }): ReactElement {
   const { policy } = review;
-  // What was sent for a token's terms may not be what it gets.
+  // A token's real terms take the place of those that the request sent.
   const fields = (review.field_changes ?? []).filter(({ field }) => !Object.hasOwn(review.token ?? {}, field));
   const rows = fields.map(({ field, ...values }) => ({ key: field, ...values }));
   const isHere = trimNamespace(review.namespace_path) === namespace();

@@ -36,7 +36,7 @@ export function targetAt(router: Router, { namespace, path: written }: Located):
   return { namespace, path, pattern: namespace.path + written, capabilities: REVIEWED.filter(isServed) };
 }
 
-/** The API paths of a secret, or of a folder if the name is empty or ends with a slash. The one with values is first. */
+/** The API paths of a secret, or of a folder if the name is empty or ends with a slash. The values come first. */
 function targetsInStore(router: Router, { namespace }: Located, mount: LiveMount, name: string): Targets {
   const at = (path: string): Target => targetAt(router, { namespace, path });
   const secret = isFolder(name) ? `${name}*` : name;

@@ -13,7 +13,7 @@ import {
   sameTokenTypes,
 } from '@coffer/sdk';
 import type { FieldValues, PathDeclaration, RequestContext, ResponseWith, TokenPreview } from '@coffer/sdk';
-import { coreContext, hasSudo, isGrant, sudoDecision } from '@coffer/core-authorizer';
+import { coreContext, hasCapability, sudoDecision } from '@coffer/core-authorizer';
 import { decideTtl } from '@coffer/core-engine-host';
 import type { NewToken, TokenEntry } from '@coffer/core-api';
 import { isDelegated, withCreators } from '../creators.ts';
@@ -321,9 +321,8 @@ function maxTtlOf(token: NewToken, { role, context }: RoutedRequest, periodSecon
 /** See `PathSpec.previewToken`. */
 async function preview(deps: TokenEngineDeps, asked: RoutedRequest): Promise<TokenPreview> {
   const { context, role } = asked;
-  const { decision } = coreContext(context);
-  // The decision still waits for its approvals, and a preview runs as a read.
-  const sudo = (decision && isGrant(decision) && decision.sudo) || hasSudo({ ...context, operation: 'update' });
+  // The request still waits for its approvals, so a conditional grant counts.
+  const sudo = hasCapability(coreContext(context).principal, { ...context.request, operation: 'update', sudo: true });
   const token = await newToken(deps, { ...asked, parent: await parentOf(deps, context), sudo });
   // Renewals take the period from the role, if there is one.
   const periodSeconds = token.renewable ? (role?.parameters ?? token).periodSeconds : 0;
