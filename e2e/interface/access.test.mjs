@@ -140,7 +140,8 @@ describe('access review', () => {
     await open('secret/secret/shop/prod');
     await press('Access');
     await rows('Clients', 'approle/ci').waitFor();
-    await rows('Related paths', 'secret/destroy/shop/prod').waitFor();
+    await rows('Secrets below it', 'secret/data/shop/prod/*').waitFor();
+    await rows('Related paths', 'secret/destroy/shop/prod').first().waitFor();
     await page.goto(`${url}/ui/secret/secret/data/shop/prod#access`);
     await rows('Clients', 'token/root').waitFor();
     assert.equal(await rows('Clients', 'approle/ci').count(), 0, 'a secret in a folder "data" is another secret');
