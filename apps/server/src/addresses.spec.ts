@@ -1,5 +1,6 @@
 /* Spellings of an address on a whole node. libs/core/identity/src/addresses.spec.ts has the rules of matching. */
 import { generateKeyPairSync, randomUUID, sign } from 'node:crypto';
+import { eventually } from '@coffer/testing';
 import { askedNode } from './asked-node.fixture.ts';
 import type { Data } from './whole-node.fixture.ts';
 
@@ -80,6 +81,19 @@ it('blocks the tokens of a duplicate while the other entity is disabled', async 
     await done(`identity/entity/id/${id}`, { disabled });
     expect(await isValid(token)).toBe(!disabled);
   }
+});
+
+it('revokes the leases of a duplicate when the other entity is disabled', async () => {
+  await done('sys/mounts/ssh', { type: 'ssh' });
+  await done('ssh/roles/otp', { key_type: 'otp', default_user: 'app', cidr_list: '192.0.2.0/24' });
+  await done('sys/policies/acl/otp', { policy: 'path "ssh/creds/otp" { capabilities = ["update"] }' });
+  const id = await imported('pat@example.com');
+  await done(`identity/entity/id/${await imported('Pat@example.com')}`, { policies: ['otp'] });
+  await ask('update', 'ssh/creds/otp', { ip: '192.0.2.1' }, await tokenOf('Pat@example.com'));
+  const hasLease = async (): Promise<boolean> => (await ask('list', 'sys/leases/lookup/ssh/creds/otp/')).status === 200;
+  expect(await hasLease()).toBe(true);
+  await done(`identity/entity/id/${id}`, { disabled: true });
+  await eventually('the revocation', async () => !(await hasLease()));
 });
 
 it('names duplicates in a review, and removes them all', async () => {

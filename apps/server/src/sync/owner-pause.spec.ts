@@ -48,6 +48,7 @@ describe('a destination', () => {
     ['a removal', () => world.must('sys/access/remove', { name: owner.id, dry_run: false })],
     ['a disabled entity', () => setDisabled(owner, true)],
     ['a deleted entity', () => world.must(`identity/entity/id/${owner.id}`, {}, 'delete')],
+    ['a deleted user', () => world.must(`auth/userpass/users/${owner.name}`, {}, 'delete')],
   ])('gets no new value after %s, until it is taken over', async (_, leave) => {
     await leave();
     expect(await pausedReason()).toEqual(PAUSED);

@@ -38,6 +38,8 @@ export interface GrantRequest {
   /** The handler's fields. */
   readonly values: JsonObject;
   readonly isDeletion: boolean;
+  /** See `SubrequestTarget.keepsAlias`. */
+  readonly keepsAlias?: boolean | undefined;
 }
 
 /** Finds clients by the names that operators use. */

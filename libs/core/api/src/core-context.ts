@@ -34,6 +34,8 @@ export interface SubrequestTarget extends Located {
    * again, and the policies count that it had when that request began.
    */
   readonly outlivesToken?: boolean;
+  /** For the deletion of a user: their alias stays, so that an unfinished removal still finds the person by name. */
+  readonly keepsAlias?: boolean;
 }
 
 /** Reads at other routes for a review, as the caller and without effects. The handler must authorize what it shows. */

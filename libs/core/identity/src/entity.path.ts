@@ -86,7 +86,8 @@ async function save(
   const scim = before?.scim && { scim: scimMarkAfter(before, before.scim, sent.disabled) };
   await putEntity(transactionOf(context), { ...entity, ...scim }, before);
   if (!before) return { data: { aliases: null, id: entity.id, name: entity.name } };
-  if (entity.disabled && !before.disabled) deps.service().revokeLeases(transactionOf(context), entity);
+  if (entity.disabled && !before.disabled)
+    await deps.service().revokeLeasesWithDuplicates(transactionOf(context), entity);
   if (context.isLegacy?.('write-statuses')) return undefined;
   // hvac reads the id from a 200. After a write by name Terraform would take it for that of a new entity.
   return sent.id === entity.id ? { data: { id: entity.id } } : { status: 200 };

@@ -402,6 +402,11 @@ export class IdentityService implements Identity {
     this.#deps.tokens().withdrawals.withdrawEntity(tx, entity.namespaceId, idsOfEntity(entity));
   }
 
+  /** Call it in the transaction that disables an entity, which blocks its duplicates too. */
+  async revokeLeasesWithDuplicates(tx: Transaction, entity: StoredEntity): Promise<void> {
+    for (const each of [entity, ...(await this.duplicates(tx, entity))]) this.revokeLeases(tx, each);
+  }
+
   async policiesOf(entityId: string, namespace: NamespaceRef, tx?: Transaction): Promise<readonly string[]> {
     const entity = await (tx ? entityOfToken(tx, entityId) : this.#entity(entityId));
     if (!entity || entity.disabled || entity.namespaceId !== namespace.id) return [];

@@ -218,9 +218,10 @@ function subrequestOf({ request, verifiedMfa, token, principal, held }: CallerRu
     run.outlivesToken = true;
     return Promise.resolve(undefined);
   };
-  return async ({ namespace, path, operation = 'update', outlivesToken }, data) => {
+  return async ({ namespace, path, operation = 'update', outlivesToken, keepsAlias }, data) => {
     const own = { namespace, path, data, operation, wrapTtlSeconds: undefined, slot: undefined } as const;
     const run = newRun({ ...request, ...own, ignored: undefined }, context.clock.nowMs(), { verifiedMfa });
+    if (keepsAlias) run.keepsAlias = true;
     const passage = await settle(run, serveAdmitted(run, context, outlivesToken ? keepCaller : identifyAgain));
     if (passage.kind === 'failure' || passage.kind === 'failed')
       throw passage.error instanceof AssertionFailure ? passage.error : classify(passage.error);

@@ -67,6 +67,8 @@ export interface Run {
   isCommitted?: true;
   /** The MFA methods that it has passed. Shared with its subrequests, since a passcode is accepted once. */
   readonly verifiedMfa: RequiredMfa[];
+  /** See `SubrequestTarget.keepsAlias`. */
+  keepsAlias?: true;
 }
 
 /** After `locate`. A mount, path or operation that does not exist is reported only to an authorized caller. */

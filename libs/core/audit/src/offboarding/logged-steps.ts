@@ -30,7 +30,7 @@ function* secretSteps({ secrets, static_roles: roles }: Findings): Generator<Ste
     for (const { namespace, path, status, read_time: time, remedy, synced_copies: copies = [] } of rows) {
       if (['replaced', 'dismissed', 'rotated'].includes(status)) continue;
       const notes = [`last read ${time}`, ...copies.map(({ destination }) => `synced to ${destination}`)];
-      if (remedy) notes.push('they set up a destination that receives its new values');
+      if (remedy) notes.push('they set up its sync: check where that sends before you replace it');
       yield { list: 'secrets', type, namespace: { path: namespace }, name: path, detail: notes.join('; ') };
     }
 }

@@ -35,7 +35,8 @@ function userSteps({ router }: Deps, { entities, namespace, grants }: Person): r
   const stored = grants.filter(({ grant }) => grant.type === 'user' && grant.hasCredentials);
   const steps = stored.map(({ mount, grant }): Step => {
     const path = prefixOf(mount) + grant.path;
-    return { list: 'access', type: 'user', namespace, name: path, request: { namespace, path, operation: 'delete' } };
+    const request = { namespace, path, operation: 'delete', keepsAlias: true } as const;
+    return { list: 'access', type: 'user', namespace, name: path, request };
   });
   for (const alias of entities.flatMap(({ aliases }) => aliases)) {
     const mount = router.byAccessor(alias.mountAccessor);

@@ -59,17 +59,23 @@ export function aliasDeletedWith({ type, hasCredentials, alias }: LoginGrant): s
 /** Deleting a group's mapping or a configuration only takes policies away, which renewals notice. */
 export const endsTokens = ({ type }: GrantName): boolean => type === 'user' || type === 'role';
 
-async function withdraw(deps: ClientsDeps, tx: Transaction, mount: LiveMount, grant: LoginGrant): Promise<void> {
+async function withdraw(
+  deps: ClientsDeps,
+  tx: Transaction,
+  mount: LiveMount,
+  grant: LoginGrant,
+  keepsAlias = false,
+): Promise<void> {
   if (!endsTokens(grant)) return;
   await deps.tokens().withdrawals.withdrawGrant(tx, mount, grant);
   const aliasName = aliasDeletedWith(grant);
-  if (aliasName !== undefined) await deleteAlias(tx, mount, aliasName);
+  if (aliasName !== undefined && !keepsAlias) await deleteAlias(tx, mount, aliasName);
 }
 
 /** See `Clients.watch`. */
 export async function watchGrant(
   deps: ClientsDeps,
-  ...[tx, { caller, route, values, isDeletion }]: Parameters<Clients['watch']>
+  ...[tx, { caller, route, values, isDeletion, keepsAlias }]: Parameters<Clients['watch']>
 ): ReturnType<Clients['watch']> {
   const { mount } = route;
   const before = await readGrant(tx, route, values);
@@ -81,7 +87,7 @@ export async function watchGrant(
       return [];
     }
     const after = await grantAt(tx, route, values);
-    if (before && !after) await withdraw(deps, tx, mount, before);
+    if (before && !after) await withdraw(deps, tx, mount, before, keepsAlias);
     if (before && after && (await isNarrower(mount, after, before))) await withdrawals.markNarrowed(tx, mount, after);
     return after ? grantWarnings(deps, { caller, route, values }, after, before === undefined) : [];
   };

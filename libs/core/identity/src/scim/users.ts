@@ -100,14 +100,17 @@ export async function saveUser(
   const ended = ends ? [before.name, userName] : [];
   const logins = ended.map((name) => ({ mountAccessor, name: deps.service().spelled(mountAccessor, name) }));
   recordFormerLogins(tx, start, entity, logins);
-  if (entity.disabled && known?.disabled === false) deps.service().revokeLeases(tx, entity);
+  if (entity.disabled && known?.disabled === false) await deps.service().revokeLeasesWithDuplicates(tx, entity);
   return entity;
 }
 
 /** Deletes a user at the directory's request. The person's duplicates are disabled, since logins would still reach them. */
 export async function deleteUser({ service }: IdentityPathDeps, tx: Transaction, user: StoredEntity): Promise<void> {
-  for (const duplicate of await service().duplicates(tx, user))
-    if (!duplicate.scim && !duplicate.disabled) await putEntity(tx, { ...duplicate, disabled: true }, duplicate);
+  for (const duplicate of await service().duplicates(tx, user)) {
+    if (duplicate.scim || duplicate.disabled) continue;
+    await putEntity(tx, { ...duplicate, disabled: true }, duplicate);
+    service().revokeLeases(tx, duplicate);
+  }
   if (!isDisabledByOperator(user)) recordDeletedUser(tx, user);
   await service().removeUser(tx, user);
 }

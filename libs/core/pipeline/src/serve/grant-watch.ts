@@ -17,7 +17,7 @@ export function mayChangeGrant({ route, declared, request, path }: ServingRun): 
 
 /** See `Clients.watch`. */
 export function watchGrant(run: ServingRun, tx: Transaction): ReturnType<Clients['watch']> {
-  const { route, fields, request, services } = run;
+  const { route, fields, request, services, keepsAlias } = run;
   const isDeletion = request.operation === 'delete';
-  return services.clients.watch(tx, { caller: callerOf(run), route, values: fields, isDeletion });
+  return services.clients.watch(tx, { caller: callerOf(run), route, values: fields, isDeletion, keepsAlias });
 }
