@@ -1,6 +1,6 @@
 import { UUID, withEndSlash } from '@coffer/kernel';
 import { badRequest, definePath, field, returns } from '@coffer/sdk';
-import type { DataOf, PathDeclaration, PluginInfo, RequestContext, SinceFormat } from '@coffer/sdk';
+import type { DataOf, FieldValues, PathDeclaration, PluginInfo, RequestContext, SinceFormat } from '@coffer/sdk';
 import { hasRootToken, hasSudo } from '@coffer/core-authorizer';
 import { runningVersion } from '@coffer/core-engine-host';
 import { checkSourceId } from '@coffer/core-records';
@@ -139,12 +139,7 @@ function mountPath(pattern: string, table: 'secret' | 'auth', deps: MountPathDep
         const config = fields.config ?? {};
         const version = String(config.plugin_version || fields.plugin_version || '');
         const warnings = [...unusedSettings(config), ...unknownInLockout(config.user_lockout_config)];
-        // An import keeps the mount as its source had it.
-        if (!fields.accessor) {
-          if (fields.local && deps.hasServingSites?.()) throw badRequest(LOCAL_IS_COPIED);
-          const isBuiltIn = deps.plugins.list(table).some(({ names }) => names.includes(type));
-          if (isBuiltIn) rejectProtectionsInOptions({ ...optionsOf(fields.config), ...fields.options });
-        }
+        rejectIgnoredSettings(table, type, fields, deps);
         const tuning = readTuning(config);
         if (tuning.allowedManagedKeys) await deps.managedKeys().authorizeGrant(context, tuning.allowedManagedKeys);
         const { external } = await deps.mounts().enable({
@@ -185,6 +180,19 @@ function mountPath(pattern: string, table: 'secret' | 'auth', deps: MountPathDep
 
 const shown = (entry: MountEntry, { mounts, version }: MountPathDeps): DataOf<typeof mountResponse> =>
   mountData(entry, mounts().traitsOf(entry).isBuiltIn, version);
+
+/** An import, which brings the accessor, keeps a mount as its source had it. @throws RequestError `bad-request` */
+function rejectIgnoredSettings(
+  table: 'secret' | 'auth',
+  type: string,
+  fields: FieldValues<typeof mountFields>,
+  deps: MountPathDeps,
+): void {
+  if (fields.accessor) return;
+  if (fields.local && deps.hasServingSites?.()) throw badRequest(LOCAL_IS_COPIED);
+  const isBuiltIn = deps.plugins.list(table).some(({ names }) => names.includes(type));
+  if (isBuiltIn) rejectProtectionsInOptions({ ...optionsOf(fields.config), ...fields.options });
+}
 
 /** Members of `config` that take effect, by name. */
 const SETTINGS: ReadonlySet<string> = new Set([

@@ -8,8 +8,8 @@ const casField = field.int('Expected current version (check-and-set).');
 export const writeOptions = { cas: casField };
 
 /**
- * Terraform's provider sends `cas` beside `options` in every write, as 0 unless it is set, and expects it to be ignored.
- * Without `options`, the client is another one, and has misplaced the check.
+ * Terraform's provider sends `cas` beside `options` in every write, as 0 unless it is set, and expects it to be
+ * ignored. Without `options`, the client is another one, and has misplaced the check.
  */
 export const casOfTerraform = (data: JsonObject): readonly string[] => (Object.hasOwn(data, 'options') ? ['cas'] : []);
 
