@@ -282,6 +282,17 @@ describe('reports', () => {
     expect(await proposalFor('v2/destroy/dev/a')).not.toContain('control_group');
   });
 
+  it('show in a preview what a rule takes away on a second path', async () => {
+    const policy = rule('identity/*', 'read') + rule('sys/*', 'read');
+    const { name } = await user(policy);
+    const denied = rule('identity/group/name/admins', 'deny') + rule('sys/policies/acl/admin', 'deny');
+    const paths = [`identity/group/id/${groupId}`, 'sys/policy/admin'];
+    const { data } = await server.write(`sys/policies/trial/acl/${name}`, { policy: policy + denied, paths });
+    expect(data.changes).toEqual(
+      expect.arrayContaining(paths.map((path) => expect.objectContaining({ path, lost: ['read'] }))),
+    );
+  });
+
   it('name the way out', async () => {
     const { ask } = await user(rule('sys/policies/acl/admin', 'deny') + rule('sys/*', 'read'));
     const { advice } = await ask('sys/internal/explain', { path: 'sys/policy/admin' });

@@ -5,6 +5,7 @@ import type { Decision } from './decision.ts';
 import type { ResolvedEntity } from './services.ts';
 import type { RequiredMfa } from './step-up-mfa.ts';
 import type { Creator, PolicyHolder, TokenEntry } from './tokens.ts';
+import type { Route } from './mount-table.ts';
 
 export type Capability =
   | 'create'
@@ -22,8 +23,12 @@ export type Capability =
 
 /** The compiled rules of one caller. Only the authorizer and the policy evaluators may use them. */
 export interface Acl {
-  /** Ignores the MFA and approvals that the request has. All spellings of a path are decided alike. */
-  decide(access: Access): Decision;
+  /**
+   * Ignores the MFA and approvals that the request has. All spellings of a path are decided alike.
+   *
+   * @param route the request's route, if the caller has it: that spares a lookup
+   */
+  decide(access: Access, route?: Route): Decision;
   /** Sorted; `['deny']` if none, `['root']` for root. */
   capabilities(namespace: NamespaceRef, path: string): readonly Capability[];
   /** For each of its rules with an MFA, approval or CIDR condition, the MFA methods. */

@@ -17,6 +17,7 @@ export function decide(
 ): Decision {
   const decision = acl.decide(
     route?.path && needsSudo(route.path, access.operation) ? { ...access, sudo: true } : access,
+    route,
   );
   if (!isGrant(decision)) return decision;
   if (!access.namespace.path.startsWith(connection.chrootNamespace ?? ''))

@@ -31,7 +31,7 @@ export function isDeniedByOtherPath(acl: Acl, asked: AskedPath, capability: Capa
 }
 
 /** As `Acl.capabilities`, and under the rules for the other names of the object. */
-export function capabilitiesOf({ acl }: Principal, asked: AskedPath): readonly Capability[] {
+export function capabilitiesOf({ acl }: Pick<Principal, 'acl'>, asked: AskedPath): readonly Capability[] {
   const granted = acl.capabilities(asked.namespace, asked.path);
   if (!asked.storedPaths) return granted;
   const usable = granted.filter((capability) => !isDeniedByOtherPath(acl, asked, capability));

@@ -1,4 +1,4 @@
-import type { Access, Acl, Capability, Decision, Router } from '@coffer/core-api';
+import type { Access, Acl, Capability, Decision, Route, Router } from '@coffer/core-api';
 import type { Clock } from '@coffer/kernel';
 import { foldName, foldPath } from '@coffer/sdk';
 import type { Fields, FoldedPlaces, NamespaceRef, Operation } from '@coffer/sdk';
@@ -256,13 +256,13 @@ export class CompiledAcl implements Acl {
     return this.#ordinary;
   }
 
-  decide(access: Access): Decision {
-    if (!this.#hasProjectGrants) return this.#decideByAll(access);
+  decide(access: Access, route?: Route): Decision {
+    if (!this.#hasProjectGrants) return this.#decideByAll(access, route);
     return decideWithProjectGrants({ decide: (one) => this.#decideByAll(one) }, this.#withoutProjectGrants(), access);
   }
 
-  #decideByAll(access: Access): Decision {
-    const decision = access.withFolder ? this.#decideWithFolder(access) : this.#decide(access);
+  #decideByAll(access: Access, route?: Route): Decision {
+    const decision = access.withFolder ? this.#decideWithFolder(access) : this.#decide(access, route);
     if (this.#variants.length === 0) return decision;
     const others = this.#variants.map((variant) => variant.#decideByAll(access));
     return strictest(decision, others, access);
@@ -279,10 +279,11 @@ export class CompiledAcl implements Acl {
   }
 
   /** Decides by the rules for the request's path, and for the other paths to its object. */
-  #decide(access: Access): Decision {
+  #decide(access: Access, knownRoute?: Route): Decision {
     if (access.operation === 'help') return UNRESTRICTED;
     const decision = this.#decideOwnPath(access);
-    const route = isGrant(decision) ? this.#router.route(access.namespace, access.path) : undefined;
+    if (!isGrant(decision)) return decision;
+    const route = knownRoute ?? this.#router.route(access.namespace, access.path);
     if (!route) return decision;
     const others = otherPathsOf(route, access);
     if (others.length === 0) return decision;

@@ -1,4 +1,4 @@
-import type { Access, Acl, Capability, Creator, Decision } from '@coffer/core-api';
+import type { Access, Acl, Capability, Creator, Decision, Route } from '@coffer/core-api';
 import { deny, isGrant, missingMfa, withConditions } from '@coffer/core-authorizer';
 import type { NamespaceRef } from '@coffer/sdk';
 import { decidedIn, denyApproval, restrictedBy, usable } from './combine.ts';
@@ -27,8 +27,8 @@ export class JointAcl implements Acl {
     this.#granting = [own, ...limits, ...creators.filter(({ isLimit }) => isLimit).map(({ acl }) => acl)];
   }
 
-  decide(access: Access): Decision {
-    const own = this.own.decide(access);
+  decide(access: Access, route?: Route): Decision {
+    const own = this.own.decide(access, route);
     const limits = this.#limits.map((acl) => acl.decide(access));
     const inherited = own.effect === 'not-applicable' ? [] : this.#inherited(access, own);
     const decision = restrictedBy(own, [...limits, ...inherited], access);

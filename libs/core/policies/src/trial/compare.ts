@@ -1,5 +1,5 @@
 import type { Access, Acl, Capability, Located } from '@coffer/core-api';
-import { isGrant } from '@coffer/core-authorizer';
+import { capabilitiesOf, isGrant } from '@coffer/core-authorizer';
 import { loopShare } from '@coffer/kernel';
 import type { Infer, NamespaceRef } from '@coffer/sdk';
 import { WRITES } from '../protection/write-ways.ts';
@@ -18,6 +18,7 @@ export interface Place {
   readonly path: string;
   /** Whether conditions can differ there. */
   readonly isEdited: boolean;
+  readonly storedPaths?: Access['storedPaths'];
 }
 
 const COMPARED = ['create', 'read', 'update', 'patch', 'delete', 'list', 'scan', 'subscribe', 'sudo'] as const;
@@ -30,14 +31,14 @@ export async function compare(
   places: readonly Place[],
 ): Promise<readonly Change[]> {
   const changes: Change[] = [];
-  for (const { name, path, isEdited } of places) {
+  for (const { name, path, isEdited, storedPaths } of places) {
     await loopShare();
     const [had, has] = [before, after].map((acl) =>
-      acl.capabilities(namespace, path).filter((capability) => capability !== 'deny'),
+      capabilitiesOf({ acl }, { namespace, path, storedPaths }).filter((capability) => capability !== 'deny'),
     ) as [Capability[], Capability[]];
     const gained = has.filter((capability) => !had.includes(capability));
     const lost = had.filter((capability) => !has.includes(capability));
-    const at = { namespace, path: path.replace(/^\//, '') };
+    const at = { namespace, path: path.replace(/^\//, ''), storedPaths };
     const conditions = isEdited && changedConditions(before, after, at, [...gained, ...lost]);
     if (gained.length + lost.length > 0 || conditions) changes.push({ path: name, gained, lost, ...conditions });
   }

@@ -6,7 +6,7 @@ import { PolicyTrial } from './policy-trial.ts';
 /** Tells what a change of a policy would do. */
 export const policyTrials = definePart({
   name: 'policyTrials',
-  needs: ['tokens', 'policies', 'identity', 'router', 'namespaces'],
+  needs: ['tokens', 'policies', 'identity', 'router', 'namespaces', 'authorizer'],
   uses: ['clients', 'mfa'],
   create: (deps) => new PolicyTrial({ ...deps, idleLogins: (search) => idleLogins(deps, search) }),
   paths: policyTrialPaths,

@@ -72,6 +72,7 @@ async function world(tokens: readonly TokenEntry[] = TOKENS) {
       policyTrialPaths,
       () =>
         new PolicyTrial({
+          authorizer: { storedPathsOf: () => Promise.resolve(undefined) },
           idleLogins: () => Promise.resolve([]),
           mfa: () => ({ hasMethod: () => true }),
           policies,

@@ -1,6 +1,7 @@
 import { isRoleAlias, publicAliasNames } from '@coffer/core-authorizer';
 import type {
   Acl,
+  Authorizer,
   Identity,
   NamespaceTree,
   PolicyHolder,
@@ -9,7 +10,7 @@ import type {
   TokenEntry,
   TokenStore,
 } from '@coffer/core-api';
-import { clientName, loopShare } from '@coffer/kernel';
+import { clientName, loopShare, mapInSlices } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
 import type { EntityView, NamespaceRef } from '@coffer/sdk';
 import { CompiledAcl } from '../compiled-acl.ts';
@@ -32,6 +33,7 @@ export interface PolicyTrialDeps extends ProtectionDeps {
   readonly namespaces: Pick<NamespaceTree, 'below'>;
   readonly idleLogins: (search: IdleSearch) => Promise<readonly IdleLogin[]>;
   readonly router: NameRouter;
+  readonly authorizer: Pick<Authorizer, 'storedPathsOf'>;
   readonly clock: Clock;
 }
 
@@ -122,7 +124,7 @@ export class PolicyTrial {
     ];
     if (await identity.isAgentCeiling(namespace, name))
       edit.unknown.add("The policy limits an agent's token. That effect was not evaluated.");
-    const asked = paths.map((path): Place => ({ name: path, path, isEdited: edit.editedPaths.size > 0 }));
+    const asked = await this.#askedPlaces(namespace, paths, edit);
     const after = await policies.ifChanged(namespace, name, text);
     let looked = 0;
     const compareFor = async (now: Acl, then: Acl, entities: (EntityView | undefined)[]): Promise<Compared> => {
@@ -160,6 +162,15 @@ export class PolicyTrial {
     const search = { ...proposal, author, unknown: edit.unknown, compare: compareIdle };
     const idle = live.complete ? await this.#deps.idleLogins(search) : [];
     return { findings, changes, ...live, idle, unknown: [...edit.unknown] };
+  }
+
+  #askedPlaces(namespace: NamespaceRef, paths: readonly string[], edit: PolicyEdit): Promise<readonly Place[]> {
+    return mapInSlices(paths, async (path) => ({
+      name: path,
+      path,
+      isEdited: edit.editedPaths.size > 0,
+      storedPaths: await this.#deps.authorizer.storedPathsOf({ namespace, path, operation: 'read' }),
+    }));
   }
 
   /** Their IDs. A token's view of its entity has the metadata of its own login only, so this reads the stored one. */
