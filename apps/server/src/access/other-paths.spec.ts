@@ -60,6 +60,10 @@ describe('a deny beside a wide grant', () => {
     ['sys/policies/acl', 'GET sys/policy'],
     ['sys/auth/approle/tune', 'POST sys/mounts/auth/approle/tune', { description: 'x' }],
     ['sys/rotate/config', 'GET sys/rotate/keyring/config'],
+    ['sys/rekey/*', 'GET sys/rotate/root/init'],
+    ['sys/generate-root-token/*', 'GET sys/generate-root/attempt'],
+    ['auth/approle/role/app/secret-id', 'POST auth/approle/role/app/custom-secret-id', {}],
+    ['pki/config/*', 'POST pki/root/replace', { default: 'top' }],
     ['sys/leases/revoke', 'POST sys/revoke/db/creds/a/1'],
     ['sys/leases/revoke/db/*', 'POST sys/leases/revoke', { lease_id: 'db/creds/a/1' }],
     ['sys/leases/revoke-prefix/*', 'POST sys/revoke-prefix/db'],
@@ -243,7 +247,8 @@ interface Row {
 describe('reports', () => {
   const rowsOf = async (id: string, path = '') =>
     (await server.must({ path: `sys/access/of?name=${id}&path=${path}` })).data.rows as unknown as readonly Row[];
-  const reviewOf = async (id: string, path = '') => (await rowsOf(id, path)).filter(({ type }) => type === 'token');
+  const reviewOf = async (id: string, path = '') =>
+    (await rowsOf(id, path)).filter((row) => row.type === 'token' && (path === '' || row.path === path));
 
   it('name the deny that restricts the grant of a descendant namespace', async () => {
     const { name, id, ask } = await user(rule('pay/*', 'deny') + rule('pay/kv/*', 'list'));

@@ -1,5 +1,5 @@
 import type { MaybePromise } from '@coffer/kernel';
-import { badRequest, definePath, field, returns } from '@coffer/sdk';
+import { badRequest, definePath, field, returns, samePaths } from '@coffer/sdk';
 import type { PathDeclaration, PathTraits, Response } from '@coffer/sdk';
 import { beginningData, participantOf } from './attempt-owner.ts';
 import { decodeToken } from './generate-root.ts';
@@ -171,11 +171,15 @@ export function generateRootPaths(deps: GenerateRootPathDeps): readonly PathDecl
     neverWrapped: true,
   } as const satisfies PathTraits;
   return [
-    attemptPath('generate-root-token/attempt', deps, sudo, NEWER),
-    updatePath('generate-root-token/update', deps, sudo, NEWER),
-    attemptPath('generate-root', deps, old, OLDER),
-    attemptPath('generate-root/attempt', deps, old, OLDER),
-    updatePath('generate-root/update', deps, old, OLDER),
+    ...asSamePaths(
+      attemptPath('generate-root-token/attempt', deps, sudo, NEWER),
+      attemptPath('generate-root', deps, old, OLDER),
+      attemptPath('generate-root/attempt', deps, old, OLDER),
+    ),
+    ...asSamePaths(
+      updatePath('generate-root-token/update', deps, sudo, NEWER),
+      updatePath('generate-root/update', deps, old, OLDER),
+    ),
     definePath('decode-token', {
       fields: {
         encoded_token: field.string('The encoded token.', { secret: true }),
@@ -198,4 +202,9 @@ export function generateRootPaths(deps: GenerateRootPathDeps): readonly PathDecl
       },
     }),
   ];
+}
+
+function asSamePaths(...paths: readonly PathDeclaration<unknown>[]): readonly PathDeclaration<unknown>[] {
+  const otherPaths = samePaths(...paths.map(({ pattern }) => pattern));
+  return paths.map((path) => ({ ...path, otherPaths }));
 }

@@ -1,4 +1,4 @@
-import { badRequest, definePath, field, returns } from '@coffer/sdk';
+import { badRequest, definePath, field, returns, samePaths } from '@coffer/sdk';
 import { coreContext } from '@coffer/core-authorizer';
 import type { MaybePromise } from '@coffer/kernel';
 import type { PathDeclaration, PathTraits, RequestContext, Response, StorageView } from '@coffer/sdk';
@@ -343,7 +343,7 @@ export function rekeyPaths({ rekey, recovery }: RekeyPathDeps): readonly PathDec
     updatePath(`${prefix}/update`, target, { ...OLD_TRAITS, neverWrapped: false }, OLDER),
     verifyPath(`${prefix}/verify`, target, OLD_TRAITS, OLDER),
   ];
-  return [
+  const paths = [
     ...newer('rotate/root', root),
     ...newer('rotate/recovery', other),
     ...older('rekey', root),
@@ -351,7 +351,18 @@ export function rekeyPaths({ rekey, recovery }: RekeyPathDeps): readonly PathDec
     backupPath('rekey/backup', root, sudo),
     backupPath('rekey/recovery-key-backup', other, sudo),
   ];
+  return paths.map((path) => {
+    const same = SAME_PATHS.find((patterns) => patterns.includes(path.pattern));
+    return same ? { ...path, otherPaths: samePaths(...same) } : path;
+  });
 }
+
+/** Each current path with its older name. */
+const SAME_PATHS: readonly (readonly string[])[] = [
+  ...['init', 'update', 'verify', 'backup'].map((step) => [`rotate/root/${step}`, `rekey/${step}`]),
+  ...['init', 'update', 'verify'].map((step) => [`rotate/recovery/${step}`, `rekey-recovery-key/${step}`]),
+  ['rotate/recovery/backup', 'rekey/recovery-key-backup'],
+];
 
 /** Where the system mount stores the PGP-encrypted unseal keys and recovery keys of the last rekey. */
 export const SHARE_BACKUP_KEYS = ['unseal-keys-backup', 'recovery-keys-backup'] as const;

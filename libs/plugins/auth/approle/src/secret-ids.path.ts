@@ -1,5 +1,15 @@
 import { tidyWarnings } from '@coffer/kernel';
-import { badRequest, confirmedMs, definePath, field, isWithin, listResponse, returns, textPairs } from '@coffer/sdk';
+import {
+  badRequest,
+  confirmedMs,
+  definePath,
+  field,
+  isWithin,
+  listResponse,
+  returns,
+  samePaths,
+  textPairs,
+} from '@coffer/sdk';
 import type { DataOf, FieldValues, PathDeclaration, RequestContext, Response, ResponseOf } from '@coffer/sdk';
 import type { AppRole } from './approle.ts';
 import { checkCidrs } from './roles.path.ts';
@@ -131,6 +141,7 @@ const customSecretIdPath = definePath('role/:role_name/custom-secret-id', {
   issues: issuedSecretId,
   dependsOn: rolePolicies,
   help: { synopsis: 'Registers a custom secret ID.' },
+  otherPaths: samePaths('role/:role_name/secret-id'),
   effect: 'ordinary',
   update: {
     summary: 'Register a secret ID',

@@ -1,4 +1,14 @@
-import { badRequest, definePath, field, legacy200, listResponse, returns, rolePaths, unsetList } from '@coffer/sdk';
+import {
+  badRequest,
+  definePath,
+  field,
+  legacy200,
+  listResponse,
+  returns,
+  rolePaths,
+  samePaths,
+  unsetList,
+} from '@coffer/sdk';
 import type { DataOf, IsLegacy, ReadableView, RequestContext, ResponseOf } from '@coffer/sdk';
 import { rawCertificate } from '../inventory/certs.path.ts';
 import { CHAIN_LENGTH_MAX, chainOf } from './issuer-chain.ts';
@@ -358,6 +368,7 @@ const configPath = definePath('config/issuers', {
 const replacePath = definePath('root/replace', {
   fields: { default: field.string('Issuer to make the default.', { default: 'next' }) },
   help: { synopsis: 'Makes the next root the default.' },
+  otherPaths: samePaths('config/issuers'),
   target: (_: Pki, _fields, { view }) => issuersConfig.get(view),
   update: { summary: 'Replace the default issuer', response: defaultIssuerResponse, handler: chooseDefault },
 });
