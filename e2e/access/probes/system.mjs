@@ -4,7 +4,7 @@ import { isUnrestricted, permits, via } from '../model/decide.mjs';
 import { EXCEPTIONS } from '../model/exceptions.mjs';
 import { matches } from '../model/rules.mjs';
 import { ENGINES, MARKERS } from '../site.mjs';
-import { byOwnRule, bySecondPath, changes, regardlessOf, returns, runsHandler } from './observe.mjs';
+import { byOwnRule, bySecondPath, changes, returns, runsHandler } from './observe.mjs';
 
 function policyProbes(target) {
   const path = (rest) => `${target}sys/policies/${rest}`;

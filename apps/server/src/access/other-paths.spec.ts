@@ -298,6 +298,14 @@ describe('reports', () => {
     );
   });
 
+  it('show that CIDR blocks for updating a secret hold for deleting it', async () => {
+    const office = rule('v2/data/*', 'update', 'allowed_client_cidrs = ["10.0.0.0/8"]');
+    const { id } = await user(office + rule('v2/metadata/*', 'delete'));
+    expect(await reviewOf(id, 'v2/metadata/a')).toMatchObject([
+      { conditions: expect.arrayContaining([expect.objectContaining({ type: 'cidr', capabilities: ['delete'] })]) },
+    ]);
+  });
+
   it('name the way out', async () => {
     const { ask } = await user(rule('sys/policies/acl/admin', 'deny') + rule('sys/*', 'read'));
     const { advice } = await ask('sys/internal/explain', { path: 'sys/policy/admin' });

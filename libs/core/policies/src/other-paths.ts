@@ -9,7 +9,7 @@ import { UNRESTRICTED, capabilityOf, decideByRules, restrictionsOf } from './rul
 import type { Permission } from './rule.ts';
 import { specificity } from './specificity.ts';
 import type { RoutedPath } from './specificity.ts';
-import { TRACE } from './trial/trace.ts';
+import { TRACE, tracedAtOtherPath } from './trial/trace.ts';
 import type { TracedAccess } from './trial/trace.ts';
 
 /** A path in its one spelling, with all rules that match it, the most specific first. */
@@ -67,7 +67,8 @@ export function restrictionsOfOtherPaths(
       other.obeys === 'restrictions'
         ? lookup.decide({ ...request, only: access.only ?? 'restrictions' })
         : restrictionAt(place, own, request, other);
-    if (decision) restrictions.push(isGrant(decision) ? decision : fromOtherPath(decision, place.path));
+    if (decision)
+      restrictions.push(isGrant(decision) ? tracedAtOtherPath(decision, request) : fromOtherPath(decision, place.path));
   }
   return restrictions;
 }

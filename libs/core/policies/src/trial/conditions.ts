@@ -5,7 +5,7 @@ import { onceForEach } from '@coffer/kernel';
 import { inCidrs } from '@coffer/sdk';
 import { isDeny } from '../rule.ts';
 import type { PathRule, Permission } from '../rule.ts';
-import type { TracedDecision } from './trace.ts';
+import type { TracedDecision, TracedRule } from './trace.ts';
 
 /** A condition that changes. `description` completes "may OPERATION PATH". */
 export type Difference = readonly [direction: 'loosened' | 'tightened', condition: string, description: string];
@@ -48,8 +48,8 @@ function input<T>(read: (rule: Permission) => T | undefined, capabilities?: read
   };
 }
 
-export const granting = ({ sources = [] }: Permission, capability: Capability): readonly PathRule[] =>
-  sources.filter((rule) => (rule.elsewhere ?? rule.capabilities).has(capability));
+export const granting = ({ sources = [], readFor }: TracedRule, capability: Capability): readonly PathRule[] =>
+  sources.filter((rule) => (rule.elsewhere ?? rule.capabilities).has(readFor ?? capability));
 
 /** Nothing if one of them never expires. */
 export function lastExpiration(rules: readonly PathRule[]): readonly number[] {

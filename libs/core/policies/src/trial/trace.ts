@@ -10,8 +10,15 @@ export interface TracedAccess extends Access {
   readonly [TRACE]?: Capability;
 }
 
-/** With the rules whose constraints hold, each with the `only` under which it was read. */
-export type TracedDecision = Decision & { readonly rules?: readonly (Permission & Pick<Access, 'only'>)[] };
+/** A rule whose constraints hold, with the `only` under which it was read. */
+export type TracedRule = Permission &
+  Pick<Access, 'only'> & {
+    /** Set for a rule of another path: the capability that it was read for, in place of the traced one. */
+    readonly readFor?: Capability;
+  };
+
+/** With the rules whose constraints hold. */
+export type TracedDecision = Decision & { readonly rules?: readonly TracedRule[] };
 
 export const traced = (
   decision: Decision,
@@ -24,6 +31,12 @@ export const tracedFrom = (
   all: readonly TracedDecision[],
   { [TRACE]: trace }: TracedAccess,
 ): TracedDecision => (trace ? { ...decision, rules: all.flatMap(({ rules = [] }) => rules) } : decision);
+
+/** Marks the rules of a decision for another path. */
+export const tracedAtOtherPath = (decision: TracedDecision, { [TRACE]: trace }: TracedAccess): TracedDecision =>
+  trace && decision.rules
+    ? { ...decision, rules: decision.rules.map((rule) => ({ ...rule, readFor: trace })) }
+    : decision;
 
 /** The decision for an operation, whatever its input and address. */
 export function decideAll(acl: Acl, access: Access & { readonly operation: Capability }): TracedDecision {
