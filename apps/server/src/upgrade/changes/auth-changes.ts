@@ -20,7 +20,7 @@ function isOverdue(crl: JsonObject, { nowMs }: Source): boolean {
 const configsWith = (type: string, setting: string): Find =>
   objectsWhere({ mounts: 'authMethods', type, path: 'config' }, (config) => config[setting] === true);
 
-/** Which groups map to which policies is not compared, since identity groups can pass policies on through their parents. */
+/** Any restricting policy counts, since identity groups can pass policies on through their parents. */
 const mayLoseRestriction = (config: JsonObject, { policies }: Source): boolean =>
   config.use_token_groups === true && config.deny_unreadable_groups !== true && policies.rules.some(isRestricting);
 
