@@ -153,8 +153,10 @@ describe(`operator upgrade check on ${latestRelease.version}`, () => {
     await must(server, 'POST', 'auth/kubernetes/config', { ...host, deny_unchecked_renewals: true });
     await must(server, 'POST', 'sys/policies/acl/office', { policy: rule('secret/*', 'update') + guarded });
     await must(server, 'POST', 'auth/approle/role/checked', { check_policies_on_renewal: true });
+    await must(server, 'POST', 'pki/roles/limited', { ttl: '1h', max_ttl: '2h', not_after_bound: 'ttl-limited' });
     const { lines } = await check();
     for (const line of [
+      'pki-ttl-limited pki/roles/limited',
       'check-policies-on-renewal auth/approle/role/checked',
       'deny-overdue-crl auth/cert/config',
       'deny-unchecked-renewals auth/kubernetes/config',

@@ -56,6 +56,16 @@ export const ENGINE_CHANGES: readonly Change[] = [
     find: objectsWhere(PKI_ROLES, allowsLateNotAfter),
   },
   {
+    code: 'pki-ttl-limited',
+    needsAction: false,
+    change: "not_after_bound=ttl-limited allows a not_after up to the role's max_ttl, and not only up to its ttl",
+    remedy: 'To keep the shorter limit, lower max_ttl to ttl, or set not_after_bound=forbid',
+    find: objectsWhere(
+      PKI_ROLES,
+      (role) => role.not_after_bound === 'ttl-limited' && Number(role.ttl) > 0 && role.ttl !== role.max_ttl,
+    ),
+  },
+  {
     code: 'pki-verbatim-not-after',
     needsAction: false,
     change: "The role's not_after also ends the certificates that sign-verbatim signs with it",
