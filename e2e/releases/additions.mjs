@@ -21,6 +21,8 @@ const isImplied = (route, field) =>
   (field === 'force' && /^sys\/replication\/(dr\/secondary\/)?re(cover|index)$/.test(route));
 /** It only adds to the response. An older node warns that it ignored the field. */
 const storesNothing = (route, field) => field === 'conditions' && route === 'sys/capabilities-self';
+/** It is only declared so that it can be rejected. An older node ignores it, as it always has. */
+const isRejected = (route, field) => field === 'role_name' && /^auth\/token\/create(-orphan)?$/.test(route);
 
 const hasBody = (entries) => entries.includes('POST') || entries.includes('PATCH');
 const isWrite = (entries) => hasBody(entries) || entries.includes('DELETE');
@@ -68,7 +70,7 @@ export function ungatedAdditions(released, current, releasedFormat) {
     return added.flatMap((entry) => {
       const [, field, value] = /^(\w+)(?::|=(.*))/.exec(entry) ?? [];
       const isGated = features.some((one) => one.field === field && (one.values?.test(value) ?? true));
-      const isExempt = isImplied(name, field) || storesNothing(name, field);
+      const isExempt = isImplied(name, field) || storesNothing(name, field) || isRejected(name, field);
       return field === undefined || isGated || isExempt ? [] : [`${subject}: ${field}`];
     });
   });

@@ -4,9 +4,48 @@
  */
 import assert from 'node:assert/strict';
 
-export const SURFACE_CORRECTIONS = {};
+export const SURFACE_CORRECTIONS = {
+  '62e2d1fa': [
+    {
+      reason: 'Every route rejects a safety option that it would ignore. No plugin was allowed to declare this trait.',
+      changes: [
+        'export sdk Destructive: removed',
+        'export sdk ServerTraits: .destructive:Destructive removed or retyped',
+        'export sdk ServerTraits: .destructive? removed or retyped',
+      ],
+    },
+  ],
+};
 
-export const RESPONSE_CORRECTIONS = {};
+export const RESPONSE_CORRECTIONS = {
+  '62e2d1fa': [
+    {
+      reason: 'A request succeeded although its limit or safety option was ignored: token_policies, and cas.',
+      changes: [
+        'approle/40-fields-of-other-paths.txt:25 status 200 -> 400',
+        'policies/06-detailed-and-expiry.txt:156 status 204 -> 400',
+      ],
+    },
+    {
+      reason: 'A requested not_after got a certificate beyond the maximum TTL.',
+      changes: ['pki/09-ttl.txt:296 status 200 -> 400'],
+    },
+    {
+      reason: "A write that omitted a policy's cas_required turned it off.",
+      changes: [
+        'policies/06-detailed-and-expiry.txt:26 body.data.cas_required false -> true',
+        'policies/06-detailed-and-expiry.txt:47 body.data.key_info.px.cas_required false -> true',
+        'policies/06-detailed-and-expiry.txt:77 body.data.cas_required false -> true',
+      ],
+    },
+  ],
+};
+
+/** The stored fields of any release that this build returns with another value, by the path in the snapshots. */
+export const STORED_CORRECTIONS = {
+  // Releases stored their default, with which a requested not_after lifted the role's max_ttl.
+  'pki/roles/r': { not_after_bound: 'ttl-limited' },
+};
 
 /** @param {{reason: string, changes: string[]}[]} corrections must list exactly what was found */
 export function assertCorrections(found, corrections = []) {

@@ -7,6 +7,7 @@ import { Cluster, call } from '../harness/cluster.mjs';
 import { restore } from '../harness/snapshots.mjs';
 import { eventually } from '../harness/program.mjs';
 import { verifyStorage } from '../harness/verify.mjs';
+import { STORED_CORRECTIONS } from '../releases/corrections.mjs';
 import { releases } from '../releases/releases.mjs';
 import { recordsOf } from './releases/records.mjs';
 
@@ -35,10 +36,11 @@ for (const { version, id, format } of releases) {
       await cluster.ready();
     });
 
-    it('returns every field as the release did', async () => {
-      for (const [path, then] of Object.entries(reads)) {
+    it('returns every field as the release did, but for the listed corrections', async () => {
+      for (const [path, recorded] of Object.entries(reads)) {
+        const expected = { ...recorded, ...STORED_CORRECTIONS[path] };
         const { data } = await cluster.must('GET', path);
-        assert.deepEqual({ [path]: sameMembers(data, then) }, { [path]: then });
+        assert.deepEqual({ [path]: sameMembers(data, expected) }, { [path]: expected });
       }
     });
 
