@@ -129,6 +129,13 @@ const CORE_PAIRS: readonly PathPair[] = [
   ...['revoke-prefix', 'revoke-force'].flatMap((action) =>
     sameAction(`sys/${action}/PATH`, `sys/leases/${action}/PATH`),
   ),
+  ...['init', 'update', 'verify', 'backup'].flatMap((step) => same(`sys/rotate/root/${step}`, `sys/rekey/${step}`)),
+  ...['init', 'update', 'verify'].flatMap((step) =>
+    same(`sys/rotate/recovery/${step}`, `sys/rekey-recovery-key/${step}`),
+  ),
+  ...same('sys/rotate/recovery/backup', 'sys/rekey/recovery-key-backup'),
+  ...same('sys/generate-root-token/attempt', 'sys/generate-root/attempt', 'sys/generate-root'),
+  ...sameAction('sys/generate-root-token/update', 'sys/generate-root/update'),
   ...identityPairs('entity', 'identity/entity/merge', 'identity/entity/batch-delete'),
   ...identityPairs('group'),
   ...byNameAndId('agent-registry/registration/display-name', 'agent-registry/registration/id'),
@@ -160,6 +167,7 @@ const ENGINE_PAIRS: Readonly<Record<string, readonly PathPair[]>> = {
     ...sameAction('root/generate/NAME', 'issuers/generate/root/NAME', 'root/rotate/NAME'),
     ...sameAction('intermediate/generate/NAME', 'issuers/generate/intermediate/NAME'),
     ...sameAction('config/ca', 'issuers/import/bundle'),
+    ...obeying(['root/replace'], ['config/issuers'], ['update']),
     ...ISSUER_ACTIONS.flatMap((action) => byAnyReference('issuer', action)),
     ...byAnyReference('key'),
   ],
@@ -171,7 +179,10 @@ const ENGINE_PAIRS: Readonly<Record<string, readonly PathPair[]>> = {
 };
 
 const AUTH_PAIRS: Readonly<Record<string, readonly PathPair[]>> = {
-  approle: withFields('role/NAME', APPROLE_FIELDS, ['read', 'update', 'delete']),
+  approle: [
+    ...withFields('role/NAME', APPROLE_FIELDS, ['read', 'update', 'delete']),
+    ...obeying(['role/NAME/custom-secret-id'], ['role/NAME/secret-id'], ['update']),
+  ],
   userpass: withFields('users/NAME', ['password', 'policies'], ['update']),
   aws: [
     ...same('identity-accesslist/NAME', 'identity-whitelist/NAME'),
