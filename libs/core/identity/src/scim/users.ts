@@ -104,7 +104,7 @@ export async function saveUser(
   return entity;
 }
 
-/** Deletes a user at the directory's request. The person's duplicates are disabled, since logins would still reach them. */
+/** Deletes a user at the directory's request. Its duplicates are disabled, since logins would still reach them. */
 export async function deleteUser({ service }: IdentityPathDeps, tx: Transaction, user: StoredEntity): Promise<void> {
   for (const duplicate of await service().duplicates(tx, user)) {
     if (duplicate.scim || duplicate.disabled) continue;

@@ -9,7 +9,7 @@ type Deps = Pick<KnownParts, 'identity' | 'router' | 'tokens'>;
 export async function departureOf({ identity }: Pick<Deps, 'identity'>, owner: Owner): Promise<string | undefined> {
   const { entityId, actorId, makerIds, origin } = owner;
   for (const id of [entityId, actorId]) if (id && (await identity.isBarred(id))) return 'entity disabled or deleted';
-  // Whoever created a token may have kept it, and chosen the place with it.
+  // The creator of a token may have kept it, and chosen the place with it.
   for (const id of makerIds) if (await identity.isBarred(id)) return 'creator of the token disabled or deleted';
   if (origin.names.username === undefined) return undefined;
   // A user's alias is deleted with the user. A person with another alias can still log in.
