@@ -1,4 +1,4 @@
-/** The CLI prints what a changed user or role leaves valid, and the printed commands end it. Through a standby. */
+/** The CLI prints what ends with a deleted user or role. Through a standby. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { after, it } from 'node:test';
@@ -35,21 +35,14 @@ const role = (name, type) => [
 ];
 for (const type of ['userpass', 'approle', 'jwt']) await post(`sys/auth/${type}`, { type });
 
-for (const [change, path, loginPath, data] of [
-  ['write', ...user('ann')],
-  ['write', ...role('web', 'service')],
-  ['write', ...role('job', 'batch')],
-  ['delete', ...user('bob')],
-  ['delete', ...role('ci', 'service')],
-  ['delete', ...role('cron', 'batch')],
-])
-  it(`${change} auth/${path} prints a command that revokes its token`, async () => {
+for (const [path, loginPath, data] of [user('bob'), role('ci', 'service'), role('cron', 'batch')])
+  it(`delete auth/${path} ends its token, and says so`, async () => {
     await post(`auth/${path}`, { ...data, token_policies: 'app' });
     const token = (await call(url, 'POST', `auth/${loginPath}`, { body: data })).body.auth.client_token;
-    const { stdout, warnings } = run(`${change} auth/${path} ${change === 'write' ? 'token_policies=default' : ''}`);
-    assert.match(stdout, /^Success! .*\n$/);
     assert.equal(await statusOf(token), 200);
-    run(/run: coffer (.*)/.exec(warnings)[1].replace('access remove', 'access remove -yes'));
+    const { stdout, warnings } = run(`delete auth/${path}`);
+    assert.match(stdout, /^Success! .*\n$/);
+    assert.match(warnings, /This request ends (any batch )?tokens/);
     assert.equal(await statusOf(token), 403);
   });
 
@@ -63,5 +56,5 @@ it('says when there are too many tokens to search', async () => {
   for (const name of ['busy', 'rare']) await post(`auth/approle/role/${name}`, { ...OPEN, role_id: name });
   for (let round = 0; round < 21; round++)
     await Promise.all(Array.from({ length: 50 }, () => post('auth/approle/login', { role_id: 'busy' })));
-  assert.match(run('delete auth/approle/role/rare').warnings, /may leave tokens.*\n.*ends after 1000 tokens/);
+  assert.match(run('delete auth/approle/role/rare').warnings, /ends tokens.*\n.*ends after 1000 tokens/);
 });

@@ -95,6 +95,8 @@ export async function authMethod(t) {
   // The protocol has no field for `orphan`, so Vault loses it in a renewal.
   const renewal = { token, pick: ({ body }) => ({ ...body.auth, orphan: undefined }) };
   assert.equal((await t.note('POST', 'auth/token/renew-self', {}, renewal)).auth.lease_duration, 300);
+  await t.note('POST', 'auth/sample/roles/ann', { token_policies: `${role.token_policies},other` });
+  assert.equal((await t.send('POST', 'auth/token/renew-self', {}, { token })).status, 200);
   await t.note('POST', 'auth/sample/roles/ann', { token_policies: 'other' });
   // Vault turns every rejected renewal into a 500.
   assert.match((await t.send('POST', 'auth/token/renew-self', {}, { token })).body.errors[0], /policies have changed/);

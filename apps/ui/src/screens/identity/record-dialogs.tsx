@@ -111,7 +111,7 @@ export function DeleteRecord({ kind, record: { id, name } }: RecordProps): React
     <Dialog title={`Delete ${name}?`} action={`Delete ${kind}`} takesAway done={`Deleted ${name}`} act={remove}>
       <p>
         {kind === 'entity'
-          ? 'Its aliases, memberships and TOTP secrets are deleted too. The next login creates a new entity: to block access, disable the entity instead.'
+          ? 'Its aliases, memberships and TOTP secrets are deleted too, and its leases are revoked. The next login creates a new entity: to block access, disable the entity instead.'
           : 'Its members lose the policies that they get through it immediately. The members themselves are not deleted.'}
       </p>
       {kind === 'group' && <Dependents path={`identity/group/id/${id}`} />}
@@ -134,7 +134,7 @@ export function ToggleEntity({ entity: { id, name, disabled } }: { readonly enti
       <p>
         {disabled
           ? 'It can log in again, and its unexpired tokens work again.'
-          : 'Its logins and all requests with its tokens are rejected until you enable it. Tokens and leases are not revoked.'}
+          : 'Its logins and all requests with its tokens are rejected until you enable it. Its leases are revoked.'}
       </p>
     </Dialog>
   );

@@ -87,7 +87,9 @@ export async function renewLogin(
   );
   if (!reply?.auth) return undefined;
   const internal = { auth: reply.auth, path, issuedMs } satisfies Kept;
-  return { parameters: parametersOf(reply.auth), groupAliases: groupsOf(reply.auth), internal };
+  const renewal = { parameters: parametersOf(reply.auth), groupAliases: groupsOf(reply.auth), internal };
+  // Most plugins repeat the token's policies. One that sends none says nothing about them.
+  return reply.auth.policies?.length ? { ...renewal, policies: reply.auth.policies } : renewal;
 }
 
 /** A standby cannot tell; the active node applies the quotas of roles to what is forwarded. @throws RequestError */

@@ -49,10 +49,9 @@ export function wireLogin(
   };
 }
 
-const comparable = (policies: readonly string[]): string =>
-  policyNames(policies)
-    .filter((name) => name !== 'default')
-    .join('\n');
+function hasLostPolicy(ofToken: readonly string[], granted: readonly string[]): boolean {
+  return policyNames(ofToken).some((name) => name !== 'default' && !granted.includes(name));
+}
 
 /** @throws RequestError to reject the renewal */
 export async function renewLogin(
@@ -71,13 +70,15 @@ export async function renewLogin(
     const renewal = await type.renewLogin?.(engine, login, context);
     // The protocol has no way to leave a token as it is without an error.
     if (!renewal) throw badRequest('the auth method did not renew the token');
-    const { parameters, policies, groupAliases } = renewal;
-    if (policies && comparable(policies) !== comparable(login.policies))
-      throw badRequest('policies have changed, not renewing');
+    const { parameters, groupAliases } = renewal;
+    // The server sees no grants of an external plugin, so it cannot compare with the role by itself.
+    const granted = renewal.policies ?? (type.loginGrants ? parameters.policies : login.policies);
+    const policies = policyNames(granted);
+    if (hasLostPolicy(login.policies, policies)) throw badRequest('policies have changed, not renewing');
     const { ttlSeconds, maxTtlSeconds, periodSeconds } = parameters;
     const lease = { ...auth.lease, ttlSeconds, maxTtlSeconds };
     const groups = groupAliases && { groupAliases: groupsOf(groupAliases, wire) };
-    return { data: 'null', warnings, auth: { ...auth, lease, periodSeconds, ...groups } };
+    return { data: 'null', warnings, auth: { ...auth, policies, lease, periodSeconds, ...groups } };
   });
 }
 
