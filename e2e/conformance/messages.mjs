@@ -31,7 +31,7 @@ export function saysEnough({ path, expected, actual }) {
   return phrasesIn(expected).every((phrase) => phrasesIn(actual).includes(phrase));
 }
 
-const OWN_WARNING = /^(policy ".*" does not exist, so|disabling an entity does not end)/;
+const OWN_WARNING = /^policy ".*" does not exist, so/;
 
 /** Whether the difference is only that Coffer warns of something that Vault accepts silently. */
 export const isOwnWarning = ({ path, expected }, body) =>
