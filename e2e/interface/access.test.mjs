@@ -267,20 +267,11 @@ describe('access review', () => {
     assert.equal(await isValid(token), false);
   });
 
-  it('says what remains after deleting a user and disabling an entity', async () => {
+  it('names the entity that remains after deleting a user', async () => {
     const { id } = await user('half');
-    const warning = () =>
-      page
-        .getByRole('alert')
-        .getByText(/access remove/)
-        .waitFor();
     await open('engine/auth/userpass/');
     await press('Delete user half');
     await press('Delete');
-    await warning();
-    await page.goto(`${url}/ui/identity?entity=${id}`);
-    await press('Disable');
-    await press('Disable entity');
-    await warning();
+    await page.getByRole('alert').getByText(`access remove ${id}`).waitFor();
   });
 });

@@ -149,6 +149,11 @@ describe('clocks that differ', () => {
   const METHOD = { path: 'sys/auth/people', body: { type: 'userpass' }, name: 'auth/people/' };
   const POLICY = { path: 'sys/policies/acl/orphans', body: grant('auth/token/create-orphan'), name: 'orphans' };
   const USER = { path: 'auth/people/users/ann', body: { ...LOGIN, token_type: 'batch' }, name: 'ann' };
+  const ROLE = {
+    path: 'auth/jobs/role/job',
+    body: { role_id: 'job', bind_secret_id: false, token_bound_cidrs: '127.0.0.0/8', token_type: 'batch' },
+    name: 'job',
+  };
   const BEHIND_MS = -600_000;
   const EXPIRED = {
     name: 'a'.repeat(64),
@@ -193,6 +198,7 @@ describe('clocks that differ', () => {
     }
     const whileAhead = (work) => withClockAt(4000, work);
     if (name === USER.name) await a.must('POST', METHOD.path, METHOD.body);
+    if (name === ROLE.name) await a.must('POST', 'sys/auth/jobs', { type: 'approle' });
     if (path) await a.must('POST', path, body);
     await link(a, b, 'b');
     await failOverAndBack(a, b, () => (withdraw ? withdraw(a) : a.must('DELETE', path)));
@@ -263,8 +269,6 @@ describe('clocks that differ', () => {
     const { client_token: token } = await withClockAt(BEHIND_MS, () => logIn(b));
     await b.must('DELETE', USER.path);
     await caughtUp(b, a);
-    await runCommands(b, await list());
-    await caughtUp(b, a);
     const { status } = await b.request('GET', 'auth/token/lookup-self', undefined, { token });
     assert.deepEqual([(await list()).status, status], ['resolved', 403]);
   });
@@ -331,12 +335,13 @@ describe('clocks that differ', () => {
   });
 
   it('let no revocation count that is earlier, or ends at a given time', async (t) => {
-    const { a, b, list, whileAhead } = await loseDeletion(t, 1, USER);
-    const { entity_id } = await logIn(b);
+    const { a, b, list, whileAhead } = await loseDeletion(t, 1, ROLE);
+    const logInJob = async () => (await b.must('POST', 'auth/jobs/login', { role_id: 'job' })).auth;
+    const { entity_id } = await logInJob();
     const revoke = (more) => b.must('POST', 'auth/token/revoke-batch', { entity_id, ...more });
     const status = async () => caughtUp(b, a).then(async () => (await list()).status);
-    await whileAhead(() => revoke().then(() => logIn(b)));
-    await b.must('DELETE', USER.path);
+    await whileAhead(() => revoke().then(logInJob));
+    await b.must('DELETE', ROLE.path);
     assert.deepEqual([await status(), await status()], ['changed', 'changed']);
     await whileAhead(() => revoke({ issued_before: new Date(Date.now() + 4000).toISOString() }));
     assert.equal(await status(), 'changed');

@@ -23,8 +23,12 @@ export type GrantName = Pick<LoginGrant, 'type' | 'name' | 'loginPath'>;
 
 /** Each change takes effect with its transaction. Tokens and leases are then revoked in the background. */
 export interface Withdrawals {
-  /** Ends the tokens of a deleted user or role. It also revokes a user's leases, while a role's leases run out. */
-  withdrawGrant(tx: Transaction, mount: LiveMount, grant: GrantName): Promise<void>;
+  /**
+   * Ends the tokens of a deleted user or role. It also revokes a user's leases, while a role's leases run out.
+   *
+   * @param entityId of the entity whose alias is deleted with the user
+   */
+  withdrawGrant(tx: Transaction, mount: LiveMount, grant: GrantName, entityId?: string): Promise<void>;
   /** Ends the batch tokens of an auth method that is disabled or moved, and revokes their leases. */
   withdrawMount(tx: Transaction, namespace: NamespaceRef, prefix: string): Promise<void>;
   /** Revokes the leases of an entity that is disabled or deleted. Its tokens are denied because of the entity's state. */

@@ -42,13 +42,18 @@ async function isNarrower(mount: LiveMount, after: LoginGrant, before: LoginGran
   return !areWithin(before.parameters.boundCidrs, after.parameters.boundCidrs);
 }
 
-/** The next user of this name is another person. A disabled entity keeps its alias, which blocks the name. */
-async function deleteAlias(tx: Transaction, mount: LiveMount, aliasName: string): Promise<void> {
+/**
+ * The next user of this name is another person. A disabled entity keeps its alias, which blocks the name.
+ *
+ * @returns the ID of the entity that has lost the alias
+ */
+async function deleteAlias(tx: Transaction, mount: LiveMount, aliasName: string): Promise<string | undefined> {
   const entity = await aliasOwner(tx, mount, aliasName);
-  if (!entity || entity.disabled) return;
+  if (!entity || entity.disabled) return undefined;
   const alias = aliasOf(entity, mount, aliasName);
   const aliases = entity.aliases.filter((each) => each !== alias);
   await putEntity(tx, { ...entity, aliases }, entity);
+  return entity.id;
 }
 
 /** Returns the name of the alias that is deleted with a grant. A provider's user is still the same person. */
@@ -67,9 +72,9 @@ async function withdraw(
   keepsAlias = false,
 ): Promise<void> {
   if (!endsTokens(grant)) return;
-  await deps.tokens().withdrawals.withdrawGrant(tx, mount, grant);
   const aliasName = aliasDeletedWith(grant);
-  if (aliasName !== undefined && !keepsAlias) await deleteAlias(tx, mount, aliasName);
+  const entityId = aliasName === undefined || keepsAlias ? undefined : await deleteAlias(tx, mount, aliasName);
+  await deps.tokens().withdrawals.withdrawGrant(tx, mount, grant, entityId);
 }
 
 /** See `Clients.watch`. */

@@ -17,6 +17,9 @@ const ID_CHARACTERS = 22;
 /** What a token says of the request that issued it. */
 export type IssuedToken = Pick<TokenEntry, 'type' | 'role' | 'metadata' | 'internal'>;
 
+/** What a source's ID depends on. A secondary knows this much of a mount that it does not serve. */
+export type SourceMount = Pick<LiveMount, 'entry' | 'prefix' | 'type'>;
+
 function sourceId(namespace: NamespaceRef, parts: readonly string[]): string {
   const digest = hash('sha256', JSON.stringify(parts), 'base64url');
   return idIn(namespace.id, digest.slice(0, ID_CHARACTERS));
@@ -26,14 +29,14 @@ function sourceId(namespace: NamespaceRef, parts: readonly string[]): string {
 export const mountSourceId = (namespace: NamespaceRef, prefix: string): string => sourceId(namespace, [prefix]);
 
 /** Returns the one spelling of a name that both its logins and its deletion arrive at. */
-function canonicalName({ type: method }: LiveMount, { type, name }: GrantName): string {
+function canonicalName({ type: method }: SourceMount, { type, name }: GrantName): string {
   // A plugin that lists no grants does not say whether it ignores case, and most do.
   if (!method.loginGrants) return foldName(name);
   return type === 'user' ? (method.aliasName?.(name) ?? name) : name;
 }
 
 /** A configuration applies to all logins, so it has the ID of its auth method. */
-export function grantSourceId(mount: LiveMount, grant: GrantName): string {
+export function grantSourceId(mount: SourceMount, grant: GrantName): string {
   const { namespace } = mount.entry;
   if (grant.type === 'config') return mountSourceId(namespace, mount.prefix);
   return sourceId(namespace, [mount.prefix, grant.type, canonicalName(mount, grant)]);

@@ -6,7 +6,7 @@ import type { NamespaceRef } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import { scheduleCleanup } from './cleanup-tasks.ts';
 import { grantOfToken, grantSourceId, mountSourceId } from './token-sources.ts';
-import type { IssuedToken } from './token-sources.ts';
+import type { IssuedToken, SourceMount } from './token-sources.ts';
 
 type Reader = Pick<Transaction, 'getParsed'>;
 
@@ -18,7 +18,16 @@ interface SourceRecord {
   readonly revokesLeases?: boolean;
   /** The time of a deletion during a rolling upgrade. An older node records no generation in later tokens. */
   readonly deletedMs?: number | undefined;
+  /** The entity whose alias was deleted with the user. */
+  readonly entityId?: string | undefined;
   readonly isNarrowed?: boolean;
+}
+
+export interface Deletion extends Pick<SourceRecord, 'entityId'> {
+  /** The storage key of its record. */
+  readonly key: string;
+  /** Whether it has ended every earlier token, whatever time that token is dated. */
+  readonly endsAllTokens: boolean;
 }
 
 const GENERATION_CHARACTERS = 12;
@@ -54,15 +63,15 @@ export class WithdrawalRecords implements Withdrawals {
     return sources;
   }
 
-  async withdrawGrant(tx: Transaction, mount: LiveMount, grant: GrantName): Promise<void> {
+  async withdrawGrant(tx: Transaction, mount: LiveMount, grant: GrantName, entityId?: string): Promise<void> {
     const revokesLeases = grant.type === 'user';
-    await this.#withdraw(tx, grantSourceId(mount, grant), revokesLeases);
+    await this.#withdraw(tx, grantSourceId(mount, grant), { revokesLeases, entityId });
     const tokenPrefix = grant.loginPath ? `${mount.prefix}${grant.loginPath}/` : mount.prefix;
     scheduleCleanup(tx, this.#deps, { namespaceId: mount.entry.namespace.id, tokenPrefix, revokesLeases });
   }
 
   async withdrawMount(tx: Transaction, namespace: NamespaceRef, prefix: string): Promise<void> {
-    await this.#withdraw(tx, mountSourceId(namespace, prefix), true);
+    await this.#withdraw(tx, mountSourceId(namespace, prefix), { revokesLeases: true });
     scheduleCleanup(tx, this.#deps, { namespaceId: namespace.id, revokesLeases: true });
   }
 
@@ -70,11 +79,11 @@ export class WithdrawalRecords implements Withdrawals {
     scheduleCleanup(tx, this.#deps, { namespaceId, entityIds, revokesLeases: true });
   }
 
-  async #withdraw(tx: Transaction, id: string, revokesLeases: boolean): Promise<void> {
+  async #withdraw(tx: Transaction, id: string, details: SourceRecord): Promise<void> {
     const { clock, random } = this.#deps;
     const generation = random.base62(GENERATION_CHARACTERS);
     const deletedMs = (await formatAllows(tx, 'tokenSources')) ? undefined : clock.nowMs();
-    const record: SourceRecord = { generation, revokesLeases, deletedMs };
+    const record: SourceRecord = { ...details, generation, deletedMs };
     tx.put(sourceKey(id), encodeJson(record));
   }
 
@@ -91,6 +100,14 @@ export class WithdrawalRecords implements Withdrawals {
     if (ofGrant?.isNarrowed) return true;
     const ofMount = await readSource(reader, mountSourceId(mount.entry.namespace, mount.prefix));
     return ofMount?.isNarrowed === true;
+  }
+
+  /** Returns the last deletion of a user or role, if there was one. */
+  async deletionOf(reader: Reader, mount: SourceMount, grant: GrantName): Promise<Deletion | undefined> {
+    const id = grantSourceId(mount, grant);
+    const record = await readSource(reader, id);
+    if (record?.generation === undefined) return undefined;
+    return { key: sourceKey(id), endsAllTokens: record.deletedMs === undefined, entityId: record.entityId };
   }
 
   comesFrom({ sources = [] }: SourcedCredential, mount: LiveMount, grant: GrantName): boolean {

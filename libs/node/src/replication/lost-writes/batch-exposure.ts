@@ -9,6 +9,7 @@ import { post } from './finding.ts';
 import type { Finding } from './finding.ts';
 import type { PresentState } from './present-state.ts';
 import { storedTerm } from './stored-term.ts';
+import { userDeletion } from './user-deletion.ts';
 
 const ANY_BATCH_TOKEN: Finding = {
   text: 'batch tokens, which have no record. Retiring their key revokes those of all clients',
@@ -50,6 +51,8 @@ async function loginFindings(
   withdrawal: Withdrawal,
 ): Promise<readonly Finding[]> {
   if (await issuedOnlyServiceTokens(deps, withdrawal)) return [];
+  const deletion = await userDeletion(deps, state, withdrawal.object);
+  if (withdrawal.object.change === 'deleted' && deletion?.endsAllTokens) return [];
   const {
     object: { login },
     mount,

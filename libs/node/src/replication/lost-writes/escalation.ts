@@ -6,6 +6,7 @@ import { TOKEN_MOUNT } from './attribution.ts';
 import type { PresentState } from './present-state.ts';
 import type { StoredObject } from './stored-report.ts';
 import { storedTerm } from './stored-term.ts';
+import { userDeletion } from './user-deletion.ts';
 
 /** Access below these can be turned into a login credential, like access to an auth method. */
 const ADMINISTRATION = [
@@ -64,25 +65,27 @@ export class Escalation {
   }
 
   /** Undefined if they are not known, as after a change of its entity or groups. */
-  async #heldPolicies({
-    key,
-    namespace,
-    rights,
-    login,
-    promotedMs,
-    sharedTerm,
-  }: StoredObject): Promise<Policies | undefined> {
+  async #heldPolicies(object: StoredObject): Promise<Policies | undefined> {
+    const { key, namespace, rights, login, promotedMs, sharedTerm } = object;
     const [{ barrier }, { identity }] = [this.#deps, this.#state.services];
     const mount = this.#state.mountOf(key);
     const home = mount?.namespace ?? this.#state.namespaces.find(({ path }) => path === namespace);
     if (!rights || !home) return undefined;
     const held: Policies[number][] = [{ namespace: home, policies: ['default', ...rights.policies] }];
     const ofLogin = login && mount ? await entitiesByAlias(barrier, home.id, mount.accessor, login.alias) : [];
-    for (const entity of rights.entityId ? [await entityOfToken(barrier, rights.entityId)] : ofLogin) {
+    // Deleting a user deletes its alias, which gives the entity a second version.
+    const formerEntityId = (await userDeletion(this.#deps, this.#state, object))?.entityId;
+    const ofDeletion = formerEntityId ? [await entityOfToken(barrier, formerEntityId)] : [];
+    const entities = rights.entityId ? [await entityOfToken(barrier, rights.entityId)] : [...ofLogin, ...ofDeletion];
+    for (const entity of entities) {
       if (!entity || entity.updatedMs > Math.max(promotedMs, entity.createdMs)) return undefined;
       const groups = (await identity.entity(entity.id))?.groups ?? [];
       // An entity in its first version has had no other policies.
-      const keys = [...groups.map(({ id }) => groupKey(id)), ...(entity.version > 1 ? [entityKey(entity.id)] : [])];
+      const firstVersion = entity.id === formerEntityId ? 2 : 1;
+      const keys = [
+        ...groups.map(({ id }) => groupKey(id)),
+        ...(entity.version > firstVersion ? [entityKey(entity.id)] : []),
+      ];
       if (await this.#isChanged(keys, sharedTerm)) return undefined;
       const now = await identity.resolve({ entityId: entity.id, namespace: home, noIdentityPolicies: false });
       held.push({ namespace: home, policies: now.policies }, ...now.descendantPolicies);

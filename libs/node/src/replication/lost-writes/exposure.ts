@@ -172,9 +172,14 @@ export class Exposure {
   }
 
   async #leasesOfRevokedBatchTokens({ leases }: DerivedTokens): Promise<Obtained['leases']> {
+    const { tokens } = this.#state.services;
     const found = [];
-    for await (const lease of inTurns(leases))
-      if (lease.batchToken && (await this.#state.services.tokens.isBatchRevoked(lease.batchToken))) found.push(lease);
+    for await (const lease of inTurns(leases)) {
+      const token = lease.batchToken;
+      if (!token) continue;
+      if ((await tokens.isBatchRevoked(token)) || (await tokens.withdrawals.losesLeases(this.#deps.barrier, token)))
+        found.push(lease);
+    }
     return found;
   }
 
