@@ -18,7 +18,9 @@ const UNSAFE = [
 
 async function assertRejectedBy(cluster, standby) {
   for (const [method, path, body, error] of UNSAFE) {
-    const response = await cluster.request(standby, method, path, { body });
+    // Node announces no body of a DELETE by itself.
+    const headers = body ? { 'content-length': JSON.stringify(body).length } : {};
+    const response = await cluster.request(standby, method, path, { body, headers });
     assert.equal(response.status, 400, `${method} ${path}`);
     assert.match(response.body.errors[0], error);
   }
