@@ -306,6 +306,12 @@ describe('reports', () => {
     ]);
   });
 
+  it('say that the row for a whole mount cannot show the conditions of deletions', async () => {
+    const { id } = await user(rule('v2/*', ALL, FOR_WRITES));
+    const { text } = await server.call({ path: `sys/access/of?name=${id}` });
+    expect(text).toContain('for a whole mount, ask for the exact path');
+  });
+
   it('name the way out', async () => {
     const { ask } = await user(rule('sys/policies/acl/admin', 'deny') + rule('sys/*', 'read'));
     const { advice } = await ask('sys/internal/explain', { path: 'sys/policy/admin' });

@@ -53,6 +53,20 @@ async function secondPathsOf(
   return [...declaredSecondPaths(route), ...byOtherName.map((one) => ({ group: namespace.path + one, path: one }))];
 }
 
+/** A pattern for a whole mount of secrets is decided at a path that is no secret's, and so has no second paths. */
+function hasConditionsAcrossSections(report: ReportBuilder, access: ClientAccess, targets: readonly Target[]): boolean {
+  const conditional = new Set(
+    access.policies.flatMap(({ rules, namespacePath }) =>
+      rules.filter((rule) => rule.controlGroup ?? rule.clientCidrs).map(({ path }) => namespacePath + path),
+    ),
+  );
+  return targets.some(({ namespace, path, pattern }) => {
+    if (!pattern.endsWith('*') || !conditional.has(pattern)) return false;
+    const route = report.deps.router.route(namespace, path);
+    return !route || (route.mount.type.secrets !== undefined && !route.path?.otherPaths);
+  });
+}
+
 /**
  * Returns the second paths of a client's patterns. A route is left out unless one of these patterns restricts it.
  * Otherwise it gets all of its paths, since those without a restriction are the exceptions from the others.
@@ -80,5 +94,9 @@ export async function secondTargets(
   });
   if (found.size > 0 && mayOverlap)
     report.unknown.add('Where a pattern with "+" overlaps the second path of another pattern, ask for the exact path.');
+  if (hasConditionsAcrossSections(report, access, targets))
+    report.unknown.add(
+      'Conditions for writing a secret also cover deleting it: for a whole mount, ask for the exact path.',
+    );
   return [...found.values()].filter(({ group }) => restricted.has(group));
 }
