@@ -228,6 +228,7 @@ export interface Requests {
     renewable?: boolean;
     type?: string;
     entity_alias?: string;
+    role_name?: string;
   };
   'POST auth/token/lookup-accessor': { accessor?: string };
   'POST auth/token/renew-self': { token?: string; increment?: string | number };

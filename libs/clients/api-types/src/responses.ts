@@ -413,6 +413,7 @@ type DatabaseReadConfigByNameResult = Envelope & {
     readonly password_policy: string;
     readonly skip_static_role_import_rotation: boolean;
     readonly terminate_sessions?: boolean;
+    readonly terminate_sessions_delay?: number;
     readonly rotation_period?: number;
     readonly rotation_schedule?: string;
     readonly rotation_window?: number;
@@ -686,6 +687,7 @@ type IdentityReadEntityIdByIdResult = Envelope & {
     readonly direct_group_ids: readonly string[];
     readonly inherited_group_ids: readonly string[];
     readonly merged_entity_ids: readonly string[] | null;
+    readonly duplicate_entity_ids?: readonly string[];
   };
   readonly auth: null;
 };
