@@ -220,6 +220,8 @@ export interface TokenWithdrawals {
   readonly withdrawals: Withdrawals;
   /** Finds withdrawn tokens too. They authenticate nothing, but revoking one still revokes its leases. */
   readonly revocable: Pick<TokenStore, 'all' | 'byAccessor' | 'bySaltedId' | 'lookup'>;
+  /** Returns the sources for a credential that is obtained with a token, and is not revoked with it. */
+  sourcesForDerived(tx: Transaction, token: TokenEntry): Promise<readonly TokenSource[]>;
 }
 
 /** What a revocation of batch tokens selects by. The audit log has the required members. */

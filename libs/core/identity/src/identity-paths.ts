@@ -1,6 +1,6 @@
 import { coreContext, unknownPolicyWarnings } from '@coffer/core-authorizer';
 import type { CorePathLookup } from '@coffer/core-authorizer';
-import type { PolicyStore, Router, TokenStore } from '@coffer/core-api';
+import type { PolicyStore, Router, TokenStore, TokenWithdrawals } from '@coffer/core-api';
 import type { PathLookup, RequestContext, ResponseOf } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import { describeEntity } from './describe.ts';
@@ -14,7 +14,7 @@ export interface IdentityPathDeps {
   readonly service: () => IdentityService;
   readonly policies: () => Pick<PolicyStore, 'get'>;
   readonly router: () => Router;
-  readonly tokens: () => Pick<TokenStore, 'bySaltedId'>;
+  readonly tokens: () => Pick<TokenStore, 'bySaltedId'> & Pick<TokenWithdrawals, 'sourcesForDerived'>;
   /** Of this node, for clients. */
   readonly apiAddress: string;
 }

@@ -84,7 +84,7 @@ export function world(log = silentLog) {
     service: () => service,
     policies: () => ({ get: () => undefined }),
     router: () => router,
-    tokens: () => ({ bySaltedId: () => undefined }),
+    tokens: () => ({ bySaltedId: () => undefined, sourcesForDerived: () => Promise.resolve([]) }),
     apiAddress: 'http://here:8200',
   });
   const asker = askPaths(paths as readonly PathDeclaration<unknown>[], transactor);

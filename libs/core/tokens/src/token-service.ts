@@ -422,8 +422,20 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer, Tok
     const inherited = parent?.sources ?? [];
     if (token.wrapping || isPlainToken(token)) return inherited;
     const mount = this.#deps.router().mount(token.namespace, token.path);
-    const ownIds = mount ? ownSourceIds(mount, token) : [];
-    const addedIds = ownIds.filter((id) => !inherited.some((source) => source.id === id));
+    return this.#withSources(tx, inherited, mount ? ownSourceIds(mount, token) : []);
+  }
+
+  /** Disabling an auth method revokes its service tokens. What outlives them needs that method as a source. */
+  async sourcesForDerived(tx: Transaction, token: TokenEntry): Promise<readonly TokenSource[]> {
+    return this.#withSources(tx, token.sources ?? [], await this.#inference.authMethodIds(token));
+  }
+
+  async #withSources(
+    tx: Transaction,
+    inherited: readonly TokenSource[],
+    ids: readonly string[],
+  ): Promise<readonly TokenSource[]> {
+    const addedIds = ids.filter((id) => !inherited.some((source) => source.id === id));
     return [...inherited, ...(await this.withdrawals.current(tx, addedIds))];
   }
 

@@ -3,7 +3,7 @@ import type { MaybePromise } from '@coffer/kernel';
 import type { NamespaceRef } from '@coffer/sdk';
 import type { ParsingBackend } from '@coffer/storage';
 import { lineFrom } from '../ancestors.ts';
-import { formerMountIds, isPlainToken, ownSourceIds } from './token-sources.ts';
+import { formerMountIds, isLoginToken, isPlainToken, mountSourceId, ownSourceIds } from './token-sources.ts';
 
 interface InferenceDeps {
   readonly backend: ParsingBackend;
@@ -28,6 +28,19 @@ export class SourceInference {
     if (record.sources || record.wrapping) return record;
     if (record.parent === '' && isPlainToken(record)) return record;
     return (this.#completed.get(record) as T | undefined) ?? this.#infer(record);
+  }
+
+  /** Returns the source IDs of the auth methods that issued a token or one of its ancestors. */
+  async authMethodIds(record: TokenRecord): Promise<readonly string[]> {
+    const { awaken, backend, router } = this.#deps;
+    const line = [record, ...(await lineFrom(backend, record.parent))];
+    const ids: string[] = [];
+    for (const { namespace, path } of line.filter(isLoginToken)) {
+      await awaken(namespace);
+      const mount = router().mount(namespace, path);
+      if (mount) ids.push(mountSourceId(namespace, mount.prefix));
+    }
+    return ids;
   }
 
   async #infer<T extends TokenRecord>(record: T): Promise<T> {

@@ -11,6 +11,9 @@ const TOKEN_MOUNT = 'auth/token/';
 export const isPlainToken = ({ path, role }: Pick<TokenEntry, 'path' | 'role'>): boolean =>
   role === '' && path.startsWith(TOKEN_MOUNT);
 
+/** Whether an auth method other than the token store issued a token. */
+export const isLoginToken = ({ path }: Pick<TokenEntry, 'path'>): boolean => !path.startsWith(TOKEN_MOUNT);
+
 /** These base64url characters hold 132 bits. */
 const ID_CHARACTERS = 22;
 

@@ -107,7 +107,8 @@ async function authorize(
   const { id: namespaceId } = context.request.namespace;
   const client = await checkClient(deps, sent, context);
   const scopes = scopesOf(sent, await checkProvider(sent, client, context));
-  const { entityId = '', loginAlias, limits = [], sources, createdMs = 0 } = coreContext(context).token ?? {};
+  const { token } = coreContext(context);
+  const { entityId = '', loginAlias, limits = [], createdMs = 0 } = token ?? {};
   // Applications know the user alone: there the agent could do whatever the person may.
   if (limits.length > 0) throw new ProtocolRefusal('access_denied', 'an agent cannot log in on behalf of a user');
   const user = { entityId, ...(loginAlias ? { loginAlias } : {}) };
@@ -115,11 +116,12 @@ async function authorize(
   if (!entity) throw new ProtocolRefusal('access_denied', 'identity entity must be associated with the request');
   if (!(await isAssigned(tx, namespaceId, client, entity)))
     throw new ProtocolRefusal('access_denied', 'identity entity not authorized by client assignment');
+  const sources = token ? await deps.tokens().sourcesForDerived(tx, token) : [];
   const grant: Grant = {
     provider: sent.name,
     clientId: client.clientId,
     ...user,
-    ...(sources && { login: { sources, createdMs } }),
+    ...(sources.length > 0 && { login: { sources, createdMs } }),
     redirectUri: sent.redirect_uri,
     scopes,
     nonce: sent.nonce,
