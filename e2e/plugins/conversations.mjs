@@ -149,8 +149,9 @@ const logins = conversation(async (t) => {
   await t.note('POST', 'auth/people/users/ann', { password: 'right', token_ttl: '2h' });
   const lease = { token, pick: ({ body }) => [body.auth.lease_duration, body.auth.policies] };
   for (let count = 0; count < 2; count++) await t.note('POST', 'auth/token/renew-self', {}, lease);
-  await t.note('DELETE', 'auth/people/users/ann');
+  await t.note('POST', 'auth/people/users/ann', { password: '' });
   await t.note('POST', 'auth/token/renew-self', {}, { token });
+  await t.note('DELETE', 'auth/people/users/ann');
   await logIn('batch', { token_type: 'batch', token_ttl: '5m' });
   await logIn('bare', { token_policies: 'reader', token_no_default_policy: true, token_num_uses: 3, token_period: 60 });
   await t.note('POST', 'auth/people/users/root', { password: 'right', token_policies: 'root' });

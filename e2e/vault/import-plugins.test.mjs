@@ -107,8 +107,10 @@ describe('operator import of plugin mounts', { skip: skipWithoutGo || skipWithou
     const renew = () => ask('POST', 'auth/token/renew-self', {}, login.client_token);
     await must(target, 'POST', 'auth/people/users/ann', { ...LOGIN, token_ttl: '2h' });
     assert.equal((await renew()).body.auth?.lease_duration, 7200);
+    await must(target, 'POST', 'auth/people/users/ann', { password: '' });
+    assert.match((await renew()).body.errors[0], /user ann of alias ann cannot log in, after renewals: \+\+(?!\+)/);
     await must(target, 'DELETE', 'auth/people/users/ann');
-    assert.match((await renew()).body.errors[0], /user ann of alias ann is gone, after renewals: \+\+(?!\+)/);
+    assert.equal((await renew()).status, 403);
   });
 
   it('has the connections of database plugins, with their roles and leases', async () => {

@@ -765,6 +765,7 @@ tasks:
   platforms/wine: { tier: rotating, seconds: 190, needs: [netns, openssl, wine] }
 
   plugins/cluster: { tier: rotating, seconds: 39, needs: [go-plugins] }
+  plugins/deleted-roles: { tier: rotating, seconds: 15 }
   plugins/faults: { tier: rotating, seconds: 62, needs: [go-plugins] }
   plugins/features: { tier: rotating, seconds: 25, needs: [go-plugins, oathtool, openssl] }
   plugins/google: { tier: rotating, seconds: 35, needs: [google-plugin, netns, releases] }

@@ -100,8 +100,8 @@ func renew(ctx context.Context, req *logical.Request, _ *framework.FieldData) (*
 		return nil, err
 	}
 	renewals, _ := req.Auth.InternalData["renewals"].(string)
-	if found == nil {
-		return logical.ErrorResponse("the user %s of alias %s is gone, after renewals: %s", req.Auth.Metadata["name"], req.Auth.Alias.Name, renewals), nil
+	if found == nil || found.Password == "" {
+		return logical.ErrorResponse("the user %s of alias %s cannot log in, after renewals: %s", req.Auth.Metadata["name"], req.Auth.Alias.Name, renewals), nil
 	}
 	req.Auth.InternalData["renewals"] = renewals + "+"
 	req.Auth.TTL, req.Auth.MaxTTL, req.Auth.Period = found.TokenTTL, found.TokenMaxTTL, found.TokenPeriod

@@ -4,6 +4,7 @@ import type { GrantName, LiveMount, TokenEntry } from '@coffer/core-api';
 import { idIn } from '@coffer/core-records';
 import { foldName, grantOfLogin } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
+import { grantOfPluginLogin } from './plugin-grant.ts';
 
 const TOKEN_MOUNT = 'auth/token/';
 
@@ -47,7 +48,7 @@ export function grantSourceId(mount: SourceMount, grant: GrantName): string {
 
 /** Returns the user or role with which a mount issued a token. */
 export function grantOfToken(mount: LiveMount, token: IssuedToken): GrantName | undefined {
-  if (mount.prefix !== TOKEN_MOUNT) return grantOfLogin(token);
+  if (mount.prefix !== TOKEN_MOUNT) return grantOfPluginLogin(token) ?? grantOfLogin(token);
   return token.role === '' ? undefined : { type: 'role', name: token.role };
 }
 

@@ -1,7 +1,7 @@
 import { askEngine } from '@coffer/core-engine-host';
 import { loginMetadata } from '@coffer/core-tokens';
 import { TOKEN_TYPES } from '@coffer/plugin-protocol';
-import { RequestError, badRequest, coerceFields, commonCidrs, policyNames } from '@coffer/sdk';
+import { RequestError, badRequest, coerceFields, commonCidrs, grantOfLogin, policyNames } from '@coffer/sdk';
 import type { LoginAuth, LoginToRenew, PathMatch, RequestContext } from '@coffer/sdk';
 import { PluginError, unavailable } from './plugin.ts';
 import type { WireRequest, WireResponse } from './plugin.ts';
@@ -12,6 +12,9 @@ import { objectIn, requestOf } from './wire-request.ts';
 interface Kept {
   /** `LoginToRenew` as JSON. Vault parses what it keeps, and would round large numbers. */
   readonly login: string;
+  /** Coffer ends the token when the role or user of this name is deleted. */
+  readonly role?: string | undefined;
+  readonly username?: string | undefined;
 }
 
 const groupsOf = (names: readonly string[], { mountAccessor }: WireRequest) =>
@@ -31,7 +34,12 @@ export function wireLogin(
   if (!boundCidrs || boundCidrs.includes('')) throw login.refusal?.() ?? new RequestError('invalid-credentials');
   const { ofToken: metadata, ofAlias } = loginMetadata(login);
   const policies = policyNames(login.policies);
-  const kept: Kept = { login: JSON.stringify({ internal, metadata, policies }) };
+  const grant = grantOfLogin(login);
+  const kept: Kept = {
+    login: JSON.stringify({ internal, metadata, policies }),
+    role: grant?.type === 'role' ? grant.name : undefined,
+    username: grant?.type === 'user' ? grant.name : undefined,
+  };
   return {
     lease: { ttlSeconds, maxTtlSeconds, renewable, issuedMs: nowMs },
     internalData: JSON.stringify(kept),
