@@ -500,6 +500,7 @@ tasks:
   auth/openid-recipes: { tier: rotating, seconds: 11, needs: [curl] }
   auth/passkey: { tier: rotating, seconds: 8, needs: [chromium, netns] }
   auth/second-factor: { tier: rotating, seconds: 20, needs: [oathtool] }
+  auth/withdrawn-access: { tier: core, seconds: 60, needs: [freeradius, netns, postgresql, slapd] }
 
   bench/cost: { tier: core, seconds: 65, needs: [openssl], run: e2e/bench/cost/cost.mjs }
   bench/tools: { tier: fast, seconds: 1 }
