@@ -789,6 +789,7 @@ tasks:
     seconds: 134
     needs: [influxdb, mariadb, moto, netns, openssl, postgresql, rabbitmq, redis, releases, slapd, vault]
   releases/upgrades: { tier: rotating, seconds: 164, cores: all, needs: [releases] }
+  releases/withdrawn-access: { tier: rotating, seconds: 15, needs: [releases] }
 
   replication/cli-warnings: { tier: rotating, seconds: 15 }
   replication/copy-authority: { tier: rotating, seconds: 20, needs: [releases] }
