@@ -1,3 +1,5 @@
+import { roleWithTokens } from './deleted-role.mjs';
+
 /** What operations need. It is created once, before the first that needs it. */
 export const DATA = {
   entities: (site) =>
@@ -5,6 +7,7 @@ export const DATA = {
   keys: (site) =>
     site.create(100_000, 45, 128, async (name) => void (await site.send('PUT', `flat/customer-${name}`, { v: '1' }))),
   mounts: (site) => site.create(2000, 15, 4, (name) => site.send('POST', `sys/mounts/team-${name}`, { type: 'kv-v2' })),
+  role: roleWithTokens,
   async revoked(site) {
     await site.send('POST', 'pki/config/crl', { auto_rebuild: true });
     await site.send('POST', 'pki/roles/any', { allow_any_name: true, key_type: 'ec', ttl: '4h' });

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import { DATA } from './data.mjs';
+import { deleteRole } from './deleted-role.mjs';
 import { batch, crl, expiry, group, list, mounts, namespaces, openApi, snapshot } from './large-requests.mjs';
 import { fullLoad, overload, ownAddress, storm } from './many-clients.mjs';
 import { readOptions } from './options.mjs';
@@ -34,6 +35,7 @@ const OPERATIONS = {
   'limited-group': { run: group, needs: 'entities', limited: true },
   'limited-list': { run: list, needs: 'keys', limited: true },
   expiry: { run: expiry },
+  'delete-role': { run: deleteRole, needs: 'role' },
   namespaces: { run: namespaces, needs: 'namespaces' },
   mounts: { run: mounts, needs: 'mounts' },
   'openapi-mounts': { run: openApi, needs: 'mounts' },

@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { rootCertificates } from 'node:tls';
 import { eventually } from '../../harness/program.mjs';
 import { range, send } from './client.mjs';
+import { deleteRole } from './deleted-role.mjs';
 import {
   batch,
   crl,
@@ -99,6 +100,7 @@ export const CASES = {
   list: { run: list, needs: 'keys' },
   snapshot: { run: snapshot, needs: 'keys' },
   expiry: { run: (site) => expiry(site, 20) },
+  'delete-role': { run: deleteRole, needs: 'role', deletesData: true },
   namespaces: { run: namespaces, needs: 'namespaces' },
   mounts: { run: mounts, needs: 'mounts' },
   'openapi-mounts': { run: openApi, needs: 'mounts' },

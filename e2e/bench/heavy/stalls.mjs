@@ -59,10 +59,12 @@ const site = await startSite(options);
 console.log(markdown(['case', 'sent to', 'size', 'leader, ms', 'standbys, ms', 'peak MiB', ''], []));
 const [data, results] = [{}, []];
 for (const name of options.names) {
-  const { needs } = CASES[name];
-  if (needs) data[needs] ??= await DATA[needs](site);
-  for (const sentTo of site.cluster.nodes.length > 1 ? ['leader', 'standby'] : ['leader'])
+  const { needs, deletesData } = CASES[name];
+  for (const sentTo of site.cluster.nodes.length > 1 ? ['leader', 'standby'] : ['leader']) {
+    if (needs) data[needs] ??= await DATA[needs](site);
     results.push(await measure(site, { name, data: data[needs], sentTo, limitMs: Number(options.limit) }));
+    if (deletesData) delete data[needs];
+  }
 }
 const failed = results.filter((passed) => !passed).length;
 console.log(`\n${results.length - failed} passed, ${failed} failed`);
