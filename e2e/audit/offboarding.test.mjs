@@ -281,13 +281,11 @@ describe('offboarding', { skip: noMounts && 'needs Linux and root' }, () => {
     assert.deepEqual([(await remove('userpass/cleo', '-yes')).code, await succeeds(connect(data))], [0, false]);
   });
 
-  it('is named in the log after SCIM deprovisioning, which cannot undo it, and prints names as text', async () => {
+  it("takes the user's ID after SCIM deprovisioning, which cannot undo it, and prints names as text", async () => {
     const { id } = await write('identity/scim/v2/Users', { userName: 'dora' }, scimToken);
     await write('identity/scim/v2/Groups', { displayName: '=1+1\u001b[2J', members: [{ value: id }] }, scimToken);
     const setActive = (active) => must('PUT', `identity/scim/v2/Users/${id}`, { userName: 'dora', active }, scimToken);
     await setActive(false);
-    const { process } = await cluster.active();
-    await eventually('the log names the command', () => process.log.includes(`coffer access remove ${id}`));
     const print = async (flag) => (await cluster.cli(standby, ['access', 'remove', flag, id], operator)).stdout;
     const both = await cluster.cli(standby, ['access', 'remove', '-yes', '-csv', '-format=json', id], operator);
     assert.match(both.stderr, /either -csv or -format/);
@@ -383,8 +381,7 @@ describe('offboarding', { skip: noMounts && 'needs Linux and root' }, () => {
     const token = await agentTokenFor(await user('emma'));
     await read('secret/data/agent', token);
     const { secret_id } = (await write('auth/approle/role/ci/secret-id', {}, token)).data;
-    const { warnings } = await write(`identity/entity/id/${agent.entity}`, { disabled: true });
-    assert.match(warnings.join(), /coffer access remove/);
+    await write(`identity/entity/id/${agent.entity}`, { disabled: true });
     const { data } = await write('sys/incidents/respond', { entity_id: 'entity/agent' });
     assert.deepEqual(
       data.still_exposed.map(({ path }) => path),

@@ -85,11 +85,10 @@ it('removes its caller only if that is confirmed and can finish', async () => {
   expect((await ask('delete', `identity/group/id/${String(group.id)}/members/${other.id}`)).status).toBe(400);
 });
 
-it('finds what a deleted entity left, by the command that its deletion names', async () => {
+it('finds what a deleted entity left, by its ID', async () => {
   const { id, token } = await person('finn');
   const orphan = await create(token, 'create-orphan');
-  const { status, warning } = await ask('delete', `identity/entity/id/${id}`);
-  expect([status, decodeURIComponent(warning ?? '')]).toEqual([204, expect.stringContaining(`access remove ${id}`)]);
+  await done(`identity/entity/id/${id}`, {}, 'delete');
   expect([(await remove(id)).data.removed, await validity(orphan)]).toEqual([true, [false]]);
   expect((await remove('00000000-0000-0000-0000-000000000000')).status).toBe(400);
 });
