@@ -159,6 +159,17 @@ describe('policies', () => {
       expect((await post(`${REPLAY}browse`, { policy })).gaps).toContainEqual(expect.stringContaining('search'));
   });
 
+  it('is incomplete while a created token is limited by a policy that it lacks', async () => {
+    const token = await tokenWith('creator', rule('auth/token/create', 'update'), ['other']);
+    const policy = rule('auth/token/create', 'update') + rule('kv/*', 'deny');
+    const gapsWithChild = async (policies: string[]) => {
+      await server.write('auth/token/create', { policies }, token);
+      return (await post(`${REPLAY}creator`, { policy })).gaps;
+    };
+    expect(await gapsWithChild(['creator'])).toEqual([]);
+    expect(await gapsWithChild(['other'])).toEqual(containing('tokens that its holders created'));
+  });
+
   it("replays requests with the token's other policies", async () => {
     await post('sys/policies/acl/spare', { policy: rule('kv/data/b', 'read') });
     const token = await tokenWith('edit', rule('kv/data/*', 'read update'), ['spare']);

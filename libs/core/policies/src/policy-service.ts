@@ -31,12 +31,12 @@ import { TokenRules } from './token-rules.ts';
 import { CompiledAcl } from './compiled-acl.ts';
 import { BARRED_ACL, ROOT_ACL } from './fixed-acls.ts';
 import type { NameRouter } from './compiled-acl.ts';
-import { isRestricting } from './is-restricting.ts';
 import { JointAcl } from './joint-acl.ts';
 import { parsePolicy } from './parse-policy.ts';
 import { PolicySet } from './policy-set.ts';
 import { protectionWarnings } from './protection/policy-warnings.ts';
 import type { ProtectionDeps } from './protection/policy-warnings.ts';
+import { isRestriction } from './rule.ts';
 import { silentRulesOf } from './silent-rules.ts';
 import { valuesFor } from './templates.ts';
 import { lintPolicy } from './trial/lint-rules.ts';
@@ -155,7 +155,7 @@ export class PolicyService implements PolicyStore {
 
   async isRestricting(namespaceId: string, name: string): Promise<boolean> {
     const loaded = await this.#load(namespaceId, foldName(name));
-    return loaded?.parsed.rules.some(isRestricting) ?? false;
+    return loaded?.parsed.rules.some(isRestriction) ?? false;
   }
 
   get(namespace: NamespaceRef, name: string): MaybePromise<StoredPolicy | undefined> {

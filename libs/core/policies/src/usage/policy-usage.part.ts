@@ -5,7 +5,7 @@ import type { PolicyUsageDeps } from './policy-usage.ts';
 /** Reports from the audit log whether it is safe to tighten a policy. */
 export const policyUsage = definePart({
   name: 'policyUsage',
-  needs: ['auditUsage', 'identity', 'mounts', 'namespaces', 'policies', 'router'],
+  needs: ['auditUsage', 'identity', 'mounts', 'namespaces', 'policies', 'router', 'tokens'],
   create: (deps): PolicyUsageDeps => deps,
   paths: policyUsagePaths,
 });

@@ -94,8 +94,8 @@ async function report<Edit extends { readonly text: string; readonly isProposal?
         `${String(usage.unattributed)} requests that the policy granted match none of its rules today: ` +
           'a policy or an entity has changed since',
       indirect !== undefined && `requests to ${indirect.path} use rules for paths that the audit log does not name`,
-      usage.addsRestrictions(edited.text) &&
-        'new restrictions also hold for tokens that its holders created, which the audit log does not link to the policy',
+      (usage.addsConditions(edited.text) || (await usage.limitsCreatedTokens())) &&
+        'the change also holds for tokens that its holders created, which the audit log does not link to the policy',
     ].filter((gap) => gap !== false);
     const replayed = {
       ...coverage,

@@ -9,7 +9,7 @@ import { load, loadChanged } from '../loaded-policy.ts';
 import type { LoadedPolicy } from '../loaded-policy.ts';
 import { PolicySet } from '../policy-set.ts';
 import type { PathRule } from '../rule.ts';
-import { isRestriction } from '../rule.ts';
+import { isConditional } from '../rule.ts';
 import { narrowRules } from './narrow-rules.ts';
 import type { Narrowed } from './narrow-rules.ts';
 import { replay } from './replay.ts';
@@ -18,7 +18,7 @@ import { RuleUses } from './rule-use.ts';
 import type { RuleUse } from './rule-use.ts';
 
 export type PolicyUsageDeps = Pick<PartContext, 'clock'> &
-  Pick<KnownParts, 'auditUsage' | 'identity' | 'mounts' | 'namespaces' | 'policies' | 'router'>;
+  Pick<KnownParts, 'auditUsage' | 'identity' | 'mounts' | 'namespaces' | 'policies' | 'router' | 'tokens'>;
 
 const COMPILED_BYTES_MAX = 2 ** 26;
 const NO_RULES = '# No rule was used.\n';
@@ -125,13 +125,25 @@ export class PolicyUsage {
     return found;
   }
 
-  /** Whether another text has a new rule with a restriction, which created tokens keep. */
-  addsRestrictions(text: string): boolean {
-    const restricting = ({ parsed }: LoadedPolicy): readonly string[] =>
-      parsed.rules.filter(isRestriction).map((rule) => writeRule({ ...rule, expiresMs: 0 }));
+  /** Whether a valid token lacks the policy, and is limited by it through the token that created it. */
+  async limitsCreatedTokens(): Promise<boolean> {
+    const { namespace } = this.#request;
+    const { name } = this.#uses.policy.stored;
+    for await (const token of this.#deps.tokens.all(namespace)) {
+      await loopShare();
+      if (token.policies.includes(name)) continue;
+      if (token.creators?.some(({ isLimit, policies }) => isLimit && policies.includes(name))) return true;
+    }
+    return false;
+  }
+
+  /** Whether another text has a new rule with a condition that all created tokens keep. */
+  addsConditions(text: string): boolean {
+    const conditional = ({ parsed }: LoadedPolicy): readonly string[] =>
+      parsed.rules.filter(isConditional).map((rule) => writeRule({ ...rule, expiresMs: 0 }));
     const { policy } = this.#uses;
-    const known = new Set(restricting(policy));
-    return restricting(loadChanged(policy.stored, text)).some((rule) => !known.has(rule));
+    const known = new Set(conditional(policy));
+    return conditional(loadChanged(policy.stored, text)).some((rule) => !known.has(rule));
   }
 
   /** The caller's rules, with one version of the policy. */
