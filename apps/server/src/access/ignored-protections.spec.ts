@@ -114,7 +114,7 @@ describe('a protection that would be ignored', () => {
     ['POST auth/token/roles/new', { token_policies: 'a' }, 'use allowed_policies'],
     ['POST pki/intermediate/generate/internal', { permitted_dns_domains: 'a.test' }, 'send it to the CA that signs'],
     // In the options that a handler parses, or without effect beside another field.
-    ['POST sys/mounts/new', { type: 'kv-v2', options: { cas_required: 'true' } }, 'cas_required is not supported'],
+    ['POST sys/mounts/new', { type: 'kv-v2', options: { cas_requried: 'true' } }, 'did you mean cas_required?'],
     ['POST sys/mounts/kv-v2/tune', { options: { max_versions: '3' } }, 'max_versions is not supported'],
     ['POST sys/audit/new', { type: 'file', options: { file_path: 'discard', exlude: '[]' } }, 'mean exclude?'],
     [
@@ -125,7 +125,6 @@ describe('a protection that would be ignored', () => {
     ['POST database/config/db', { ...POSTGRESQL, sslmode: 'verify-full' }, 'sslmode is not supported'],
     ['POST database/config/db', { ...POSTGRESQL, allowed_role: 'a' }, 'did you mean allowed_roles?'],
     ['POST database/config/db', { ...POSTGRESQL, tls: true }, 'tls is not supported by postgresql'],
-    ['POST aws/roles/a', { credential_type: 'iam_user', iam_groups: 'a', max_sts_ttl: '1h' }, 'supply max_sts_ttl'],
     ['POST auth/oidc/config', { oidc_discovery_url: NOWHERE, jwks_ca_pem: certificate }, 'oidc_discovery_ca_pem'],
     ['POST auth/oidc/config', { jwks_pairs: [{ jwks_url: NOWHERE, jwks_ca_pen: certificate }] }, 'jwks_ca_pem?'],
     ['POST transit/encrypt/app', { associated_data: 'YQ==', batch_input: [{ plaintext: '' }] }, 'in each item'],
@@ -156,11 +155,22 @@ describe('other ignored input', () => {
     ['POST auth/token/create', { max_ttl: 0, bound_cidrs: [], dry_run: false }, 'max_ttl'],
     ['POST auth/token/create', { metadata: { ttl: '1h' } }, '[metadata]'],
     ['POST auth/userpass/users/bob?ttl=1h', { password: 'p', token_ttl: 3600 }, '[ttl]'],
+    // Tutorials for Vault write such roles.
+    [
+      'POST aws/roles/a',
+      { credential_type: 'iam_user', iam_groups: 'a', max_sts_ttl: '1h' },
+      'max_sts_ttl has no effect',
+    ],
     ['POST transit/keys/other', { deletion_allowed: true }, '[deletion_allowed]'],
     ['GET kv-v1/app?ttl=1m&dry_run=true', undefined, '[dry_run ttl]'],
     ['POST pki/intermediate/generate/exported', { common_name: 'a', key_type: 'ec', ttl: '1h' }, '"ttl" has no effect'],
   ])('%s with %j only warns', async (line, body, warning) => {
     expect(warningsOf(await expectSuccess(line, body))).toContain(warning);
+  });
+
+  it("leaves a mount's option cas_required, which takes effect", async () => {
+    await expectSuccess('POST sys/mounts/checked', { type: 'kv-v2', options: { cas_required: 'true' } });
+    expect((await read('checked/config')).cas_required).toBe(true);
   });
 
   it('leaves the keys of a secret alone', async () => {

@@ -72,9 +72,7 @@ async function* rolesOf(entries: Entries, base: string): AsyncGenerator<Found> {
     const fields = Object.fromEntries(
       Object.entries(role).filter(([field, value]) => value !== null && !INTERNAL_FIELDS.has(field)),
     );
-    // An IAM user has no session, so these limit nothing in the source, and Coffer rejects them.
-    const ttlOf = (stored: unknown): number => (types?.includes('iam_user') ? 0 : secondsOf(stored));
-    const ttls = { default_sts_ttl: ttlOf(role.default_sts_ttl), max_sts_ttl: ttlOf(role.max_sts_ttl) };
+    const ttls = { default_sts_ttl: secondsOf(role.default_sts_ttl), max_sts_ttl: secondsOf(role.max_sts_ttl) };
     yield types?.length === 1 && !invalid
       ? { what: 'roles', path: `${base}roles/${name}`, body: { ...fields, ...ttls, credential_type: types[0] } }
       : legacyRole(name);

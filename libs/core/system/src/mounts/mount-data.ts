@@ -175,7 +175,7 @@ export const unknownInLockout = (sent: unknown): readonly string[] =>
   unknownMembers('user_lockout_config', sent, lockoutOptions);
 
 /**
- * A built-in engine reads no option but `version`: its limits are in its own configuration.
+ * Built-in engines read no options but `version` and `cas_required`: other limits are in their own configuration.
  *
  * @param stored options that the mount already has, and that may be written back
  * @throws RequestError `bad-request`
@@ -185,7 +185,7 @@ export function rejectProtectionsInOptions(
   stored?: Readonly<Record<string, string>> | null,
 ): void {
   const changed = Object.entries(sent).filter(([name, value]) => stored?.[name] !== value);
-  rejectUnknownProtections('options', Object.fromEntries(changed), ['version']);
+  rejectUnknownProtections('options', Object.fromEntries(changed), ['version', 'cas_required']);
 }
 
 function readLockout(sent: unknown): Partial<UserLockoutTuning> | undefined {

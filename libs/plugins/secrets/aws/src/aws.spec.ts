@@ -749,12 +749,11 @@ describe('the aws engine', () => {
     }
   });
 
-  it('warns of a field without effect, and refuses what contradicts itself', async () => {
+  it('warns of a time without effect, and refuses what contradicts itself', async () => {
     const engine = await open();
-    const warned = await engine.update('roles/s3', { credential_type: 'iam_user', mfa_serial_number: 'a' });
-    expect(warned?.warnings).toEqual([expect.stringContaining('mfa_serial_number has no effect')]);
+    const warned = await engine.update('roles/s3', { credential_type: 'iam_user', default_sts_ttl: 60 });
+    expect(warned?.warnings).toEqual([expect.stringContaining('default_sts_ttl has no effect')]);
     for (const [fields, message] of [
-      [{ credential_type: 'iam_user', default_sts_ttl: 60 }, 'cannot supply default_sts_ttl'],
       [{}, 'did not supply credential_type'],
       [{ credential_type: 'x' }, 'unrecognized credential_type: "x"'],
       [{ credential_type: 'iam_user', role_arns: ROLE }, 'cannot supply role_arns'],

@@ -1,4 +1,4 @@
-import { badRequest, protectionOf } from '@coffer/sdk';
+import { badRequest } from '@coffer/sdk';
 import type { CredentialType, Role } from './role.ts';
 
 /** The credentials with which a field has a meaning, and what Vault says of it elsewhere. */
@@ -35,21 +35,17 @@ const isGiven = (value: unknown): boolean =>
 /**
  * Judges a role as a whole.
  *
- * @param before the stored role. A limit that it already has causes only a warning, so that it can be written back.
  * @returns warnings for what has no effect
  * @throws RequestError for what contradicts itself
  */
-export function checkRole(role: Role, before: Role | undefined): readonly string[] {
+export function checkRole(role: Role): readonly string[] {
   const { credentialType } = role;
-  const stored: Readonly<Record<string, unknown>> = before ? fieldsOf(before) : {};
   const warnings: string[] = [];
   for (const [name, value] of Object.entries(fieldsOf(role))) {
     const rule: Rule = RULES[name as keyof typeof RULES];
     if (!isGiven(value) || rule.types.includes(credentialType)) continue;
     const where = `it is for credential_type ${rule.types.join(', ')}`;
-    const isNewLimit = protectionOf(name) === 'limit' && value !== stored[name];
-    if (!rule.isHarmless || isNewLimit)
-      throw badRequest(`cannot supply ${name} when credential_type is ${credentialType}: ${where}`);
+    if (!rule.isHarmless) throw badRequest(`cannot supply ${name} when credential_type is ${credentialType}: ${where}`);
     warnings.push(`${name} has no effect with credential_type ${credentialType}: ${where}`);
   }
   if (role.defaultStsTtl > role.maxStsTtl && role.maxStsTtl > 0)

@@ -53,9 +53,8 @@ export const rolePath = definePath('roles/:name', {
     summary: 'Create or update a role',
     response: returns.empty,
     handler: async (_: Aws, sent, { view }) => {
-      const before = await roles.get(view, sent.name);
-      const role = roleOf(modern(sent), before);
-      const warnings = [...(sent.arn || sent.policy ? [OLD_FORM] : []), ...checkRole(role, before)];
+      const role = roleOf(modern(sent), await roles.get(view, sent.name));
+      const warnings = [...(sent.arn || sent.policy ? [OLD_FORM] : []), ...checkRole(role)];
       const ownArn = (await root.get(view))?.roleArn ?? '';
       if (!hasPolicy(role)) for (const arn of role.roleArns) refuseSameRole(ownArn, arn);
       roles.put(view, sent.name, role);
