@@ -20,7 +20,7 @@ function membersIn(internalData: string): JsonObject {
 
 /**
  * Returns the role or user of an external plugin's login, and undefined for any other token.
- * A role takes precedence wherever it is named, because a user beside it is a provider's, which the plugin does not store.
+ * A role takes precedence wherever it is named: a user beside it belongs to a provider, not to the plugin.
  */
 export function grantOfPluginLogin(token: Pick<TokenEntry, 'internal' | 'metadata'>): GrantName | undefined {
   const internalData = (token.internal as PluginLogin | undefined)?.auth?.internalData;

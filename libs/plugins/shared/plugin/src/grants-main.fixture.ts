@@ -1,4 +1,4 @@
-/** The program of an auth method with roles and users. The client chooses the metadata and internal data of its login. */
+/** An auth method with roles and users, as a program. The client chooses its login’s metadata and internal data. */
 import { RequestError, applyTokenFields, collection, definePath, field, tokenFields } from '@coffer/sdk';
 import type { EngineType, TokenParameters } from '@coffer/sdk';
 import { serve } from './serve.ts';
