@@ -102,7 +102,8 @@ describe('the status of lost writes', () => {
       await b.refuses('GET', 'auth/token/lookup-self', undefined, 403, /permission denied/, {
         token: derived[type].auth.client_token,
       });
-      assert.deepEqual(await statuses({ type }), ['resolved']);
+      // Deleting the user has revoked a second token.
+      assert.deepEqual(await statuses({ type }), Array(type === 'token' ? 2 : 1).fill('resolved'));
     });
 
   for (const name of ['early', 'late'])

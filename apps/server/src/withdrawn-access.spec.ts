@@ -295,11 +295,20 @@ describe('a renewal', () => {
   it.each([
     ['auth/userpass/users/', userLogin],
     ['auth/approle/role/', roleLogin],
-  ])('at %s is refused after a policy with a deny was added', async (folder, logIn) => {
-    await done('sys/policies/acl/no-ssh', { policy: 'path "ssh/creds/prod" { capabilities = ["deny"] }' });
+  ])('at %s is refused while a gained policy takes access away', async (folder, logIn) => {
+    await remove('sys/policies/acl/gained');
     const login = await logIn('restricted');
-    await done(`${folder}restricted`, { token_policies: 'a,b,no-ssh' });
-    expect((await renew(login)).errors).toContain('restricted by no-ssh');
+    await done(`${folder}restricted`, { token_policies: 'a,b,gained' });
+    const isRefusedBy = async (path: string, capability: string): Promise<boolean> => {
+      await done('sys/policies/acl/gained', { policy: `path "${path}" { capabilities = ["${capability}"] }` });
+      return (await renew(login)).errors.includes('restricted by gained');
+    };
+    expect(await isRefusedBy('ssh/creds/prod', 'deny')).toBe(true);
+    expect(await isRefusedBy('ssh/creds/prod', 'list')).toBe(true);
+    expect(await isRefusedBy('ssh/creds/prod', 'update')).toBe(false);
+    expect(await isRefusedBy('ssh/creds/*', 'list')).toBe(false);
+    expect(await isRefusedBy('ssh/*', 'list')).toBe(false);
+    expect(await isRefusedBy('other/*', 'deny')).toBe(false);
   });
 
   it('ignores policies with check_policies_on_renewal=false', async () => {

@@ -117,7 +117,10 @@ function byOtherPath(namespace, rules, request, { request: there, obeys, hasOwnP
   if (obeys === 'conditions') return { result: conditionsIn(holding, namespace, there) };
   const resultFor = (merged) =>
     resultOf(hasOwnParameters || merged === firstShared ? withoutParameters(merged) : merged, namespace, there, {});
-  const isException = coversBoth && narrower.length > 0 && resultFor(narrower[0]) === NOT_APPLICABLE;
+  const isMeant = (merged) =>
+    !has(firstShared, 'sudo') || merged.some(({ policy }) => firstShared.some((wide) => wide.policy === policy));
+  const isException =
+    coversBoth && narrower.length > 0 && isMeant(narrower[0]) && resultFor(narrower[0]) === NOT_APPLICABLE;
   return { result: restrictionsOf(holding, resultFor), isException };
 }
 
@@ -146,7 +149,8 @@ function inNamespace(namespace, written, request, asVault) {
 function acrossNamespaces(policies, request, asVault = {}) {
   const passed = [];
   for (const namespace of new Set(policies.map((policy) => policy.namespace).sort())) {
-    const rules = policies.flatMap((policy) => (policy.namespace === namespace ? policy.rules : []));
+    const own = policies.filter((policy) => policy.namespace === namespace);
+    const rules = own.flatMap(({ name, rules }) => rules.map((rule) => ({ ...rule, policy: name })));
     const { applies, result } = inNamespace(namespace, rules, request, asVault);
     if (applies) return { applies, namespace, result: approvedIn(namespace, all([...passed, result])) };
     passed.push(result);

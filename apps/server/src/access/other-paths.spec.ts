@@ -133,6 +133,7 @@ describe('which rule wins', () => {
     ['a narrower deny', rule('sys/policies/acl/adm*', 'deny') + rule('sys/policy/a*', ALL), 'denied'],
     ['a narrower grant', rule('sys/policies/acl/a*', 'deny') + rule('sys/policy/adm*', ALL), 'authorized'],
     ['an exception with fewer capabilities', rule('sys/*', ALL) + rule('sys/policies/acl/admin', 'read'), 'denied'],
+    ['an exception from sudo', rule('sys/*', `${ALL} sudo`) + rule('sys/policies/acl/admin', 'read'), 'denied'],
     ['no separate grant', rule('sys/policy/*', ALL) + rule('sys/policies/acl/admin', 'read'), 'authorized'],
     ['an approval', rule('sys/*', ALL) + rule('sys/policies/acl/*', ALL, approval()), 'approval'],
     [
@@ -144,6 +145,17 @@ describe('which rule wins', () => {
     ['parameters', rule('sys/*', ALL) + rule('sys/policies/*', ALL, 'denied_parameters = { policy = [] }'), 'denied'],
   ])('%s', async (_, policy, expected) => {
     expect(await (await user(policy)).send('POST sys/policy/admin', POLICY)).toBe(expected);
+  });
+
+  it.each([
+    [`${ALL} sudo`, 204],
+    [ALL, 403],
+  ])("another policy's read-only rule beside a wildcard with %s gives %i", async (capabilities, status) => {
+    await server.write('sys/policies/acl/wide', { policy: rule('*', capabilities) });
+    await server.write('sys/policies/acl/auditor', { policy: rule('sys/policy/*', 'read list') });
+    const token = (await server.write('auth/token/create', { policies: ['wide', 'auditor'] })).auth.client_token;
+    const response = await server.call({ method: 'POST', path: 'sys/policies/acl/new', body: POLICY, token });
+    expect(response.status).toBe(status);
   });
 
   it.each<[string, string, object?]>([

@@ -106,6 +106,8 @@ export interface PolicyStore {
   ): Promise<(entry: TokenEntry, address: string) => Promise<Acl>>;
   /** Whether a policy restricts what others grant: by a `deny`, or by a limit such as MFA. False if it is missing. */
   isRestricting(namespaceId: string, name: string): Promise<boolean>;
+  /** Whether a further policy may take away some of what these policies grant. */
+  narrows(namespaceId: string, gained: string, held: readonly string[]): Promise<boolean>;
   /** The ACL of a list of policies alone, without a token. */
   aclOf(namespace: NamespaceRef, policies: readonly string[]): MaybePromise<Acl>;
 }

@@ -21,6 +21,14 @@ export interface SourcedCredential {
 /** Names a user, role, group or configuration of an auth method. */
 export type GrantName = Pick<LoginGrant, 'type' | 'name' | 'loginPath'>;
 
+/** How a user, role or configuration has changed on this cluster. */
+export interface GrantChanges {
+  /** It has lost a policy, or got tighter CIDR blocks. */
+  readonly isNarrowed: boolean;
+  /** Whether that restricts its tokens depends on the policy's text, which can change later. */
+  readonly hasGainedPolicy: boolean;
+}
+
 /** Each change takes effect with its transaction. Tokens and leases are then revoked in the background. */
 export interface Withdrawals {
   /**
@@ -33,8 +41,8 @@ export interface Withdrawals {
   withdrawMount(tx: Transaction, namespace: NamespaceRef, prefix: string): Promise<void>;
   /** Revokes the leases of an entity that is disabled or deleted. Its tokens are denied because of the entity's state. */
   withdrawEntity(tx: Transaction, namespaceId: string, entityIds: readonly string[]): void;
-  /** From now on, a token of this user, role or configuration renews only if a new login would get as much. */
-  markNarrowed(tx: Transaction, mount: LiveMount, grant: GrantName): Promise<void>;
+  /** From now on, renewals compare the tokens of this user, role or configuration with what a new login would get. */
+  markChanged(tx: Transaction, mount: LiveMount, grant: GrantName, change: GrantChanges): Promise<void>;
   /** Whether a token, or one of its ancestors, was issued with this user or role. */
   comesFrom(token: SourcedCredential, mount: LiveMount, grant: GrantName): boolean;
   isWithdrawn(reader: Pick<Transaction, 'getParsed'>, credential: SourcedCredential): MaybePromise<boolean>;

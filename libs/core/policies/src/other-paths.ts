@@ -147,7 +147,7 @@ function restrictionAt(place: Place, own: Place, request: Access, other: OtherPa
     only: onlyConditions ? 'conditions' : (request.only ?? 'restrictions'),
   };
   const [exception] = narrower;
-  if (shared && exception && !onlyConditions && !request.only && !isOfDefaultPolicy(exception)) {
+  if (shared && exception && !onlyConditions && !request.only && isMeantAsException(exception, shared)) {
     // The author made an exception from the very rule that grants the request, so a missing capability counts too.
     const decision = decideByRules([exception], restricted, fields);
     if (decision.effect === 'not-applicable') return decision;
@@ -161,8 +161,15 @@ function withoutParameters(rule: Permission): Permission {
   return everywhere ? { ...rest, everywhere: withoutParameters(everywhere) } : rest;
 }
 
-/** Every token has `default`, whose rules for the token's own entity are not meant to narrow an administrator's. */
-const isOfDefaultPolicy = ({ policies }: Permission): boolean => policies.every(({ name }) => name === 'default');
+/**
+ * Some narrower rules are only further grants: those of `default`, which every token has, and those that another policy
+ * adds to an administrator's rule with `sudo`.
+ */
+function isMeantAsException(narrower: Permission, wide: Permission): boolean {
+  const names = narrower.policies.map(({ name }) => name);
+  if (names.every((name) => name === 'default')) return false;
+  return !wide.capabilities.has('sudo') || wide.policies.some(({ name }) => names.includes(name));
+}
 
 /** What the parameters of a path are. Where anything may be sent it is kept as it is, whatever it is called. */
 export function fieldsOf(route: Route | undefined): Fields {

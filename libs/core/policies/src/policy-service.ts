@@ -31,12 +31,14 @@ import { TokenRules } from './token-rules.ts';
 import { CompiledAcl } from './compiled-acl.ts';
 import { BARRED_ACL, ROOT_ACL } from './fixed-acls.ts';
 import type { NameRouter } from './compiled-acl.ts';
+import { narrowsAccess } from './gained-policy.ts';
 import { JointAcl } from './joint-acl.ts';
 import { parsePolicy } from './parse-policy.ts';
 import { PolicySet } from './policy-set.ts';
 import { protectionWarnings } from './protection/policy-warnings.ts';
 import type { ProtectionDeps } from './protection/policy-warnings.ts';
 import { isRestriction } from './rule.ts';
+import type { PathRule } from './rule.ts';
 import { silentRulesOf } from './silent-rules.ts';
 import { valuesFor } from './templates.ts';
 import { lintPolicy } from './trial/lint-rules.ts';
@@ -156,6 +158,15 @@ export class PolicyService implements PolicyStore {
   async isRestricting(namespaceId: string, name: string): Promise<boolean> {
     const loaded = await this.#load(namespaceId, foldName(name));
     return loaded?.parsed.rules.some(isRestriction) ?? false;
+  }
+
+  async narrows(namespaceId: string, gained: string, held: readonly string[]): Promise<boolean> {
+    const rulesOf = async (name: string): Promise<readonly PathRule[]> => {
+      const loaded = await this.#load(namespaceId, foldName(name));
+      return loaded ? [...loaded.plainRules, ...loaded.templatedRules] : [];
+    };
+    const heldRules = await Promise.all(held.map(rulesOf));
+    return narrowsAccess(await rulesOf(gained), heldRules.flat());
   }
 
   get(namespace: NamespaceRef, name: string): MaybePromise<StoredPolicy | undefined> {

@@ -1,14 +1,12 @@
 /* A token without its creator's entity stores that entity's template values, but only if they can restrict it. */
 import type { Creator } from '@coffer/core-api';
+import { fixedStart } from './gained-policy.ts';
 import type { LoadedPolicy } from './loaded-policy.ts';
 import { isConditional, isRestriction } from './rule.ts';
 import type { PathRule } from './rule.ts';
 
 /** With more pairs of rules, storing the values is cheaper than finding out whether they matter. */
 const COMPARISONS_MAX = 10_000;
-
-/** The part of a rule's path before its first wildcard or template. */
-const fixedStart = ({ path }: PathRule): string => path.replace(/(?:[+*]|\{\{).*/s, '');
 
 /** Whether a templated rule may take the place of a rule without templates, with fewer capabilities. */
 function mayNarrow(templated: PathRule, plain: PathRule): boolean {

@@ -1,5 +1,5 @@
 /* Withdraws access in the transaction that deletes or narrows a user or role of an auth method. */
-import type { Clients, GrantName, LiveMount, Route } from '@coffer/core-api';
+import type { Clients, GrantChanges, GrantName, LiveMount, Route } from '@coffer/core-api';
 import { grantAt } from '@coffer/core-records';
 import { isCorrupt } from '@coffer/kernel';
 import { areWithin, grantOfPath, policyNames } from '@coffer/sdk';
@@ -32,14 +32,16 @@ function tokenPolicies({ policies, parameters }: LoginGrant): readonly string[] 
   return policyNames(parameters.noDefaultPolicy ? policies : [...policies, 'default']);
 }
 
-async function isNarrower(mount: LiveMount, after: LoginGrant, before: LoginGrant): Promise<boolean> {
+function changesBetween(before: LoginGrant, after: LoginGrant): GrantChanges {
   const former = tokenPolicies(before);
   const present = tokenPolicies(after);
-  if (former.some((policy) => !present.includes(policy))) return true;
-  for (const gained of present.filter((policy) => !former.includes(policy)))
-    if (await mount.context.system.isRestrictingPolicy?.(gained)) return true;
-  if (after.excludedPolicies?.some((policy) => !before.excludedPolicies?.includes(policy))) return true;
-  return !areWithin(before.parameters.boundCidrs, after.parameters.boundCidrs);
+  const hasLostPolicy = former.some((policy) => !present.includes(policy));
+  const excludesMore = after.excludedPolicies?.some((policy) => !before.excludedPolicies?.includes(policy)) ?? false;
+  const hasTighterBlocks = !areWithin(before.parameters.boundCidrs, after.parameters.boundCidrs);
+  return {
+    isNarrowed: hasLostPolicy || excludesMore || hasTighterBlocks,
+    hasGainedPolicy: present.some((policy) => !former.includes(policy)),
+  };
 }
 
 /**
@@ -93,7 +95,10 @@ export async function watchGrant(
     }
     const after = await grantAt(tx, route, values);
     if (before && !after) await withdraw(deps, tx, mount, before, keepsAlias);
-    if (before && after && (await isNarrower(mount, after, before))) await withdrawals.markNarrowed(tx, mount, after);
+    if (before && after) {
+      const change = changesBetween(before, after);
+      if (change.isNarrowed || change.hasGainedPolicy) await withdrawals.markChanged(tx, mount, after, change);
+    }
     return after ? grantWarnings(deps, { caller, route, values }, after, before === undefined) : [];
   };
 }

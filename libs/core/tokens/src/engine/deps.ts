@@ -6,7 +6,7 @@ import type { TokenService } from '../token-service.ts';
 export interface TokenEngineDeps {
   readonly tokens: () => TokenService;
   readonly activity: () => Pick<Activity, 'lastUseMs'>;
-  readonly policies: () => Pick<PolicyStore, 'get' | 'snapshotOf'>;
+  readonly policies: () => Pick<PolicyStore, 'get' | 'narrows' | 'snapshotOf'>;
   readonly identity: () => Pick<
     Identity,
     'entity' | 'linkedIds' | 'entityForLogin' | 'followLogin' | 'isBarred' | 'policiesOf' | 'resolve'

@@ -1,7 +1,8 @@
 /* A token renews only while a new login, or a new token of its role, would get all that it has. */
-import type { LiveMount, TokenEntry } from '@coffer/core-api';
+import type { GrantChanges, TokenEntry } from '@coffer/core-api';
 import { areWithin, badRequest, policyNames } from '@coffer/sdk';
 import type { LoginRenewal } from '@coffer/sdk';
+import type { TokenEngineDeps } from './deps.ts';
 
 /** @throws RequestError `bad-request` if the token has policies that it would no longer get */
 export function requirePolicies(token: TokenEntry, isGranted: (policy: string) => boolean): void {
@@ -17,35 +18,39 @@ export function requireAddresses(token: TokenEntry, boundCidrs: readonly string[
   throw badRequest('token_bound_cidrs have changed, not renewing: a new token would be bound to them. Log in again');
 }
 
-/** A gained policy stops no renewal, unless it takes access away as a `deny` does. */
-async function requireRestrictions(token: TokenEntry, mount: LiveMount, granted: ReadonlySet<string>): Promise<void> {
-  for (const policy of granted) {
-    if (policy === 'default' || token.policies.includes(policy)) continue;
-    if (await mount.context.system.isRestrictingPolicy?.(policy))
-      throw badRequest(
-        `policies have changed, not renewing: a new token would be restricted by ${policy}. Log in again`,
-      );
+/** A gained policy stops no renewal, unless it takes some of the token's access away. */
+async function requireRestrictions(
+  deps: TokenEngineDeps,
+  token: TokenEntry,
+  granted: readonly string[],
+): Promise<void> {
+  const gained = granted.filter((policy) => policy !== 'default' && !token.policies.includes(policy));
+  if (gained.length === 0) return;
+  const ofEntity = await deps.identity().policiesOf(token.entityId, token.namespace);
+  const held = [...token.policies, ...ofEntity];
+  for (const policy of gained) {
+    if (held.includes(policy) || !(await deps.policies().narrows(token.namespace.id, policy, held))) continue;
+    throw badRequest(`policies have changed, not renewing: a new token would be restricted by ${policy}. Log in again`);
   }
 }
 
 /**
- * Compares a login's token with what its auth method says now.
+ * Compares a login's token with what its auth method says now. Unless the method returns policies, only changes on this
+ * cluster count. That spares tokens whose role was changed before they were imported, or before an upgrade.
  *
- * @param isNarrowed without it, only the policies that the method returns are compared. That spares tokens whose role
- * was changed before they were imported, or before the cluster was upgraded.
  * @throws RequestError `bad-request`
  */
 export async function requireLoginRights(
+  deps: TokenEngineDeps,
   token: TokenEntry,
-  mount: LiveMount,
-  renewal: LoginRenewal,
-  isNarrowed: boolean,
+  { parameters, policies }: LoginRenewal,
+  { isNarrowed, hasGainedPolicy }: GrantChanges,
 ): Promise<void> {
-  const { parameters, policies } = renewal;
-  if (!policies && !isNarrowed) return;
-  const granted = new Set(policyNames(policies ?? parameters.policies));
-  if (!isNarrowed || !parameters.noDefaultPolicy) granted.add('default');
-  requirePolicies(token, (policy) => granted.has(policy));
-  await requireRestrictions(token, mount, granted);
+  if (!policies && !isNarrowed && !hasGainedPolicy) return;
+  const granted = policyNames(policies ?? parameters.policies);
+  const keepsDefault = !isNarrowed || !parameters.noDefaultPolicy;
+  if (policies || isNarrowed)
+    requirePolicies(token, (policy) => granted.includes(policy) || (policy === 'default' && keepsDefault));
   if (isNarrowed) requireAddresses(token, parameters.boundCidrs);
+  await requireRestrictions(deps, token, granted);
 }

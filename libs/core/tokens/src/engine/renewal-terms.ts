@@ -33,7 +33,8 @@ export async function roleTermsOf(
 ): Promise<Pick<TokenEntry, 'periodSeconds' | 'explicitMaxTtlSeconds'>> {
   const role = await roles.get(new MountView(tx, mount.storagePrefix), entry.role);
   if (!role) throw badRequest(`original token role "${entry.role}" could not be found, not renewing`);
-  requireRoleRights(entry, role, await withdrawals.isNarrowed(tx, mount, entry));
+  const { isNarrowed } = await withdrawals.changesOf(tx, mount, entry);
+  requireRoleRights(entry, role, isNarrowed);
   // A limit of the token's own stays, whatever the role says now.
   const limits = [role.parameters.explicitMaxTtlSeconds, entry.explicitMaxTtlSeconds].filter((limit) => limit > 0);
   return {

@@ -1,4 +1,4 @@
-import type { GrantName, LiveMount, SourcedCredential, TokenSource, Withdrawals } from '@coffer/core-api';
+import type { GrantChanges, GrantName, LiveMount, SourcedCredential, TokenSource, Withdrawals } from '@coffer/core-api';
 import { encodeJson, formatAllows, parseFrozen, placeOfId } from '@coffer/core-records';
 import { whenReady } from '@coffer/kernel';
 import type { Clock, MaybePromise, Random } from '@coffer/kernel';
@@ -10,8 +10,8 @@ import type { IssuedToken, SourceMount } from './token-sources.ts';
 
 type Reader = Pick<Transaction, 'getParsed'>;
 
-/** What has happened to a source. One that was never deleted or narrowed has no record. */
-interface SourceRecord {
+/** What has happened to a source. One that was never deleted or changed has no record. */
+interface SourceRecord extends Partial<GrantChanges> {
   /** Each deletion draws a new one, which ends all tokens that have another. No clock is involved. */
   readonly generation?: string;
   /** Whether the last deletion also revokes the leases of its tokens. */
@@ -20,7 +20,6 @@ interface SourceRecord {
   readonly deletedMs?: number | undefined;
   /** The entity whose alias was deleted with the user. */
   readonly entityId?: string | undefined;
-  readonly isNarrowed?: boolean;
 }
 
 export interface Deletion extends Pick<SourceRecord, 'entityId'> {
@@ -45,7 +44,14 @@ function hasEnded(source: TokenSource, record: SourceRecord | undefined, created
   return !isFromOlderNode;
 }
 
-/** Keeps one record for each deleted or narrowed source, so that one write ends any number of tokens. */
+function bothChanges(one: Partial<GrantChanges> = {}, other: Partial<GrantChanges> = {}): GrantChanges {
+  return {
+    isNarrowed: Boolean(one.isNarrowed) || Boolean(other.isNarrowed),
+    hasGainedPolicy: Boolean(one.hasGainedPolicy) || Boolean(other.hasGainedPolicy),
+  };
+}
+
+/** Keeps one record for each deleted or changed source, so that one write ends any number of tokens. */
 export class WithdrawalRecords implements Withdrawals {
   readonly #deps: { readonly clock: Clock; readonly random: Random };
 
@@ -87,19 +93,18 @@ export class WithdrawalRecords implements Withdrawals {
     tx.put(sourceKey(id), encodeJson(record));
   }
 
-  async markNarrowed(tx: Transaction, mount: LiveMount, grant: GrantName): Promise<void> {
+  async markChanged(tx: Transaction, mount: LiveMount, grant: GrantName, change: GrantChanges): Promise<void> {
     const id = grantSourceId(mount, grant);
     const record = await readSource(tx, id);
-    if (!record?.isNarrowed) tx.put(sourceKey(id), encodeJson({ ...record, isNarrowed: true }));
+    tx.put(sourceKey(id), encodeJson({ ...record, ...bothChanges(record, change) }));
   }
 
-  /** Whether a token's user or role, or the configuration of its auth method, has been narrowed on this cluster. */
-  async isNarrowed(reader: Reader, mount: LiveMount, token: IssuedToken): Promise<boolean> {
+  /** Returns how a token's user or role, and the configuration of its auth method, have changed on this cluster. */
+  async changesOf(reader: Reader, mount: LiveMount, token: IssuedToken): Promise<GrantChanges> {
     const grant = grantOfToken(mount, token);
     const ofGrant = grant && (await readSource(reader, grantSourceId(mount, grant)));
-    if (ofGrant?.isNarrowed) return true;
     const ofMount = await readSource(reader, mountSourceId(mount.entry.namespace, mount.prefix));
-    return ofMount?.isNarrowed === true;
+    return bothChanges(ofGrant, ofMount);
   }
 
   /** Returns the last deletion of a user or role, if there was one. */

@@ -23,11 +23,16 @@ describe('connection fields of another database type', () => {
     ['postgresql', 'tls', true],
     ['postgresql', 'tls_server_name', 'db.example'],
     ['postgresql', 'tls_min_version', 'tls13'],
+    ['influxdb', 'tls_server_name', 'db.example'],
+  ])('%s rejects the protection %s', async (type, name, value) => {
+    await expect(warningsOf(type, { [name]: value })).rejects.toThrow(`${name} is not supported`);
+  });
+
+  it.each([
     ['mysql', 'port', 3307],
     ['mysql', 'password_authentication', 'scram-sha-256'],
     ['redis', 'connection_url', 'redis://other'],
     ['redis', 'connect_timeout', '5s'],
-    ['influxdb', 'tls_server_name', 'db.example'],
     ['postgresql', 'write_concern', '{}'],
     ['mongodb', 'contained_db', true],
     ['mssql', 'write_concern', '{}'],

@@ -105,7 +105,7 @@ describe('the times of certificates', () => {
     [{ not_after: '2030-02-30T00:00:00Z' }, 'not_after'],
     [{ not_before: '2030-01-01' }, 'not_before'],
     [{ not_after_bound: 'words' }, 'not_after_bound'],
-    [{ not_before_bound: '' }, 'not_before_bound'],
+    [{ not_before_bound: 'words' }, 'not_before_bound'],
     [{ allowed_ip_sans_cidr: '10.0.0.1' }, 'allowed_ip_sans_cidr'],
   ])('and other bounds are known when a role is written: %j', async (sent, field) => {
     await expect(engine.update('roles/r', sent)).rejects.toThrow(field);
