@@ -118,6 +118,16 @@ describe('deleting a user', () => {
     await expect(userLogin('lee')).rejects.toThrow('invalid username or password');
   });
 
+  it('leaves the entity to be found by the name', async () => {
+    const login = await userLogin('leaver');
+    const orphan = await as(login, 'auth/token/create-orphan');
+    await remove('auth/userpass/users/leaver');
+    await untilCleanedUp();
+    const report = await done('sys/access/remove', { name: 'userpass/Leaver', dry_run: false });
+    expect(report).toMatchObject({ entity_id: login.entity_id, removed: true });
+    expect(await isValid(orphan)).toBe(false);
+  });
+
   it('works in a namespace, and spares the same name in another', async () => {
     await done('sys/namespaces/team');
     await setUp('team/');
@@ -181,7 +191,8 @@ describe('deleting a role', () => {
     expect([await isValid(holder), await isValid(other)]).toEqual([false, true]);
     expect((await renew(holder)).status).toBe(400);
     expect([await serviceLease(), await batchLease()]).toEqual([true, true]);
-    expect((await done('auth/token/accessors/', {}, 'list')).keys).not.toContain(idle.accessor);
+    expect(await tokens.saltedIdBy(String(idle.accessor))).toBeUndefined();
+    expect((await done('auth/token/accessors/', {}, 'list')).keys).not.toContain(holder.accessor);
     await done('auth/token/revoke-accessor', { accessor: holder.accessor });
     await untilRevoked(serviceLease);
   });
@@ -233,6 +244,19 @@ describe.each(['service', 'batch'])('an entity with a %s token', (type) => {
     const next = await leaseOf(login);
     await untilCleanedUp();
     expect(await next()).toBe(true);
+  });
+
+  it('takes along a child to which a token role gave another entity', async () => {
+    await done('auth/token/roles/aliased', { allowed_entity_aliases: '*', allowed_policies: 'a' });
+    const login = await userLogin(`broker-${type}`);
+    const child = await as(login, 'auth/token/create/aliased', { entity_alias: 'service', type });
+    const lease = await leaseOf(child);
+    const path = `identity/entity/id/${String(login.entity_id)}`;
+    await done(path, { disabled: true });
+    expect(await isValid(child)).toBe(false);
+    await untilRevoked(lease);
+    await done(path, { disabled: false });
+    expect(await isValid(child)).toBe(true);
   });
 
   it('loses its leases when it is deleted', async () => {

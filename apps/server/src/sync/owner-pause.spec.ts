@@ -96,6 +96,16 @@ describe('a destination', () => {
     expect(await pausedReason()).toEqual(PAUSED);
   });
 
+  it('is paused if the creator of the token that chose it has no login left', async () => {
+    const leaver = await person();
+    const { auth } = await world.must('auth/token/create-orphan', {}, 'update', leaver.token);
+    await takeOver(world.path, auth.client_token);
+    const { data } = await world.must(`identity/entity/id/${leaver.id}`, {}, 'read');
+    for (const { id } of data.aliases as { id: string }[])
+      await world.must(`identity/entity-alias/id/${id}`, {}, 'delete');
+    expect(await pausedReason()).toEqual(PAUSED);
+  });
+
   it('is not paused if a leaver only set an association', async () => {
     const leaver = await person();
     await world.association('set', 'app', { take_over: true }, leaver.token);

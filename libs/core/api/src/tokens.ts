@@ -88,6 +88,8 @@ export interface TokenEntry {
   readonly creators?: readonly Creator[];
   /** The users, roles and auth methods whose deletion ends it. They include those of its parent. */
   readonly sources?: readonly TokenSource[];
+  /** The entities of its ancestors, where a token role gave it another one. It is denied while one is barred. */
+  readonly ancestorEntityIds?: readonly string[];
   readonly noIdentityPolicies: boolean;
   readonly internal?: Readonly<Record<string, unknown>>;
   /** Of an agent that shows a token of another issuer: each of them has to allow a request as well. */
@@ -125,8 +127,9 @@ export interface NewToken {
   readonly makerId?: string;
   readonly laterMakerIds?: readonly string[];
   readonly creators?: readonly Creator[];
-  /** The token store sets these. */
+  /** The token store sets these two. */
   readonly sources?: readonly TokenSource[];
+  readonly ancestorEntityIds?: readonly string[];
   readonly noIdentityPolicies?: boolean;
   readonly internal?: Readonly<Record<string, unknown>>;
   readonly wrapping?: boolean;

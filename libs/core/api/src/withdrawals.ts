@@ -43,6 +43,8 @@ export interface Withdrawals {
   withdrawEntity(tx: Transaction, namespaceId: string, entityIds: readonly string[]): void;
   /** From now on, renewals compare the tokens of this user, role or configuration with what a new login would get. */
   markChanged(tx: Transaction, mount: LiveMount, grant: GrantName, change: GrantChanges): Promise<void>;
+  /** Returns the ID of the entity whose alias was deleted with a user. */
+  formerEntityOf(mount: LiveMount, userName: string): Promise<string | undefined>;
   /** Whether a token, or one of its ancestors, was issued with this user or role. */
   comesFrom(token: SourcedCredential, mount: LiveMount, grant: GrantName): boolean;
   isWithdrawn(reader: Pick<Transaction, 'getParsed'>, credential: SourcedCredential): MaybePromise<boolean>;

@@ -67,7 +67,7 @@ import { TokenWriter } from './token-writer.ts';
 import type { TokenKeys } from './token-writer.ts';
 import { UiSessions } from './ui-sessions.ts';
 import { SourceInference } from './withdrawals/source-inference.ts';
-import { isPlainToken, ownSourceIds } from './withdrawals/token-sources.ts';
+import { ancestorEntityIdsOf, isPlainToken, ownSourceIds } from './withdrawals/token-sources.ts';
 import type { IssuedToken } from './withdrawals/token-sources.ts';
 import { WithdrawalCleanup } from './withdrawals/withdrawal-cleanup.ts';
 import type { CleanupServices } from './withdrawals/withdrawal-cleanup.ts';
@@ -273,9 +273,22 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer, Tok
     );
   }
 
+  /** The state of a token's own entity is not asked here: the authorizer denies its requests. */
+  #isWithdrawn(reader: Pick<Transaction, 'getParsed'>, entry: TokenEntry): MaybePromise<boolean> {
+    const { ancestorEntityIds } = entry;
+    const hasLostSource = this.withdrawals.isWithdrawn(reader, entry);
+    if (!ancestorEntityIds) return hasLostSource;
+    return whenReady(hasLostSource, (hasLost) => hasLost || this.#isAnyBarred(ancestorEntityIds));
+  }
+
+  async #isAnyBarred(entityIds: readonly string[]): Promise<boolean> {
+    for (const id of entityIds) if (await this.#deps.identity().isBarred(id)) return true;
+    return false;
+  }
+
   readonly #ifGranted = (entry: TokenEntry | undefined): MaybePromise<TokenEntry | undefined> => {
     if (!entry) return undefined;
-    const isWithdrawn = this.withdrawals.isWithdrawn(this.#deps.backend, entry);
+    const isWithdrawn = this.#isWithdrawn(this.#deps.backend, entry);
     return whenReady(isWithdrawn, (withdrawn) => (withdrawn ? undefined : entry));
   };
 
@@ -332,12 +345,12 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer, Tok
     const stored = await tx.getParsed(tokenKey(saltedId), parseToken);
     if (!stored || stored.revoking || this.#ended(stored)) return undefined;
     const entry = await this.#inference.complete(stored);
-    return (await this.withdrawals.isWithdrawn(tx, entry)) ? undefined : entry;
+    return (await this.#isWithdrawn(tx, entry)) ? undefined : entry;
   }
 
   async stillGood(tx: Transaction, token: TokenEntry): Promise<boolean> {
     const { type, saltedId, parent } = token;
-    if (type === 'batch' && (this.#ended(token) || (await this.withdrawals.isWithdrawn(tx, token)))) return false;
+    if (type === 'batch' && (this.#ended(token) || (await this.#isWithdrawn(tx, token)))) return false;
     if (token.keyVersion !== undefined && (await this.batchRevocations.isRevoked(tx, token))) return false;
     if (token.actorId !== undefined) return !(await this.#isJwtRevoked(token, tx));
     // A batch token ends with its parent.
@@ -405,7 +418,9 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer, Tok
     const begunMs = clock.monotonicMs();
     if (token.parent) await this.#revocations.refuseBelowRevoked(token.parent);
     const sources = await this.#sourcesOf(tx, token, token.parent);
-    const created = await this.#writer.create(tx, sources.length > 0 ? { ...token, sources } : token, loginRole);
+    const ofAncestors = token.parent && ancestorEntityIdsOf(token, [token.parent]);
+    const sourced = sources.length > 0 ? { ...token, sources, ...ofAncestors } : token;
+    const created = await this.#writer.create(tx, sourced, loginRole);
     if (created.entry.creator) this.lineage.add(tx, created.entry, created.entry.creator);
     if (token.type === 'batch') await this.uiSessions.retainParent(tx, created.entry);
     meter?.took('token.create', clock.monotonicMs() - begunMs);
@@ -530,7 +545,11 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer, Tok
   /** The accessors of a namespace's tokens; read in pages. */
   async accessors(namespace: NamespaceRef): Promise<readonly string[]> {
     const found: string[] = [];
-    for await (const { accessor } of accessorRecords(this.#deps.backend, namespace)) found.push(accessor);
+    for await (const { accessor, saltedId } of accessorRecords(this.#deps.backend, namespace)) {
+      const entry = await this.#stored(saltedId);
+      // A withdrawn token may stay stored for its leases, and cannot be looked up.
+      if (!entry || (await this.#ifGranted(entry))) found.push(accessor);
+    }
     return found.sort();
   }
 

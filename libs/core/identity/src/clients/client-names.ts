@@ -6,6 +6,7 @@ import type {
   NamespaceGrants,
   PartContext,
   Router,
+  TokenWithdrawals,
 } from '@coffer/core-api';
 import { isRoleAlias, loginDisplayName } from '@coffer/core-authorizer';
 import { foldName } from '@coffer/sdk';
@@ -15,7 +16,7 @@ import { entitiesById, entityAliases, entityByName, entityOfToken } from '../ent
 import type { ParsedReader } from '../reader.ts';
 import type { StoredAlias, StoredEntity } from '../records.ts';
 
-type Deps = Pick<PartContext, 'barrier'> & { readonly router: () => Router };
+type Deps = Pick<PartContext, 'barrier'> & { readonly router: () => Router; readonly tokens: () => TokenWithdrawals };
 
 interface Match {
   readonly name: string;
@@ -75,6 +76,11 @@ async function* matchesIn(deps: Deps, mount: LiveMount, name: string, all: Names
   if (alias && !isRoleAlias({ ...alias, metadata: alias.metadata ?? {} }))
     yield { name: path + alias.name, entity: owner };
   for (const entity of recorded) yield { name: path + name, entity };
+  if (own.length > 0 || owner) return;
+  // A deleted user has no alias, but may have left other logins and orphan tokens.
+  const formerId = await deps.tokens().withdrawals.formerEntityOf(mount, name);
+  const former = formerId === undefined ? undefined : await entityOfToken(deps.barrier, formerId);
+  if (former) yield { name: path + name, entity: former };
 }
 
 async function* matches(deps: Deps, { namespace, path: name }: Located, all: NamespaceGrants): AsyncIterable<Match> {

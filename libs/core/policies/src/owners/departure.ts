@@ -5,16 +5,22 @@ import { ownerOf } from './owner-of.ts';
 
 type Deps = Pick<KnownParts, 'identity' | 'router' | 'tokens'>;
 
+/** A user's alias is deleted with the user. A person with another alias can still log in. */
+async function hasNoLogin(identity: Deps['identity'], entityId: string): Promise<boolean> {
+  const entity = await identity.entity(entityId);
+  return entity?.aliases.length === 0;
+}
+
 /** See `Owners.departureOf`. */
 export async function departureOf({ identity }: Pick<Deps, 'identity'>, owner: Owner): Promise<string | undefined> {
   const { entityId, actorId, makerIds, origin } = owner;
   for (const id of [entityId, actorId]) if (id && (await identity.isBarred(id))) return 'entity disabled or deleted';
   // The creator of a token may have kept it, and chosen the place with it.
-  for (const id of makerIds) if (await identity.isBarred(id)) return 'creator of the token disabled or deleted';
+  for (const id of makerIds)
+    if ((await identity.isBarred(id)) || (await hasNoLogin(identity, id)))
+      return 'creator of the token disabled or deleted';
   if (origin.names.username === undefined) return undefined;
-  // A user's alias is deleted with the user. A person with another alias can still log in.
-  const entity = await identity.entity(entityId);
-  return entity?.aliases.length === 0 ? 'user deleted' : undefined;
+  return (await hasNoLogin(identity, entityId)) ? 'user deleted' : undefined;
 }
 
 /** See `Owners.ofReceiver`. */

@@ -3,7 +3,14 @@ import type { MaybePromise } from '@coffer/kernel';
 import type { NamespaceRef } from '@coffer/sdk';
 import type { ParsingBackend } from '@coffer/storage';
 import { lineFrom } from '../ancestors.ts';
-import { formerMountIds, isLoginToken, isPlainToken, mountSourceId, ownSourceIds } from './token-sources.ts';
+import {
+  ancestorEntityIdsOf,
+  formerMountIds,
+  isLoginToken,
+  isPlainToken,
+  mountSourceId,
+  ownSourceIds,
+} from './token-sources.ts';
 
 interface InferenceDeps {
   readonly backend: ParsingBackend;
@@ -50,7 +57,8 @@ export class SourceInference {
       sources.push(...(token.sources ?? (await this.#ownSources(token))));
       if (token.sources) break;
     }
-    const completed: T = sources.length === 0 ? record : Object.freeze({ ...record, sources });
+    const completed: T =
+      sources.length === 0 ? record : Object.freeze({ ...record, sources, ...ancestorEntityIdsOf(record, ancestors) });
     this.#completed.set(record, completed);
     return completed;
   }

@@ -68,3 +68,14 @@ export function formerMountIds(namespace: NamespaceRef, path: string): readonly 
   const slashes = [...path.matchAll(/\//g)];
   return slashes.map(({ index }) => mountSourceId(namespace, path.slice(0, index + 1)));
 }
+
+/** Returns the entities of a child's ancestors, apart from its own. */
+export function ancestorEntityIdsOf(
+  child: Pick<TokenEntry, 'entityId'>,
+  ancestors: readonly Pick<TokenEntry, 'entityId' | 'ancestorEntityIds'>[],
+): Pick<TokenEntry, 'ancestorEntityIds'> {
+  const ids = new Set(ancestors.flatMap(({ entityId, ancestorEntityIds = [] }) => [entityId, ...ancestorEntityIds]));
+  ids.delete('');
+  ids.delete(child.entityId);
+  return ids.size > 0 ? { ancestorEntityIds: [...ids] } : {};
+}

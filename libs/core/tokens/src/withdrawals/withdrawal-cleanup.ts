@@ -96,10 +96,13 @@ export class WithdrawalCleanup {
   /** @param withdrawnMs by entity ID: when it was disabled or deleted */
   async #hasLostHolder(lease: LeaseEntry, withdrawnMs: ReadonlyMap<string, number>): Promise<boolean> {
     const { backend, records, identity, storedToken } = this.#deps;
-    const token = lease.batchToken ?? (await storedToken(lease.saltedTokenId));
+    // The lease of a batch token that has a parent names both.
+    const stored = await storedToken(lease.saltedTokenId);
+    const token = lease.batchToken ?? stored;
     if (!token) return false;
     if (await records.losesLeases(backend, token)) return true;
-    for (const entityId of [token.entityId, token.actorId ?? '']) {
+    const ofAncestors = stored ? [stored.entityId, ...(stored.ancestorEntityIds ?? [])] : [];
+    for (const entityId of [token.entityId, token.actorId ?? '', ...ofAncestors]) {
       const sinceMs = withdrawnMs.get(entityId);
       if (sinceMs === undefined) continue;
       // An entity that was enabled again keeps the leases that it has obtained since.

@@ -10,6 +10,12 @@ import type { IssuedToken, SourceMount } from './token-sources.ts';
 
 type Reader = Pick<Transaction, 'getParsed'>;
 
+interface RecordDeps {
+  readonly backend: Reader;
+  readonly clock: Clock;
+  readonly random: Random;
+}
+
 /** What has happened to a source. One that was never deleted or changed has no record. */
 interface SourceRecord extends Partial<GrantChanges> {
   /** Each deletion draws a new one, which ends all tokens that have another. No clock is involved. */
@@ -53,9 +59,9 @@ function bothChanges(one: Partial<GrantChanges> = {}, other: Partial<GrantChange
 
 /** Keeps one record for each deleted or changed source, so that one write ends any number of tokens. */
 export class WithdrawalRecords implements Withdrawals {
-  readonly #deps: { readonly clock: Clock; readonly random: Random };
+  readonly #deps: RecordDeps;
 
-  constructor(deps: { readonly clock: Clock; readonly random: Random }) {
+  constructor(deps: RecordDeps) {
     this.#deps = deps;
   }
 
@@ -113,6 +119,11 @@ export class WithdrawalRecords implements Withdrawals {
     const record = await readSource(reader, id);
     if (record?.generation === undefined) return undefined;
     return { key: sourceKey(id), endsAllTokens: record.deletedMs === undefined, entityId: record.entityId };
+  }
+
+  async formerEntityOf(mount: LiveMount, userName: string): Promise<string | undefined> {
+    const deletion = await this.deletionOf(this.#deps.backend, mount, { type: 'user', name: userName });
+    return deletion?.entityId;
   }
 
   comesFrom({ sources = [] }: SourcedCredential, mount: LiveMount, grant: GrantName): boolean {
