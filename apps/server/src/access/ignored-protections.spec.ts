@@ -283,3 +283,23 @@ describe("an object's read response", () => {
     expect((await send('POST transit/keys/trimmed/config', { min_available_version: 2 })).status).toBe(400);
   });
 });
+
+describe('more ignored parameters than are checked', () => {
+  const padding = (length: number) => Object.fromEntries(Array.from({ length }, (_, at) => [`x${String(at)}`, 'a']));
+
+  it.each([
+    ['POST auth/token/create', { ...padding(200), num_use: 1 }],
+    ['POST kv-v2/data/app', { ...SECRET, options: { ...padding(200), dry_run: true } }],
+    ['POST transit/encrypt/app', { batch_input: [{ plaintext: '', ...padding(200), dry_run: true }] }],
+  ])('get 400 from %s', async (line, body) => {
+    const reply = await send(line, body);
+    expect(reply.status).toBe(400);
+    expect(reply.text).toContain('more than 200 parameters');
+  });
+
+  it('are not the 200 that are checked, nor the keys of a secret', async () => {
+    await expectSuccess('POST auth/token/create', padding(200));
+    await expectSuccess('POST kv-v1/wide', padding(300));
+    await expectSuccess('POST kv-v2/data/wide', { data: padding(300) });
+  });
+});

@@ -8,6 +8,8 @@ import { isBlank } from './zero-value.ts';
 
 /** Nobody sends more by mistake, and comparing all that a client makes up would hold up other requests. */
 export const IGNORED_PARAMETERS_MAX = 200;
+/** A protection could be among those that are not compared, so the request is rejected. */
+export const TOO_MANY_IGNORED = `more than ${String(IGNORED_PARAMETERS_MAX)} parameters are unknown or misplaced: remove them`;
 /** A shorter name is one typo away from ordinary words: `cas` from `case`. */
 const DISTINCT_LENGTH_MIN = 5;
 /** Words that people add to a name or drop from it: `token_ttl`, `ttl` and `ttl_seconds` mean the same. */

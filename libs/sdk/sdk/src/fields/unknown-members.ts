@@ -3,6 +3,7 @@ import { field } from './field.ts';
 import type { Fields } from './field.ts';
 import {
   IGNORED_PARAMETERS_MAX,
+  TOO_MANY_IGNORED,
   fieldsMeantBy,
   misplacedProtection,
   protectionError,
@@ -30,7 +31,9 @@ export function rejectUnknownProtections(where: string, sent: JsonObject, known:
     place: where,
     sent: sent[name],
   }));
-  for (const name of unknownNames(sent, declared).slice(0, IGNORED_PARAMETERS_MAX)) {
+  const unknown = unknownNames(sent, declared);
+  if (unknown.length > IGNORED_PARAMETERS_MAX) throw protectionError(`${where}: ${TOO_MANY_IGNORED}`);
+  for (const name of unknown) {
     const parameter = { name, value: sent[name] };
     const meant = fieldsMeantBy(parameter, fields);
     const problem =

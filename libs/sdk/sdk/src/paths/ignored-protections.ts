@@ -3,6 +3,7 @@ import type { RequestError } from '../errors.ts';
 import type { Field } from '../fields/field.ts';
 import {
   IGNORED_PARAMETERS_MAX,
+  TOO_MANY_IGNORED,
   fieldsMeantBy,
   misplacedProtection,
   protectionError,
@@ -104,7 +105,10 @@ function repeatedProtection({ path, ignored, takesUndeclared }: RoutedRequest): 
 
 function ignoredProtection(request: RoutedRequest): string | undefined {
   let fields: readonly KnownField[] | undefined;
-  for (const parameter of ignoredParameters(request).take(IGNORED_PARAMETERS_MAX)) {
+  let count = 0;
+  for (const parameter of ignoredParameters(request)) {
+    count++;
+    if (count > IGNORED_PARAMETERS_MAX) return TOO_MANY_IGNORED;
     fields ??= knownFields(request);
     const meant = fieldsMeantBy(parameter, fields);
     const problem =
