@@ -16,6 +16,7 @@ import type { ParsedReader } from './reader.ts';
 import { rewrittenAlias } from './records.ts';
 import type { StoredAlias, StoredEntity } from './records.ts';
 import { aliasResponse, aliasesResponse, savedAliasResponse, savedEntityResponse } from './responses.ts';
+import { pathsOfAlias } from './stored-paths.ts';
 
 const aliasFields = {
   id: field.string('ID of the alias.'),
@@ -273,6 +274,7 @@ export function entityAliasPaths(deps: IdentityPathDeps): readonly PathDeclarati
       fields: { ...aliasFields, create_only: createOnlyField },
       help: { synopsis: 'Creates or updates an alias.' },
       otherPaths: samePaths('entity-alias', 'alias'),
+      storedPaths: ({ id }) => Promise.resolve(pathsOfAlias(id, ['entity-alias', 'alias'])),
       dependsOn,
       target: (_: null, { id, name = '', mount_accessor: accessor = '' }, context) =>
         id

@@ -30,3 +30,8 @@ export async function pathsOfEntities(ids: readonly string[], lookup: PathLookup
   const entities = await mapInSlices([...new Set(ids)], async (id) => entityById(transactionOf(lookup), id));
   return entities.flatMap((entity) => pathsOf('entity', ofNamespace(entity, lookup)));
 }
+
+/** For a write that names an alias in its body: the paths that have the alias's ID in their URL. */
+export function pathsOfAlias(id: string | undefined, bases: readonly string[]): readonly OtherPath[] {
+  return id ? bases.map((base) => ({ path: `${base}/id/${id}` })) : [];
+}

@@ -81,6 +81,7 @@ function pathsOf<F extends Named>(kind: MethodType<F>): readonly PathDeclaration
       fields,
       help: { synopsis: `Creates or lists ${title} MFA methods.` },
       ...(type !== OTPAUTH_TYPE && { sinceFormat: 4 }),
+      storedPaths: async ({ method_name: name }, lookup) => (name ? pathsOfMethod('name', name, lookup) : []),
       target: (_: MfaService, { method_name: name }, context) => name && configOf(context),
       list: {
         summary: 'Methods',

@@ -2,7 +2,7 @@ import { prefixOf } from '@coffer/core-router';
 import type { MountEntry, Mounts } from '@coffer/core-api';
 import { asFolder } from '@coffer/kernel';
 import { ROOT_NAMESPACE, badRequest, definePath, field } from '@coffer/sdk';
-import type { NamespaceRef, RequestContext, ResponseOf } from '@coffer/sdk';
+import type { NamespaceRef, OtherPath, RequestContext, ResponseOf } from '@coffer/sdk';
 import { DATABASE_KIND, catalogView, readEntry } from './catalog.ts';
 import { kindOf, pluginFields } from './plugin-catalog.path.ts';
 import type { PluginService } from './plugin-service.ts';
@@ -10,6 +10,13 @@ import { reloadResponse } from './responses.ts';
 
 /** Clients that do not know the type of a plugin send this one. */
 const ANY_TYPE = 'unknown';
+
+/** Returns the paths that have a plugin's name in their URL. A reload by name alone covers plugins of every type. */
+function namedReloadPaths(plugin: string): readonly OtherPath[] {
+  if (plugin === '') return [];
+  const types = ['secret', 'auth', 'database', ANY_TYPE];
+  return types.map((type) => ({ path: `plugins/reload/${type}/${plugin}`, onlyParameters: ['scope'] }));
+}
 
 /** Mounts of the namespace that come from plugins: all others are the core's own. */
 const reloadable = (mounts: Mounts, namespace: NamespaceRef): readonly MountEntry[] =>
@@ -100,6 +107,7 @@ const backendPath = definePath('plugins/reload/backend', {
     scope: scopeField,
   },
   help: { synopsis: 'Reloads mounts. Their stored data is kept.', description },
+  storedPaths: ({ plugin }) => Promise.resolve(namedReloadPaths(plugin)),
   effect: 'ordinary',
   rootNamespaceOnly: false,
   update: {

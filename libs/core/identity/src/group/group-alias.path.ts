@@ -10,6 +10,7 @@ import { groupAliases, groupByAlias, groupByAliasId, groupById, putGroup, toBeCh
 import { memberIds } from './members.ts';
 import type { StoredGroup, StoredGroupAlias } from './records.ts';
 import { aliasResponse, aliasesResponse, savedAliasResponse } from '../responses.ts';
+import { pathsOfAlias } from '../stored-paths.ts';
 
 const fields = {
   id: field.string('ID of the alias.'),
@@ -119,6 +120,7 @@ export function groupAliasPaths(deps: IdentityPathDeps): readonly PathDeclaratio
     definePath('group-alias', {
       fields,
       help: { synopsis: 'Creates or updates an alias of an external group.' },
+      storedPaths: ({ id }) => Promise.resolve(pathsOfAlias(id, ['group-alias'])),
       dependsOn,
       target: (_: null, { id, canonical_id: groupId }, context) =>
         id ? findAlias(id, context) : groupId && groupById(transactionOf(context), groupId),

@@ -1,9 +1,10 @@
 import { badRequest, definePath, failedOrBadRequest, field, legacy200, returns } from '@coffer/sdk';
+import type { OtherPath } from '@coffer/sdk';
 import { decodeBase64 } from '@coffer/byte-tools';
 import { rotation } from '../keys/auto-rotation.ts';
 import { keys, usableKey } from '../keys/key.ts';
 import type { Transit } from '../transit.ts';
-import { backupOf, readBackup } from './vault-backup.ts';
+import { backupOf, nameInBackup, readBackup } from './vault-backup.ts';
 import { backupResponse } from '../responses.ts';
 
 export const backupPath = definePath('backup/:name', {
@@ -33,10 +34,18 @@ const restoreFields = {
   force: field.bool('Overwrite an existing key of the same name.', { default: false }),
 };
 
+/** Returns the path that has the restored key's name in its URL. @throws RequestError `bad-request` */
+function namedRestorePath(sentName: string | undefined, backup: string): OtherPath {
+  const name = sentName || nameInBackup(backup);
+  return { path: `restore/${name}`, onlyParameters: Object.keys(restoreFields) };
+}
+
 const restoreAt = (pattern: 'restore' | 'restore/:name+') =>
   definePath(pattern, {
     fields: { ...restoreFields, name: field.string('Name of the key. Default: the name in the backup.') },
     help: { synopsis: 'Restores a key from its backup.' },
+    // Decoding a backup is too slow for `otherPaths`, which runs in each decision.
+    storedPaths: ({ name, backup = '' }) => Promise.resolve([namedRestorePath(name, backup)]),
     target: async (_: Transit, { name, backup = '' }, { view, warn }) =>
       keys.has(view, name || (await readBackup(backup, warn)).name),
     update: {

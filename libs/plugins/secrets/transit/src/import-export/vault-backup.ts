@@ -248,3 +248,6 @@ function parsedBackup(text: string): VaultBackup {
   }
   throw badRequest('backup: expected the value returned by backup/NAME');
 }
+
+/** Returns the name of the key in a backup, without reading its versions. @throws RequestError `bad-request` */
+export const nameInBackup = (text: string): string => String(parsedBackup(text).policy.name);
