@@ -85,8 +85,12 @@ export interface Authorizer {
    * @throws RequestError `sealed`, `no-route`, `locked`, `missing-token`, `invalid-token`, `permission-denied`
    */
   authorize(credentials: Credentials, access: Access, tx?: Transaction): Promise<Authorized>;
-  /** Looks up the other names of the object that a request reaches. Undefined if its route declares none. */
-  storedPathsOf(access: Access, tx?: Transaction): Promise<Access['storedPaths']>;
+  /**
+   * Looks up the other names of the object that a request reaches. Undefined if its route declares none.
+   *
+   * @param caller if given, a long list is cut to the part that matters to this caller, so that deciding it is quick
+   */
+  storedPathsOf(access: Access, tx?: Transaction, caller?: Principal): Promise<Access['storedPaths']>;
   /** As `requireOpen`, but a valid token from above a lock passes it on the paths that declare so. */
   requireOpenTo(credentials: Credentials, access: Access, tx?: Transaction): Promise<void>;
   /**

@@ -21,7 +21,7 @@ import { whenReady } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { decide } from './decide.ts';
 import { isGrant } from './decision.ts';
-import { lookUpStoredPaths } from './stored-paths.ts';
+import { decisivePaths, lookUpStoredPaths } from './stored-paths.ts';
 
 export interface AuthorizerDeps {
   readonly tokens: () => Pick<TokenStore, 'lookup' | 'stillGood'>;
@@ -50,18 +50,19 @@ export class PolicyAuthorizer implements Authorizer {
   async authorize(credentials: Credentials, access: Access, tx?: Transaction): Promise<Authorized> {
     await this.requireOpenTo(credentials, access, tx);
     const principal = await this.principalOf(await this.authenticate(credentials, tx), credentials.request);
-    const storedPaths = await this.storedPathsOf(access, tx);
+    const storedPaths = await this.storedPathsOf(access, tx, principal);
     const decision = decide(principal, { ...access, storedPaths });
     if (decision.effect !== 'permit') throw new RequestError('permission-denied');
     return { principal, decision };
   }
 
-  async storedPathsOf(access: Access, tx?: Transaction): Promise<Access['storedPaths']> {
+  async storedPathsOf(access: Access, tx?: Transaction, caller?: Principal): Promise<Access['storedPaths']> {
     const router = this.#deps.router();
     const route = router.route(access.namespace, access.path);
     if (!route?.path?.storedPaths) return undefined;
     const lookUp = (transaction: Transaction) => lookUpStoredPaths(transaction, route, access, router.isLegacy);
-    return tx ? lookUp(tx) : this.#deps.transactor.run(lookUp);
+    const paths = await (tx ? lookUp(tx) : this.#deps.transactor.run(lookUp));
+    return caller ? decisivePaths(caller, access, paths) : paths;
   }
 
   async requireOpenTo(credentials: Credentials, access: Access, tx?: Transaction): Promise<void> {

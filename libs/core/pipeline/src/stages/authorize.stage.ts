@@ -41,7 +41,7 @@ async function authorizeWithStoredPaths(run: CallerRun): Promise<void> {
   // The lookup can only restrict. So it is spared for a request that is denied anyway, and for a root token.
   await authorizeByRules(run);
   if (run.decision && isGrant(run.decision) && run.decision.root) return;
-  run.storedPaths = await run.services.authorizer.storedPathsOf(accessOf(run, run.operation));
+  run.storedPaths = await run.services.authorizer.storedPathsOf(accessOf(run, run.operation), undefined, run.principal);
   await authorizeByRules(run);
 }
 
