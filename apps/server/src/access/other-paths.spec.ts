@@ -22,6 +22,8 @@ await server.write('identity/group/name/managers');
 await server.write('auth/approle/role/app');
 await server.write('auth/userpass/users/bob', { password: 'correct horse' });
 await server.write('transit/keys/app', { derived: true });
+await server.write('transit/keys/saved', { exportable: true, allow_plaintext_backup: true });
+const { backup } = (await server.must({ path: 'transit/backup/saved' })).data;
 await server.write('ssh/config/ca', { key_type: 'ed25519' });
 const root = { common_name: 'Top', issuer_name: 'top', key_name: 'top', key_type: 'ec' };
 const { issuer_id: issuerId, key_id: keyId } = (await server.write('pki/root/generate/internal', root)).data;
@@ -95,6 +97,17 @@ describe('a deny beside a wide grant', () => {
     ['aws/creds/prod', 'GET aws/sts/prod'],
     ['transit/hmac/app', 'POST transit/hmac/app/sha2-512', { input: '' }],
     ['transit/export/+/app', 'GET transit/export/hmac-key/app/1'],
+    ['transit/restore/copy', 'POST transit/restore', { name: 'copy', backup }],
+    ['transit/restore/saved', 'POST transit/restore', { backup }],
+    ['identity/entity-alias/id/a1', 'POST identity/entity-alias', { id: 'a1' }],
+    ['identity/entity-alias/id/a1', 'POST identity/alias', { id: 'a1' }],
+    ['identity/group-alias/id/a1', 'POST identity/group-alias', { id: 'a1' }],
+    [
+      `identity/mfa/method/totp/${methodId}`,
+      'POST identity/mfa/method/totp',
+      { method_name: 'phone', issuer: 'Coffer' },
+    ],
+    ['sys/plugins/reload/secret/mine', 'POST sys/plugins/reload/backend', { plugin: 'mine' }],
     ['pki/issue/prod', 'POST pki/issuer/top/issue/prod', {}],
     ['pki/root/*', 'POST pki/issuer/top/sign-intermediate', {}],
     ['pki/issuer/top/*', 'POST pki/root/sign-intermediate', {}],
@@ -113,6 +126,12 @@ describe('a deny beside a wide grant', () => {
     expect(await send('POST identity/entity/batch-delete', { entity_ids: [id, entityId] })).toBe('denied');
     expect(await send(`POST identity/entity/id/${id}`, { name: 'bigwig' })).toBe('denied');
     expect(await send('POST identity/entity/batch-delete', { entity_ids: [id] })).toBe('authorized');
+  });
+
+  it('lets a backup be restored under another name than the denied one', async () => {
+    const { token } = await user(rule('transit/*', ALL) + rule('transit/restore/saved', 'deny'));
+    await server.write('transit/restore', { name: 'other', backup }, token);
+    expect((await server.must({ path: 'transit/keys/other' })).data.name).toBe('other');
   });
 
   it("holds against a descendant namespace's grant", async () => {
@@ -289,6 +308,41 @@ describe('reports', () => {
     });
     expect(await ask('sys/capabilities-self', { path })).toMatchObject({ capabilities: ['deny'] });
     expect(await reviewOf(id, path)).toMatchObject([{ capabilities: ['deny'], grants: [{ policy: name, line: 1 }] }]);
+  });
+
+  it.each([
+    ['read', '', false],
+    ['read update', approval('controlled_capabilities = ["update"]'), false],
+    ['read update', '', true],
+    ['read update', 'allowed_parameters = { policy = [] }', true],
+  ])('know that a preview needs update on the policy: %s %s', async (capabilities, more, allowed) => {
+    const path = 'sys/policies/trial/acl/app';
+    const parameters = { ...POLICY, paths: ['v1/a'] };
+    const { ask, send } = await user(rule(path, 'update') + rule('sys/policies/acl/app', capabilities, more));
+    expect(await send(`POST ${path}`, parameters)).toBe(allowed ? 'authorized' : 'denied');
+    expect(await ask('sys/internal/explain', { path, operation: 'update', parameters })).toMatchObject({ allowed });
+  });
+
+  it.each([
+    ['auth/token/revoke-batch', 'auth/token/revoke-accessor'],
+    ['sys/control-group/run', 'sys/wrapping/unwrap'],
+    ['sys/control-group/reject', 'sys/control-group/authorize'],
+  ])('are not certain of %s, and say why', async (path, related) => {
+    const denied = ['auth/token/revoke', 'auth/token/revoke-accessor', 'sys/wrapping/unwrap'];
+    const policy = rule('auth/token/*', 'update sudo') + denied.map((one) => rule(one, 'deny')).join('');
+    const { ask, send } = await user(policy);
+    expect(await send(`POST ${path}`, {})).toBe('denied');
+    expect(await ask('sys/internal/explain', { path, operation: 'update' })).toMatchObject({
+      uncertain: true,
+      message: expect.stringContaining(related),
+    });
+  });
+
+  it('are certain of a denial, and of what a root token may revoke', async () => {
+    const asked = { path: 'auth/token/revoke-batch', operation: 'update' };
+    const { ask } = await user(rule('v1/a', 'read'));
+    expect(await ask('sys/internal/explain', asked)).not.toHaveProperty('uncertain');
+    expect((await server.write('sys/internal/explain', asked)).data).not.toHaveProperty('uncertain');
   });
 
   it('keep the approval for writing a secret in a proposal to destroy it', async () => {

@@ -41,7 +41,10 @@ export function declaredEffectOf({ declared, operation }: Route): string | undef
 export const readRouteProperties = (): ReadonlyMap<string, string> => parseRouteTable().properties;
 
 const WORDS: Readonly<
-  Record<Exclude<keyof ServerTraits, 'sinceFormat' | 'toleratedParameters' | 'protocolParameters'>, string>
+  Record<
+    Exclude<keyof ServerTraits, 'sinceFormat' | 'toleratedParameters' | 'protocolParameters' | 'alsoNeeds'>,
+    string
+  >
 > = {
   publicOperations: '+public',
   onSecondary: '+secondary',

@@ -1,5 +1,5 @@
 import { RequestError, coerceFields } from '@coffer/sdk';
-import type { IsLegacy, Operation, OrdinaryAccess } from '@coffer/sdk';
+import type { IsLegacy, JsonObject, Operation, OrdinaryAccess } from '@coffer/sdk';
 import type { Access, Acl, Route, Router } from '@coffer/core-api';
 
 /**
@@ -13,10 +13,10 @@ export function ordinaryAccessDenial(
   route: Route,
   router: Pick<Router, 'route' | 'isLegacy'>,
 ): string | undefined {
-  const { data = {}, wrapTtlSeconds } = access;
+  const { wrapTtlSeconds } = access;
   for (const ordinary of ordinaryRequests(access, route, router)) {
     const { path, operation } = ordinary;
-    const decision = acl.decide({ ...ordinary, data: { ...data, ...ordinary.data }, wrapTtlSeconds });
+    const decision = acl.decide({ ...ordinary, wrapTtlSeconds });
     if (decision.effect === 'conditional')
       return `the request would bypass the ${decision.controlGroup ? 'control group' : 'MFA'} of "${path}"`;
     if (decision.effect !== 'permit') return `the request also needs ${operation} on "${path}"`;
@@ -28,7 +28,11 @@ export function ordinaryAccessDenial(
 export const folderAccess = (operation: Operation, folder: string): OrdinaryAccess =>
   Object.assign([operation, `${folder}/*`, {}] as const, { withFolder: true });
 
-/** The ordinary requests that a route stands for, each with the parameters that it adds. */
+/** For the core's `actsAs`: a request with only these parameters, since its path does not take the route's others. */
+export const accessWithOnly = (operation: Operation, path: string, data: JsonObject): OrdinaryAccess =>
+  Object.assign([operation, path, data] as const, { hasAllParameters: true });
+
+/** The ordinary requests that a route stands for, each with its parameters. */
 export function ordinaryRequests(
   access: Access,
   route: Route,
@@ -36,7 +40,8 @@ export function ordinaryRequests(
 ): readonly Access[] {
   const { namespace } = access;
   return ordinaryAccesses(access, route, router.isLegacy).map((ordinary) => {
-    const [wanted, relativePath, data] = ordinary;
+    const [wanted, relativePath, declared] = ordinary;
+    const data = 'hasAllParameters' in ordinary ? declared : { ...access.data, ...declared };
     const path = route.mount.prefix + relativePath;
     const operation = wanted === 'create' && !router.route(namespace, path)?.path?.exists ? 'update' : wanted;
     return { namespace, path, operation, data, withFolder: 'withFolder' in ordinary || undefined };

@@ -23,6 +23,7 @@ export const explanationResponse = returns.data({
   path: schema.string('The path that was checked.'),
   operation: schema.string('The operation that was checked.'),
   allowed: schema.bool('Whether the request is allowed, perhaps only with MFA or approval.'),
+  uncertain: schema.bool('Set if a check at run time may still deny the request. The message names it.').optional(),
   decision: schema.enum('The access decision.', ['permit', 'conditional', 'deny', 'not-applicable']),
   reason: schema.string('Code of the reason.'),
   message: schema.string('The reason in words.'),

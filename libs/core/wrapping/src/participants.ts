@@ -17,6 +17,7 @@ export const BORROWS_RULES = {
   optionalToken: true,
   neverWrapped: true,
   rootNamespaceOnly: false,
+  alsoNeeds: 'update on sys/control-group/request or sys/control-group/authorize',
 } as const;
 
 export type Role = 'requester' | 'approver' | 'none';

@@ -111,6 +111,7 @@ export const resolveRequestPaths: readonly PathDeclaration<ControlGroups & Route
     sinceFormat: 5,
     checksOtherPaths: true,
     ...BORROWS_RULES,
+    alsoNeeds: `an approver with update on ${AUTHORIZE}, or the requester with update on ${UNWRAP}`,
     update: {
       summary: 'Reject a request',
       response: returns.empty,
@@ -144,6 +145,7 @@ export const resolveRequestPaths: readonly PathDeclaration<ControlGroups & Route
     sinceFormat: 5,
     checksOtherPaths: true,
     ...BORROWS_RULES,
+    alsoNeeds: `the requester of an approved request, with update on ${UNWRAP}`,
     // The released request spends the use.
     keepsUseCount: true,
     effect: 'irreversible',

@@ -47,6 +47,11 @@ describe('policy explain', () => {
     expect(text).toContain('This policy would grant it:\n\npath "kv/a" {\n}');
   });
 
+  it('does not call an uncertain request allowed', async () => {
+    const { text } = await run(['kv/a'], { allowed: true, uncertain: true, message: 'it needs more', rules: [] });
+    expect(text).toBe('Not certain: it needs more');
+  });
+
   it('marks a conditional grant', async () => {
     const { text } = await run(['kv/a'], { allowed: true, decision: 'conditional', message: 'granted', rules: [] });
     expect(text).toBe('Allowed only with MFA or approval: granted');

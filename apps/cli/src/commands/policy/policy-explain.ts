@@ -85,9 +85,11 @@ async function warnIfNotMounted({ probe, print, program }: CommandContext, path:
   });
 }
 
-function show({ print }: CommandContext, { allowed, decision, message, rules, grant, advice }: Explanation): void {
+function show({ print }: CommandContext, explanation: Explanation): void {
+  const { allowed, uncertain, decision, message, rules, grant, advice } = explanation;
+  const verdict = allowed ? 'Allowed' : 'Denied';
   const condition = decision === 'conditional' ? ' only with MFA or approval' : '';
-  print.line(`${allowed ? 'Allowed' : 'Denied'}${condition}: ${message}`);
+  print.line(`${uncertain ? 'Not certain' : verdict + condition}: ${message}`);
   if (rules.length > 0) {
     const rows = rules.map((rule) => [
       `${rule.namespace ?? ''}${rule.policy}:${String(rule.line)}`,

@@ -7,13 +7,12 @@ import { namespace, pageUrl, trimNamespace } from '../../api/namespace.ts';
 /** The answer as a sentence, the rules behind it, and the smallest grant. */
 export function Verdict({ explained }: { readonly explained: Explained }): ReactElement {
   const { allowed, rules, message, operation, path, grant, advice, secret_path: elsewhere } = explained;
+  const verdict = allowed ? 'Allowed' : 'Denied';
+  const condition = explained.decision === 'conditional' ? ' only with MFA or approval' : '';
   return (
     <div aria-live="polite">
       <div className="verdict">
-        <h2 className="say">
-          {allowed ? 'Allowed' : 'Denied'}
-          {explained.decision === 'conditional' && ' only with MFA or approval'}
-        </h2>
+        <h2 className="say">{explained.uncertain ? 'Not certain' : verdict + condition}</h2>
         <p>{message}</p>
         {advice !== undefined && <p>{advice}</p>}
         {elsewhere !== undefined && elsewhere !== path && (

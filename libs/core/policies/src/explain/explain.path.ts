@@ -77,6 +77,7 @@ function described({ decision, reason, message, rules, grant, ...told }: Told) {
   return {
     ...(secretPath === undefined ? {} : { secret_path: secretPath }),
     allowed: decision === 'permit' || decision === 'conditional',
+    ...(told.isUncertain && { uncertain: true }),
     decision,
     reason,
     message,

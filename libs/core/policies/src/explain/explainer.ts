@@ -27,6 +27,7 @@ import type { Grant } from './smallest-grant.ts';
 import { perhapsSecretPlace, secretPlace } from './secret-place.ts';
 import { decidingLayer } from '../layered-acl.ts';
 import type { Layer } from '../layered-acl.ts';
+import { withUncertainty } from './uncertainty.ts';
 import { canonical, describeDecision, predict } from '../predict.ts';
 
 export interface ExplainerDeps {
@@ -58,6 +59,8 @@ export interface Told {
   readonly reason: Reason | 'root' | 'agent';
   readonly message: string;
   readonly rules: readonly ToldRule[];
+  /** Set if a handler may still deny the request. The message says why. */
+  readonly isUncertain?: true;
   /** Set if the policies of a descendant namespace decided. */
   readonly policyNamespace?: NamespaceRef;
   /** The token's groups there that have one of the listed policies. */
@@ -162,7 +165,9 @@ export class Explainer {
     if (!isAllowedFrom(sent.address, entry.boundCidrs))
       return refused('client-address', `the token is only valid for clients at ${entry.boundCidrs.join(', ')}`);
     if (sent.namespace.id !== request.namespace.id) await mounts().awaken(sent.namespace);
-    return this.#explainRules(await authorizer.resolve(entry, { remoteAddress: sent.address }), sent, mayRead);
+    const principal = await authorizer.resolve(entry, { remoteAddress: sent.address });
+    const told = await this.#explainRules(principal, sent, mayRead);
+    return withUncertainty(told, this.#deps.router.route(sent.namespace, sent.path)?.path);
   }
 
   async #predict(principal: Principal, sent: Asked): Promise<{ readonly asked: Asked; readonly decision: Decision }> {
@@ -171,7 +176,7 @@ export class Explainer {
     const mount = router.route(sent.namespace, sent.path)?.mount;
     const isKnown = mount && (mount.partOfCore || principal.acl.touches(sent.namespace, mount.prefix));
     const request = canonical(sent, isKnown ? router : { route: () => undefined });
-    const asked = { ...request, storedPaths: await authorizer.storedPathsOf(request) };
+    const asked = { ...request, storedPaths: await authorizer.storedPathsOf(request, undefined, principal) };
     return { asked, decision: await predict(principal, asked, mfa) };
   }
 

@@ -1,6 +1,6 @@
 import { RequestError, badRequest, definePath, field, foldName, policyText } from '@coffer/sdk';
 import type { PathDeclaration } from '@coffer/sdk';
-import { coreContext, permits } from '@coffer/core-authorizer';
+import { accessWithOnly, coreContext } from '@coffer/core-authorizer';
 import { askedPaths } from '../asked-paths.ts';
 import { IMMUTABLE } from '../built-in-policies.ts';
 import { addressOf } from '../client-address.ts';
@@ -26,6 +26,9 @@ export const policyTrialPaths: readonly PathDeclaration<PolicyTrial>[] = [
     auditPublicFields: ['name', 'policy'],
     rootNamespaceOnly: false,
     checksOtherPaths: true,
+    actsAs: ({ name, policy }) => [
+      accessWithOnly('update', `policies/acl/${name}`, policy === undefined ? {} : { policy }),
+    ],
     // The changes show the stored rules.
     otherPaths: ({ captures: { name = '' } }) => [
       { path: `policies/acl/${name}`, operation: 'read', onlyParameters: [], obeys: 'restrictions' },
@@ -36,14 +39,11 @@ export const policyTrialPaths: readonly PathDeclaration<PolicyTrial>[] = [
       response: trialResponse,
       handler: async (trial: PolicyTrial, fields, context) => {
         const { principal, request } = coreContext(context);
+        if (!principal) throw new RequestError('permission-denied');
         const name = foldName(fields.name);
         const { policy } = fields;
         if (policy === undefined) throw badRequest('policy: expected the rules, or "" for none');
         if (IMMUTABLE.has(name)) throw badRequest(`cannot update "${name}" policy`);
-        const written = `sys/policies/acl/${name}`;
-        const write = { namespace: request.namespace, path: written, operation: 'update', data: { policy } } as const;
-        if (!principal || !permits({ principal }, write))
-          throw new RequestError('permission-denied', `previewing a change requires permission to write ${written}`);
         const proposal = {
           namespace: request.namespace,
           name,

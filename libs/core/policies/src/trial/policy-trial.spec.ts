@@ -136,9 +136,8 @@ describe('sys/policies/trial/acl', () => {
     expect(await setApart({ policy: DEV, paths })).toMatchObject({ complete: false, tokens: 99, holders: [] });
   });
 
-  it('is for who may write the policy, and for policies that can be read', async () => {
+  it('is for policies that can be read', async () => {
     const attempt = await world();
-    expect(await attempt({ policy: DEV }, 'reader')).toEqual([403, expect.stringContaining('sys/policies/acl/dev')]);
     expect(await attempt({ policy: 'path "a" {' })).toEqual([400, expect.stringContaining('policy:1:11')]);
     expect(await attempt({ policy: DEV, paths: Array.from({ length: 1001 }, String) })).toEqual([
       400,

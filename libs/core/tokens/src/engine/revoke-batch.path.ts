@@ -77,6 +77,7 @@ export const revokeBatchPath = (deps: TokenEngineDeps): PathDeclaration<null> =>
     fields,
     help: { synopsis: 'Revokes batch tokens and their leases, by ID or by entity and issue time.' },
     sudo: true,
+    alsoNeeds: 'auth/token/revoke or auth/token/revoke-accessor to be unrestricted',
     effect: 'revocation',
     sinceFormat: 5,
     update: {

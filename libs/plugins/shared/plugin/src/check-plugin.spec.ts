@@ -75,6 +75,7 @@ it.each(
     namespaceOf: 'caller',
     harmless: true,
     checksOtherPaths: true,
+    alsoNeeds: 'more',
     protocolParameters: /^state$/,
     toleratedParameters: () => [],
   } satisfies Required<ServerTraits>),

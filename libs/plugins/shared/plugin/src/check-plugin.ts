@@ -57,6 +57,7 @@ const TRAITS: Readonly<
   namespaceOf: REMOVE,
   harmless: REMOVE,
   checksOtherPaths: REMOVE,
+  alsoNeeds: REMOVE,
 };
 
 /** Members that no server would use, and why. */

@@ -129,6 +129,7 @@ const TRAITS: Readonly<Record<keyof PathTraits, true>> = {
   namespaceOf: true,
   harmless: true,
   checksOtherPaths: true,
+  alsoNeeds: true,
 };
 
 function pickTraits(spec: PathTraits): PathTraits {

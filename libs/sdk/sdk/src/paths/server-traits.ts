@@ -51,4 +51,9 @@ export interface ServerTraits {
    * a proposal, which keeps `list`, is complete.
    */
   readonly checksOtherPaths?: true | 'folders' | 'search';
+  /**
+   * What its handlers require of a caller beyond the access decision, where no declaration can express it. Explanations
+   * of the path are uncertain, and quote this after "the request also needs".
+   */
+  readonly alsoNeeds?: string;
 }
