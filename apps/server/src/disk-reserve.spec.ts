@@ -47,6 +47,7 @@ it('serves reads, renewals, withdrawals and deletions from the last of the reser
   const token = await newToken({ num_uses: 10 });
   const { wrap_info: wrapped } = await must('sys/wrapping/wrap', { a: 'b' }, { wrapTtlSeconds: 600 });
   await must('identity/entity/name/ann');
+  await must('auth/token/roles/narrowed', { allowed_policies: 'a,b' });
   await must('sys/namespaces/old');
   await must('sys/mounts/pki', { type: 'pki' });
   await must('pki/root/generate/internal', { common_name: 'ca', key_type: 'ec' });
@@ -59,6 +60,7 @@ it('serves reads, renewals, withdrawals and deletions from the last of the reser
   await must('sys/wrapping/unwrap', { token: wrapped.token });
   await must('sys/policy/a', policy('deny'));
   await must('identity/entity/name/ann', { disabled: true });
+  await must('auth/token/roles/narrowed', { allowed_policies: 'a' });
   await must('sys/namespaces/api-lock/lock/old');
   await must('sys/quotas/rate-limit/a', { path: 'kv/', rate: 1000 });
   await must('sys/audit/a', { type: 'file', options: { file_path: 'discard' } });

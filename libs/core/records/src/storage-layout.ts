@@ -1,4 +1,5 @@
 /* Key prefixes that tenant quotas count by. All but the last are relative to a namespace (`placeOf`). */
+import { isRecordOf } from './namespace-place.ts';
 
 /** Where the entries of mounts are stored: one key a mount, so that no table must fit into one value. */
 export const MOUNT_RECORDS = 'core/mounts/';
@@ -13,3 +14,12 @@ export const DUTIES = 'core/duties/';
 
 /** `<owner's salted ID>/<wrapping token's salted ID>/<bytes>`, in the namespace of the wrapping token. */
 export const WRAPPED_BY_OWNER = 'sys/wrapping/owner/';
+
+/** What has happened to the users, roles and auth methods that tokens come from. */
+export const TOKEN_SOURCES = 'sys/token/source/';
+/** The tasks that revoke tokens and leases after a withdrawal, for all namespaces. */
+export const TOKEN_CLEANUP = 'sys/token/cleanup/';
+
+/** Whether a record accompanies a withdrawal of access, which no limit on storage may prevent. */
+export const isWithdrawalRecord = (key: string): boolean =>
+  isRecordOf(key, TOKEN_SOURCES) || key.startsWith(TOKEN_CLEANUP);

@@ -1,4 +1,4 @@
-import { POLICY_HISTORY, TOKEN_KEYS, isRecordOf, tenantOf } from '@coffer/core-records';
+import { POLICY_HISTORY, TOKEN_KEYS, isRecordOf, isWithdrawalRecord, tenantOf } from '@coffer/core-records';
 import { isRationedRevocation, pluginMountOf, writerOf } from '@coffer/core-authorizer';
 import type { MountEntry } from '@coffer/core-api';
 import type { Writer } from '@coffer/core-authorizer';
@@ -116,6 +116,7 @@ function clientOf(mount: MountEntry, writer: Writer | undefined): ReserveClient 
 async function measure(tx: PendingCommit): Promise<Change> {
   const change = { writtenBytes: 0, addedBytes: 0, addedRecords: 0, receiptBytes: 0, addsToken: false };
   for (const op of tx.ops()) {
+    if (isWithdrawalRecord(op.key)) continue;
     const before = await tx.storedSize(op.key);
     const addedBytes = bytesOf(op) - (before === undefined ? 0 : op.key.length + before);
     // Its history must not keep a policy from being tightened. It is rationed like receipts.

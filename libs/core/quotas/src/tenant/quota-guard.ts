@@ -1,4 +1,4 @@
-import { POLICY_HISTORY, isRecordOf } from '@coffer/core-records';
+import { POLICY_HISTORY, isRecordOf, isWithdrawalRecord } from '@coffer/core-records';
 import { isRationedRevocation, writerOf } from '@coffer/core-authorizer';
 import type {
   ExpiredCounts,
@@ -203,9 +203,9 @@ export class QuotaGuard {
   }
 
   #boundOf(tx: Transaction, changes: readonly Change[], isOfPlugin: boolean): StorageBound {
-    // Its history must not keep a policy from being tightened: that may use the reserve. So may a new expiry date.
+    // Its history must not keep a policy from being tightened: that may use the reserve. So may an expiry date or a withdrawal.
     const growth = this.#growthOf(
-      changes.filter(({ key }) => !isRecordOf(key, POLICY_HISTORY) && !isExpiryChange(key)),
+      changes.filter(({ key }) => !isRecordOf(key, POLICY_HISTORY) && !isExpiryChange(key) && !isWithdrawalRecord(key)),
     );
     if (growth.mounts > 0 || growth.namespaces > 0) return 'limit';
     if (this.#logins.has(tx) || isRationedRevocation(tx)) return 'reserve';

@@ -1,11 +1,11 @@
 /* The stored tasks that revoke tokens and leases after a withdrawal. They survive a change of the active node. */
-import { encodeJson, parseFrozen } from '@coffer/core-records';
+import { TOKEN_CLEANUP, encodeJson, parseFrozen } from '@coffer/core-records';
 import { DueIndex } from '@coffer/core-scheduler';
 import { trustedMs } from '@coffer/kernel';
 import type { Clock, Random } from '@coffer/kernel';
 import type { Transaction } from '@coffer/storage';
 
-export const CLEANUP_INDEX = new DueIndex('sys/token/cleanup/');
+export const CLEANUP_INDEX = new DueIndex(TOKEN_CLEANUP);
 
 export interface CleanupTask {
   /** Tokens of the namespaces below this one are affected too. */

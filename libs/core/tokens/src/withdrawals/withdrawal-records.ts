@@ -1,5 +1,5 @@
 import type { GrantChanges, GrantName, LiveMount, SourcedCredential, TokenSource, Withdrawals } from '@coffer/core-api';
-import { encodeJson, formatAllows, parseFrozen, placeOfId } from '@coffer/core-records';
+import { TOKEN_SOURCES, encodeJson, formatAllows, parseFrozen, placeOfId } from '@coffer/core-records';
 import { whenReady } from '@coffer/kernel';
 import type { Clock, MaybePromise, Random } from '@coffer/kernel';
 import type { NamespaceRef } from '@coffer/sdk';
@@ -37,7 +37,7 @@ export interface Deletion extends Pick<SourceRecord, 'entityId'> {
 
 const GENERATION_CHARACTERS = 12;
 
-export const sourceKey = (id: string): string => `${placeOfId(id)}sys/token/source/${id}`;
+export const sourceKey = (id: string): string => placeOfId(id) + TOKEN_SOURCES + id;
 
 const parseSource = (bytes: Uint8Array): SourceRecord => parseFrozen(bytes) as SourceRecord;
 
