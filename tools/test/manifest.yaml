@@ -778,7 +778,7 @@ tasks:
 
   releases/changed-objects: { tier: core, seconds: 30, needs: [netns, openssl, releases, vault] }
   releases/forks: { tier: rotating, seconds: 54, needs: [releases] }
-  releases/mixed-cluster: { tier: core, seconds: 115, needs: [releases] }
+  releases/mixed-cluster: { tier: rotating, seconds: 115, needs: [releases] }
   releases/owners: { tier: rotating, seconds: 30, needs: [netns, releases] }
   releases/requests: { tier: rotating, seconds: 306, needs: [mariadb, netns, postgresql, releases, slapd] }
   releases/rollback: { tier: rotating, seconds: 140, needs: [postgresql, releases] }

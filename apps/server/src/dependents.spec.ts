@@ -151,7 +151,8 @@ it('tells a caller who may not see copies only that there are some', async () =>
   const [deletes, status] = [rule('kv/*', 'delete'), rule(`${world.path}/associations`, 'read')];
   const ask = async (policy: string) => preview('kv/metadata/app', undefined, (await logIn('dev', policy)).token);
   expect(await ask(deletes + status)).toEqual([`synced-copy deleted 1 ${COPY}`]);
-  expect(await ask(deletes + status + rule('kv/data/app', 'deny'))).toEqual(['synced-copy deleted 0 +hidden']);
+  const unreadable = rule('kv/data/app', 'deny') + rule('kv/metadata/app', 'delete');
+  expect(await ask(deletes + status + unreadable)).toEqual(['synced-copy deleted 0 +hidden']);
   expect((await world.must('kv/data/app', {}, 'delete', (await logIn('dev', deletes)).token)).warnings).toEqual([
     'This request deletes synced copies. Your policies do not let you list them.',
   ]);

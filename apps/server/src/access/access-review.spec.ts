@@ -295,6 +295,9 @@ describe('sys/access/of', () => {
     expect(rows).toMatchObject([
       { path: '*', capabilities: ['create', 'read', 'update', 'sudo'], grants: [{ source: 'login', policy: 'admin' }] },
       { path: DATA, capabilities: ['deny'], grants: [{ policy: 'barred' }] },
+      ...['metadata', 'delete', 'undelete', 'destroy', 'subkeys'].map((other) => ({
+        path: DATA.replace('data', other),
+      })),
     ]);
     expect(escalations.map(({ how }) => how)).toContain('rewrite or delete one of its own policies');
     expect((await report('of', { name: 'admin', path: DATA })).rows).toMatchObject([{ capabilities: ['deny'] }]);

@@ -168,6 +168,7 @@ it.each([
   const token = await world.tokenWith(`
     path "sys/secrets/move" { capabilities = ["update"] }
     path "kv/*" { capabilities = ["create", "read", "update", "delete"] }
+    path "kv/metadata/app" { capabilities = ["read", "delete"] }
     path "kv/data/app" { ${rule} }`);
   expect((await move('kv/app', 'kv/home', {}, token)).errors).toEqual([like(/needs update on "kv\/data\/app"/)]);
   await world.sync('own', { a: '1' });
