@@ -6,7 +6,7 @@ import type { Field } from './field.ts';
 import { SAFETY_OPTIONS, asksForProtection } from './protections.ts';
 import { isBlank } from './zero-value.ts';
 
-/** Nobody sends more by mistake, and comparing all that a client makes up would hold up other requests. */
+/** A mistake has fewer parameters, and comparing all that a client makes up would hold up other requests. */
 export const IGNORED_PARAMETERS_MAX = 200;
 /** A protection could be among those that are not compared, so the request is rejected. */
 export const TOO_MANY_IGNORED = `more than ${String(IGNORED_PARAMETERS_MAX)} parameters are unknown or misplaced: remove them`;

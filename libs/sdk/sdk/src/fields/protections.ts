@@ -26,7 +26,7 @@ export const SAFETY_OPTIONS: readonly string[] = [
 const LIMIT_WORDS = wordPattern([
   // Lifetimes and counts.
   'ttls?|lifetime|period|expir(y|es?|ation)|not (after|before)|delete version after|(max|min)(imum)?|uses|cas',
-  // Who may use something, and from where.
+  // Permitted clients, addresses and names.
   'bound|cidrs?|polic(y|ies)|(dis)?allowed|deny|denied|permitted|excluded|(allow|deny|white|black|block)list',
   // Checks and switches.
   'require[ds]?|enforced?|restrict(ed|ions?)?|lockout|disabled|read only|seal wrap|tls|ssl(mode)?',
