@@ -19,6 +19,7 @@ function engineWorld() {
     tokens: () => w.tokens,
     activity: () => ({ lastUseMs: () => undefined }),
     policies: () => ({
+      narrows: () => Promise.resolve(false),
       snapshotOf: () => Promise.resolve(undefined),
       get: (namespace, name) => (name === 'missing' ? undefined : ({ namespace, name } as never)),
     }),

@@ -20,7 +20,11 @@ function renewalWorld() {
     wrapping: () => ({ adopt: () => undefined }),
     tokens: () => w.tokens,
     activity: () => ({ lastUseMs: () => undefined }),
-    policies: () => ({ snapshotOf: () => Promise.resolve(undefined), get: () => undefined }),
+    policies: () => ({
+      narrows: () => Promise.resolve(false),
+      snapshotOf: () => Promise.resolve(undefined),
+      get: () => undefined,
+    }),
     identity: () => w.identity,
     router: () => w.router,
     log: silentLog,

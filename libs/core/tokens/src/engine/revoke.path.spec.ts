@@ -13,7 +13,11 @@ function revoking() {
   const paths = revokePaths({
     tokens: () => tokens,
     activity: () => ({ lastUseMs: () => undefined }),
-    policies: () => ({ snapshotOf: () => Promise.resolve(undefined), get: () => undefined }),
+    policies: () => ({
+      narrows: () => Promise.resolve(false),
+      snapshotOf: () => Promise.resolve(undefined),
+      get: () => undefined,
+    }),
     identity: () => identity,
     router: () => router,
     wrapping: () => ({ adopt: () => undefined }),
