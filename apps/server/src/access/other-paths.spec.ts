@@ -86,6 +86,7 @@ describe('a deny beside a wide grant', () => {
     ['identity/entity/name/boss', `GET identity/entity/id/${entityId}`],
     ['identity/entity/name/boss', 'POST identity/persona', { id: entityId }],
     ['identity/entity/name/boss', 'POST identity/entity/merge', { to_entity_id: entityId }],
+    ['identity/entity/name/boss', 'POST identity/agent-registry/register', { display_name: 'a', entity_id: entityId }],
     ['identity/entity-alias', 'POST identity/alias', {}],
     ['auth/approle/role/app', 'POST auth/approle/role/app/policies', { policies: 'x' }],
     ['auth/approle/role/+/policies', 'POST auth/approle/role/app', { token_policies: 'x' }],
@@ -139,6 +140,67 @@ describe('a deny beside a wide grant', () => {
     await server.write('pay/sys/policies/acl/keys', { policy: rule('kv/subkeys/a', 'read') });
     await server.write('pay/identity/group', { policies: ['keys'], member_entity_ids: [ann.id] });
     expect(await ann.send('GET pay/kv/subkeys/a')).toBe('denied');
+  });
+});
+
+describe.each([
+  { kind: 'entity', properties: {}, routes: ['entity-alias', 'alias'] },
+  { kind: 'group', properties: { type: 'external' }, routes: ['group-alias'] },
+])('the aliases of a denied $kind', ({ kind, properties, routes }) => {
+  const wide = rule('identity/*', ALL);
+  const ownRules = routes.map((route) => rule(`identity/${route}`, ALL) + rule(`identity/${route}/*`, ALL)).join('');
+  let owners = 0;
+
+  /** Creates an entity or group that has an alias, and two that have none. */
+  async function setUp() {
+    const name = `owner-${String(owners++)}`;
+    const create = async (suffix: string) =>
+      (await server.write(`identity/${kind}`, { name: `${name}-${suffix}`, ...properties })).data.id;
+    const { accessor } = (await server.must({ path: 'sys/auth/userpass' })).data;
+    const [ownerId, emptyId, otherId] = [await create('denied'), await create('denied-empty'), await create('other')];
+    const alias = { name, mount_accessor: accessor };
+    const { id } = (await server.write(`identity/${kind}-alias`, { ...alias, canonical_id: ownerId })).data;
+    const writes = routes.flatMap((route): [string, object?][] => [
+      [`POST identity/${route}`, { ...alias, name: `${name}-new`, canonical_id: emptyId }],
+      [`POST identity/${route}`, { ...alias, id, canonical_id: otherId }],
+      [`POST identity/${route}/id/${id}`, { ...alias, name: `${name}-renamed` }],
+      [`DELETE identity/${route}/id/${id}`],
+    ]);
+    if (kind === 'entity')
+      writes.push(
+        ['POST identity/entity-alias', { ...alias, name: `${name}-new`, entity_id: emptyId }],
+        ['POST identity/entity-alias', { ...alias, name: name.toUpperCase(), canonical_id: otherId }],
+        ['POST identity/entity-alias', { mount_accessor: accessor, external_id: name, canonical_id: otherId }],
+        [`DELETE identity/persona/id/${id}`],
+        ['POST identity/entity/merge', { to_entity_id: otherId, from_entity_ids: [ownerId] }],
+      );
+    return { id, alias, otherId, writes, denial: rule(`identity/${kind}/name/${name}-denied*`, 'deny') };
+  }
+
+  it.each([
+    ['a wildcard', wide],
+    ['rules of their own', ownRules + rule('identity/persona/*', ALL) + rule('identity/entity/merge', ALL)],
+  ])('cannot be added, moved, renamed or deleted by %s', async (_, grant) => {
+    const { id, alias, otherId, writes, denial } = await setUp();
+    const { send, ask } = await user(grant + denial);
+    for (const [request, body] of writes)
+      expect([request, body, await send(request, body)]).toEqual([request, body, 'denied']);
+    const path = `identity/${kind}-alias/id/${id}`;
+    expect(await send(`GET ${path}`)).toBe('authorized');
+    const { capabilities } = await ask('sys/capabilities-self', { path });
+    expect(capabilities).toContain('read');
+    expect(capabilities).not.toContain('delete');
+    await ask(`identity/${kind}-alias`, { ...alias, name: `${alias.name}-other`, canonical_id: otherId });
+  });
+
+  it.each([
+    ['alone', ''],
+    ['beside a wildcard', wide],
+  ])('can be written by rules of their own, %s, if the owner is only read-only', async (_, more) => {
+    const { writes } = await setUp();
+    const { send } = await user(more + ownRules + rule(`identity/${kind}/*`, 'read list'));
+    for (const [request, body] of writes.filter(([line]) => line.includes('alias')))
+      expect([request, await send(request, body)]).toEqual([request, 'authorized']);
   });
 });
 

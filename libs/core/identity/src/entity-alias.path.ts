@@ -1,6 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import { badRequest, definePath, field, pageFields, pageOf, returns, samePaths } from '@coffer/sdk';
-import type { FieldValues, Page, PathDeclaration, RequestContext, ResponseOf } from '@coffer/sdk';
+import type {
+  FieldValues,
+  OtherPath,
+  Page,
+  PathDeclaration,
+  PathLookup,
+  RequestContext,
+  ResponseOf,
+} from '@coffer/sdk';
 import type { KnownAlias } from './alias-lookup.ts';
 import { checkCustomMetadata, metadataAfter } from './check-metadata.ts';
 import { createOnlyField, refuseExisting } from './create-only.ts';
@@ -16,7 +24,7 @@ import type { ParsedReader } from './reader.ts';
 import { rewrittenAlias } from './records.ts';
 import type { StoredAlias, StoredEntity } from './records.ts';
 import { aliasResponse, aliasesResponse, savedAliasResponse, savedEntityResponse } from './responses.ts';
-import { pathsOfAlias } from './stored-paths.ts';
+import { asUpdateOfOwner, pathsOfAlias, pathsOfEntities } from './stored-paths.ts';
 
 const aliasFields = {
   id: field.string('ID of the alias.'),
@@ -43,7 +51,7 @@ const answer = (entity: StoredEntity, alias: StoredAlias): ResponseOf<typeof sav
 /** An alias by its id, of the caller's namespace. */
 async function findAlias(
   id: string,
-  context: RequestContext,
+  context: PathLookup,
   reader: ParsedReader = transactionOf(context),
 ): Promise<KnownAlias | undefined> {
   const entity = await entityByAliasId(reader, context.request.namespace.id, id);
@@ -264,6 +272,33 @@ async function dependsOn(
   return sent.id ? (await findAlias(sent.id, context))?.entity.policies : undefined;
 }
 
+/** The stored aliases that a request may change. Depending on the mount, `name` or `external_id` identifies one. */
+async function aliasesMeantBy(
+  { service }: IdentityPathDeps,
+  { id, name, external_id: externalId, mount_accessor: accessor }: Partial<Sent>,
+  lookup: PathLookup,
+): Promise<readonly (KnownAlias | undefined)[]> {
+  if (id) return [await findAlias(id, lookup)];
+  if (!accessor) return [];
+  const namespaceId = lookup.request.namespace.id;
+  const found: (KnownAlias | undefined)[] = [];
+  for (const key of [name, externalId])
+    if (key) found.push(await service().findAlias(transactionOf(lookup), namespaceId, accessor, key));
+  return found;
+}
+
+/** An alias gives a login the access of its entity, so it obeys the rules for the entities that lose and gain it. */
+async function ownerPathsOf(
+  deps: IdentityPathDeps,
+  sent: Partial<Sent>,
+  lookup: PathLookup,
+): Promise<readonly OtherPath[]> {
+  const aliases = await aliasesMeantBy(deps, sent, lookup);
+  const ownerIds = aliases.flatMap((known) => known?.entity.id ?? []);
+  if (sent.canonical_id) ownerIds.push(sent.canonical_id);
+  return asUpdateOfOwner(await pathsOfEntities(ownerIds, lookup));
+}
+
 const aliasPaths = samePaths('entity-alias/id/:id', 'alias/id/:id');
 const aliasListPaths = samePaths('entity-alias/id/', 'alias/id/');
 
@@ -274,7 +309,10 @@ export function entityAliasPaths(deps: IdentityPathDeps): readonly PathDeclarati
       fields: { ...aliasFields, create_only: createOnlyField },
       help: { synopsis: 'Creates or updates an alias.' },
       otherPaths: samePaths('entity-alias', 'alias'),
-      storedPaths: ({ id }) => Promise.resolve(pathsOfAlias(id, ['entity-alias', 'alias'])),
+      storedPaths: async (sent, lookup) => [
+        ...pathsOfAlias(sent.id, ['entity-alias', 'alias']),
+        ...(await ownerPathsOf(deps, sent, lookup)),
+      ],
       dependsOn,
       target: (_: null, { id, name = '', mount_accessor: accessor = '' }, context) =>
         id
@@ -300,6 +338,7 @@ export function entityAliasPaths(deps: IdentityPathDeps): readonly PathDeclarati
       fields: { ...aliasFields, id: field.name('ID of the alias.') },
       help: { synopsis: 'Reads, updates or deletes an alias.' },
       otherPaths: aliasPaths,
+      storedPaths: (sent, lookup) => ownerPathsOf(deps, sent, lookup),
       dependsOn,
       read: {
         summary: 'Read an alias',
@@ -358,7 +397,10 @@ export function personaPaths(deps: IdentityPathDeps): readonly PathDeclaration<n
       fields: { ...fields, id: field.name('ID of the alias or, for an update, of the entity.') },
       help: { synopsis: 'Reads or deletes an alias, or updates an entity (legacy path).' },
       otherPaths: (request) => (request.operation === 'update' ? [] : aliasPaths(request)),
-      storedPaths: async (sent, lookup) => (lookup.request.operation === 'update' ? entityPathsOf(sent, lookup) : []),
+      storedPaths: (sent, lookup) =>
+        lookup.request.operation === 'update'
+          ? entityPathsOf(sent, lookup)
+          : ownerPathsOf(deps, { id: sent.id }, lookup),
       target: async (_: null, sent, context) => (await findAlias(sent.id, context)) ?? findEntity(sent, context),
       read: {
         summary: 'Read an alias',

@@ -26,6 +26,10 @@ export const asOperation = (
   paths: readonly OtherPath[],
 ): readonly OtherPath[] => paths.map(({ path }) => ({ path, operation, onlyParameters: [] }));
 
+/** For a route to something that belongs to an entity or a group: writing or deleting it updates its owner. */
+export const asUpdateOfOwner = (paths: readonly OtherPath[]): readonly OtherPath[] =>
+  asOperation('update', paths).map((path) => ({ ...path, onlyFor: ['create', 'update', 'delete'] }));
+
 export async function pathsOfEntities(ids: readonly string[], lookup: PathLookup): Promise<readonly OtherPath[]> {
   const entities = await mapInSlices([...new Set(ids)], async (id) => entityById(transactionOf(lookup), id));
   return entities.flatMap((entity) => pathsOf('entity', ofNamespace(entity, lookup)));

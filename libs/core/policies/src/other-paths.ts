@@ -39,7 +39,7 @@ export function otherPathsOf(route: Route, access: TracedAccess): readonly Other
   if (all.length === 0) return NONE;
   // Neither subscribing nor `sudo` is a way to reach the object.
   const isOperation = !access.eventType && access[TRACE] !== 'subscribe' && access[TRACE] !== 'sudo';
-  return isOperation ? all : NONE;
+  return isOperation ? all.filter(({ onlyFor }) => onlyFor?.includes(operation) ?? true) : NONE;
 }
 
 export const pathInNamespace = ({ path }: OtherPath, { mount }: Route): string =>

@@ -104,6 +104,17 @@ function identityPairs(kind: 'entity' | 'group', ...otherWrites: readonly string
   ];
 }
 
+/** Writing or deleting an alias updates the entity or group that has it. */
+function aliasPairs(kind: 'entity' | 'group', ...routes: readonly string[]): PathPair[] {
+  const writes = routes.flatMap((route): Request[] => [
+    { path: `identity/${route}`, capability: 'update' },
+    { path: `identity/${route}/id/+`, capability: 'update' },
+    { path: `identity/${route}/id/+`, capability: 'delete' },
+  ]);
+  const updates = ['name', 'id'].map((by): Request => ({ path: `identity/${kind}/${by}/NAME`, capability: 'update' }));
+  return pairs(writes, 'narrower-rules', updates);
+}
+
 /** An issuer or a key has an ID, perhaps a name, and perhaps the name `default`. */
 const byAnyReference = (folder: string, action = ''): PathPair[] =>
   obeying([`${folder}/+${action}`], [`${folder}/NAME${action}`]);
@@ -136,9 +147,16 @@ const CORE_PAIRS: readonly PathPair[] = [
   ...same('sys/rotate/recovery/backup', 'sys/rekey/recovery-key-backup'),
   ...same('sys/generate-root-token/attempt', 'sys/generate-root/attempt', 'sys/generate-root'),
   ...sameAction('sys/generate-root-token/update', 'sys/generate-root/update'),
-  ...identityPairs('entity', 'identity/entity/merge', 'identity/entity/batch-delete'),
+  ...identityPairs(
+    'entity',
+    'identity/entity/merge',
+    'identity/entity/batch-delete',
+    'identity/agent-registry/register',
+  ),
   ...identityPairs('group'),
-  ...byNameAndId('agent-registry/registration/display-name', 'agent-registry/registration/id'),
+  ...aliasPairs('entity', 'entity-alias', 'alias'),
+  ...aliasPairs('group', 'group-alias'),
+  ...byNameAndId('identity/agent-registry/registration/display-name', 'identity/agent-registry/registration/id'),
   ...byNameAndId('sys/mfa/method/+', 'identity/mfa/method/+'),
   ...byNameAndId('sys/config/oauth-resource-server', 'sys/config/oauth-resource-server/id'),
   ...same('identity/entity-alias/id/NAME', 'identity/alias/id/NAME'),

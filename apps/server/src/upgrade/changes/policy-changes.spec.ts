@@ -43,6 +43,10 @@ describe('policies whose meaning changes', () => {
     ['other-paths a: team/kv-v2/data/hr', { a: rule('team/*', 'read') + rule('team/kv-v2/data/hr', 'deny') }],
     ['other-paths a: identity/group/name/a', { a: rule('identity/*', ALL) + rule('identity/group/name/a', 'read') }],
     [
+      'other-paths a: identity/entity/name/a',
+      { a: rule('identity/entity-alias', ALL) + rule('identity/entity/name/a', 'deny') },
+    ],
+    [
       'other-paths a: kv-v2/data/hr/*; on a token with one of b',
       { a: rule('kv-v2/data/hr/*', 'deny'), b: rule('kv-v2/destroy/*', 'update') },
     ],
@@ -73,6 +77,7 @@ describe('policies whose meaning changes', () => {
     ['the remedy', { a: rule('sys/*', ALL) + rule('sys/policies/acl/a', 'deny') + rule('sys/policy/a', 'update') }],
     ['a grant that is as specific', { a: rule('kv-v2/data/a/*', 'deny') + rule('kv-v2/destroy/a/*', 'update') }],
     ['a deny of another secret', { a: rule('kv-v2/data/a/*', 'deny') + rule('kv-v2/destroy/b*', 'update') }],
+    ['aliases of read-only entities', { a: rule('identity/entity-alias', ALL) + rule('identity/entity/*', 'read') }],
     ['a condition on all paths', { a: rule('kv-v2/*', ALL, MFA) }],
     ['an exact exemption', { a: rule('kv-v2/data/*', 'update', MFA) + rule('kv-v2/destroy/a', 'update') }],
     ['a creator with sudo', { a: rule('auth/token/create', 'update sudo') + rule('kv/hr', 'deny') }],

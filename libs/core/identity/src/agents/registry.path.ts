@@ -5,6 +5,7 @@ import { entityById } from '../entities.ts';
 import { ofNamespace, transactionOf, warnOfUnknownPolicies } from '../identity-paths.ts';
 import type { IdentityPathDeps } from '../identity-paths.ts';
 import { NAME_LENGTH_MAX } from '../identity-service.ts';
+import { asUpdateOfOwner, pathsOfEntities } from '../stored-paths.ts';
 import { agentEntities, agentNames, agents, ceilingOf } from './records.ts';
 import type { Agent } from './records.ts';
 
@@ -102,6 +103,11 @@ function pathsOf(agent: Agent | undefined): readonly OtherPath[] {
   }));
 }
 
+/** Registering an entity as an agent changes what it can do, so that obeys the rules for the entity. */
+async function pathsOfNamedEntity({ entity_id: entityId }: Sent, lookup: PathLookup): Promise<readonly OtherPath[]> {
+  return entityId ? asUpdateOfOwner(await pathsOfEntities([entityId], lookup)) : [];
+}
+
 /** A registration, found in one of the ways that there are. */
 function onePath(
   deps: IdentityPathDeps,
@@ -115,7 +121,10 @@ function onePath(
       [name]: field.name('Identifies the agent.', name === 'id' ? {} : { spelling: 'folded', asWritten: true }),
     },
     help: { synopsis: 'Reads, updates or deletes the registration of an agent.' },
-    storedPaths: async (sent, lookup) => pathsOf(await find(sent as Sent, lookup)),
+    storedPaths: async (sent, lookup) => [
+      ...pathsOf(await find(sent as Sent, lookup)),
+      ...(await pathsOfNamedEntity(sent as Sent, lookup)),
+    ],
     read: {
       summary: 'Read an agent',
       handler: async (_: null, sent, context) => {
@@ -174,7 +183,10 @@ export const agentRegistryPaths = (deps: IdentityPathDeps): readonly PathDeclara
   definePath('agent-registry/register', {
     fields,
     help: { synopsis: 'Registers or updates an agent.' },
-    storedPaths: async ({ id }, lookup) => (id ? pathsOf(await byId(id, lookup)) : []),
+    storedPaths: async (sent, lookup) => [
+      ...(sent.id ? pathsOf(await byId(sent.id, lookup)) : []),
+      ...(await pathsOfNamedEntity(sent, lookup)),
+    ],
     target: (_: null, { id }, context) => id && byId(id, context),
     update: {
       summary: 'Register an agent',

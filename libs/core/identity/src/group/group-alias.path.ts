@@ -1,5 +1,5 @@
 import { badRequest, definePath, field, pageFields, pageOf, returns } from '@coffer/sdk';
-import type { FieldValues, PathDeclaration, RequestContext, ResponseOf } from '@coffer/sdk';
+import type { FieldValues, OtherPath, PathDeclaration, PathLookup, RequestContext, ResponseOf } from '@coffer/sdk';
 import { ofNamespace, transactionOf } from '../identity-paths.ts';
 import type { IdentityPathDeps } from '../identity-paths.ts';
 import { NAME_LENGTH_MAX } from '../identity-service.ts';
@@ -10,7 +10,7 @@ import { groupAliases, groupByAlias, groupByAliasId, groupById, putGroup, toBeCh
 import { memberIds } from './members.ts';
 import type { StoredGroup, StoredGroupAlias } from './records.ts';
 import { aliasResponse, aliasesResponse, savedAliasResponse } from '../responses.ts';
-import { pathsOfAlias } from '../stored-paths.ts';
+import { asUpdateOfOwner, pathsOf, pathsOfAlias } from '../stored-paths.ts';
 
 const fields = {
   id: field.string('ID of the alias.'),
@@ -33,7 +33,7 @@ interface KnownGroupAlias {
   readonly alias: StoredGroupAlias;
 }
 
-async function findAlias(id: string, context: RequestContext): Promise<KnownGroupAlias | undefined> {
+async function findAlias(id: string, context: PathLookup): Promise<KnownGroupAlias | undefined> {
   const group = await groupByAliasId(transactionOf(context), context.request.namespace.id, id);
   return group?.alias && { group, alias: group.alias };
 }
@@ -115,12 +115,22 @@ async function dependsOn(
   return group ? (group.policies ?? []) : undefined;
 }
 
+/** An alias decides who is in its group, so it obeys the rules for the groups that lose and gain it. */
+async function ownerPathsOf({ id, canonical_id: groupId }: Sent, lookup: PathLookup): Promise<readonly OtherPath[]> {
+  const known = id ? await findAlias(id, lookup) : undefined;
+  const target = groupId ? ofNamespace(await groupById(transactionOf(lookup), groupId), lookup) : undefined;
+  return asUpdateOfOwner([...pathsOf('group', known?.group), ...pathsOf('group', target)]);
+}
+
 export function groupAliasPaths(deps: IdentityPathDeps): readonly PathDeclaration<null>[] {
   return [
     definePath('group-alias', {
       fields,
       help: { synopsis: 'Creates or updates an alias of an external group.' },
-      storedPaths: ({ id }) => Promise.resolve(pathsOfAlias(id, ['group-alias'])),
+      storedPaths: async (sent, lookup) => [
+        ...pathsOfAlias(sent.id, ['group-alias']),
+        ...(await ownerPathsOf(sent, lookup)),
+      ],
       dependsOn,
       target: (_: null, { id, canonical_id: groupId }, context) =>
         id ? findAlias(id, context) : groupId && groupById(transactionOf(context), groupId),
@@ -150,6 +160,7 @@ export function groupAliasPaths(deps: IdentityPathDeps): readonly PathDeclaratio
     definePath('group-alias/id/:id', {
       fields: { ...fields, id: field.name('ID of the alias.') },
       help: { synopsis: 'Reads, updates or deletes an alias of an external group.' },
+      storedPaths: ownerPathsOf,
       dependsOn,
       read: {
         summary: 'Read an alias',

@@ -8,6 +8,8 @@ export interface OtherPath {
   readonly path: string;
   /** Default: the operation of the request. */
   readonly operation?: Operation;
+  /** The operations of the route that obey this path. Default: all. */
+  readonly onlyFor?: readonly Operation[];
   /** Values that the request has in its URL, and this path takes as parameters. Rules that name them check them. */
   readonly parameters?: Request['data'];
   /** The parameters of the request that this path takes. Default: all. With none, no parameter is required either. */
