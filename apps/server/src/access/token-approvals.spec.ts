@@ -47,6 +47,14 @@ it("shows a role's token, whatever the client's defaults say, and issues just th
   expect((await collect()).auth).toMatchObject({ ...terms, lease_duration: 1800 });
 });
 
+it("shows a role's default and maximum TTL", async () => {
+  await server.write('team/auth/token/roles/deploy-briefly', { token_ttl: '30m', token_max_ttl: '2h' });
+  const dee = await person('dee-briefly', mayCreate('"update"'));
+  const { review, collect } = await approved(dee, 'create/deploy-briefly', {});
+  expect(review).toMatchObject({ token: { ttl: 1800, max_ttl: 2 * HOUR } });
+  expect((await collect()).auth).toMatchObject({ lease_duration: 1800 });
+});
+
 it("shows inherited policies, those of the entity, and the mount's TTL limit", async () => {
   const bob = await person('bob', mayCreate('"update"'));
   await server.write(`team/identity/entity/id/${bob.entityId}`, { policies: ['prod'] });

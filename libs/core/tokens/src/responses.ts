@@ -48,6 +48,8 @@ export const roleResponse = returns.data({
   orphan: schema.bool('Whether its tokens have no parent.'),
   renewable: schema.bool('Whether they can be renewed.'),
   path_suffix: schema.string('Suffix of their path.'),
+  token_ttl: schema.int('Their default TTL, in seconds.').optional(),
+  token_max_ttl: schema.int('Their maximum TTL, in seconds.').optional(),
   token_explicit_max_ttl: schema.int('Hard limit on their lifetime, in seconds.'),
   token_period: schema.int('Their period in seconds; 0 for none.'),
   token_type: schema.string('Their type.'),

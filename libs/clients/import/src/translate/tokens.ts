@@ -239,7 +239,7 @@ const ROLE_FIELDS = [
   'path_suffix',
 ] as const;
 
-/** Roles of tokens warn of these. */
+/** Vault's token roles ignore these, so an imported role must not get them. */
 const FOR_LOGINS = new Set([
   'alias_metadata',
   'token_max_ttl',

@@ -137,7 +137,7 @@ describe('auth/token/create', () => {
     const w = engineWorld();
     const caller = await root(w);
     const limits = { token_no_default_policy: true, token_num_uses: 2, token_explicit_max_ttl: '1m' };
-    const forLogins = { token_max_ttl: '60s', token_ttl: '60s', token_strictly_bind_ip: true, token_policies: 'a' };
+    const forLogins = { token_strictly_bind_ip: true, token_policies: 'a' };
     const { warnings } = await w.ask(caller, 'update', 'roles/r', { ...limits, ...forLogins });
     for (const name of Object.keys(forLogins)) expect(warnings.join()).toContain(name);
     for (const name of Object.keys(limits)) expect(warnings.join()).not.toContain(name);
@@ -149,6 +149,52 @@ describe('auth/token/create', () => {
     });
     const child = await w.create({ policies: ['app', 'default'] });
     expect((await w.ask(child, 'update', 'create/r')).response?.auth?.policies).toEqual(['app']);
+  });
+
+  it.each([
+    [{ token_ttl: '1h' }, {}, 3600],
+    [{ token_ttl: '1h' }, { ttl: '3h' }, 10_800],
+    [{ token_ttl: '1h' }, { type: 'batch' }, 3600],
+    [{ token_ttl: '1h' }, { policies: ['root'] }, 3600],
+    [{ token_max_ttl: '2h' }, {}, 7200],
+    [{ token_max_ttl: '2h' }, { ttl: '3h' }, 7200],
+    [{ token_max_ttl: '2h' }, { type: 'batch', ttl: '3h' }, 7200],
+    [{ token_max_ttl: '2h' }, { policies: ['root'] }, 7200],
+  ])('gives a token of the role %j, asked for with %j, a TTL of %d seconds', async (role, data, ttlSeconds) => {
+    const w = engineWorld();
+    const caller = await root(w);
+    await w.ask(caller, 'update', 'roles/r', role);
+    const { response } = await w.ask(caller, 'update', 'create/r', { policies: ['app'], ...data });
+    expect(response?.auth?.ttlSeconds).toBe(ttlSeconds);
+  });
+
+  it('renews a token by the TTLs that its role has at that time', async () => {
+    const w = engineWorld();
+    const caller = await root(w);
+    await w.ask(caller, 'update', 'roles/r', { token_ttl: '1h', token_max_ttl: '2h' });
+    const token = (await w.ask(caller, 'update', 'create/r', { policies: ['app'] })).response?.auth?.clientToken;
+    const renew = async (increment = '0') =>
+      (await w.ask(caller, 'update', 'renew', { token, increment })).response?.auth?.ttlSeconds;
+    expect(await renew('9h')).toBe(7200);
+    expect(await renew()).toBe(3600);
+    await w.ask(caller, 'update', 'roles/r', { token_ttl: '10m', token_max_ttl: '30m' });
+    expect(await renew('9h')).toBe(1800);
+    expect(await renew()).toBe(600);
+  });
+
+  it("returns a role's TTLs only while they are set, and keeps them when a write omits them", async () => {
+    const w = engineWorld();
+    const caller = await root(w);
+    const write = async (data: Record<string, unknown>) => {
+      await w.ask(caller, 'update', 'roles/r', data);
+      return (await w.ask(caller, 'read', 'roles/r')).response?.data;
+    };
+    await write({ token_ttl: '1h', token_max_ttl: '2h' });
+    expect(await write({ orphan: true })).toMatchObject({ token_ttl: 3600, token_max_ttl: 7200 });
+    await expect(write({ token_ttl: '3h' })).rejects.toThrow("'token_ttl' cannot be greater than 'token_max_ttl'");
+    const cleared = await write({ token_ttl: 0, token_max_ttl: 0 });
+    expect(cleared).not.toHaveProperty('token_ttl');
+    expect(cleared).not.toHaveProperty('token_max_ttl');
   });
 
   it.each([

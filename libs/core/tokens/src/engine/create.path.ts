@@ -143,7 +143,9 @@ function termsOf({ sent, role, sudo, context }: TokenRequest, batch: boolean, ro
   };
   let { explicitMaxTtlSeconds, periodSeconds } = own;
   if (periodSeconds > 0 && !sudo) throw badRequest('root or sudo privileges required to create periodic token');
-  const wanted = sent.ttl !== '' ? seconds(sent.ttl, 'ttl') : sent.lease !== '' ? seconds(sent.lease, 'lease') : 0;
+  const asked = sent.ttl !== '' ? seconds(sent.ttl, 'ttl') : sent.lease !== '' ? seconds(sent.lease, 'lease') : 0;
+  const wanted = asked > 0 ? asked : (role?.parameters.ttlSeconds ?? 0);
+  const wantedMaxTtlSeconds = role?.parameters.maxTtlSeconds ?? 0;
   if (role && batch) explicitMaxTtlSeconds = role.parameters.explicitMaxTtlSeconds;
   else if (role) {
     const { parameters } = role;
@@ -151,12 +153,14 @@ function termsOf({ sent, role, sudo, context }: TokenRequest, batch: boolean, ro
     periodSeconds = smaller(periodSeconds, parameters.periodSeconds, 'Period', warn);
   }
   // Only root tokens may be without end.
-  if (root && wanted === 0 && periodSeconds === 0) return { ...own, ttlSeconds: explicitMaxTtlSeconds };
+  if (root && wanted === 0 && wantedMaxTtlSeconds === 0 && periodSeconds === 0)
+    return { ...own, ttlSeconds: explicitMaxTtlSeconds };
   const { system } = coreContext(context).mount.context;
   const decided = decideTtl({
     defaultTtlSeconds: system.defaultLeaseTtlSeconds(),
     maxTtlSeconds: system.maxLeaseTtlSeconds(),
     wantedTtlSeconds: wanted,
+    wantedMaxTtlSeconds,
     periodSeconds,
     explicitMaxTtlSeconds,
     issuedMs: context.nowMs,
@@ -312,9 +316,13 @@ async function identityPoliciesOf(
 /** How long a new token can live with renewals, in seconds; 0 for no limit. */
 function maxTtlOf(token: NewToken, { role, context }: RoutedRequest, periodSeconds: number): number {
   if (!token.renewable) return token.ttlSeconds;
-  const ofMount = periodSeconds > 0 ? 0 : coreContext(context).mount.context.system.maxLeaseTtlSeconds();
-  const ofRole = role?.parameters.explicitMaxTtlSeconds ?? 0;
-  const limits = [token.explicitMaxTtlSeconds, ofRole, ofMount].filter((limit) => limit > 0);
+  const explicit = [token.explicitMaxTtlSeconds, role?.parameters.explicitMaxTtlSeconds ?? 0];
+  const ordinary = [
+    coreContext(context).mount.context.system.maxLeaseTtlSeconds(),
+    role?.parameters.maxTtlSeconds ?? 0,
+  ];
+  // Only an explicit maximum ends a periodic token.
+  const limits = (periodSeconds > 0 ? explicit : [...explicit, ...ordinary]).filter((limit) => limit > 0);
   return limits.length > 0 ? Math.min(...limits) : 0;
 }
 

@@ -20,8 +20,14 @@ function requireRoleRights(entry: TokenEntry, role: TokenRole, isNarrowed: boole
   requireAddresses(entry, role.parameters.boundCidrs);
 }
 
+interface RoleTerms extends Pick<TokenEntry, 'periodSeconds' | 'explicitMaxTtlSeconds'> {
+  /** Absent if the role has no default TTL. */
+  readonly wantedTtlSeconds?: number;
+  readonly wantedMaxTtlSeconds?: number;
+}
+
 /**
- * The period and the limit that a token's role has now.
+ * The TTL, the period and the limits that a token's role has now.
  *
  * @throws RequestError `bad-request` if the role was deleted, or narrowed so that the token has too much
  */
@@ -30,7 +36,7 @@ export async function roleTermsOf(
   mount: LiveMount,
   withdrawals: WithdrawalRecords,
   tx: Transaction,
-): Promise<Pick<TokenEntry, 'periodSeconds' | 'explicitMaxTtlSeconds'>> {
+): Promise<RoleTerms> {
   const role = await roles.get(new MountView(tx, mount.storagePrefix), entry.role);
   if (!role) throw badRequest(`original token role "${entry.role}" could not be found, not renewing`);
   const { isNarrowed } = await withdrawals.changesOf(tx, mount, entry);
@@ -38,6 +44,8 @@ export async function roleTermsOf(
   // A limit of the token's own stays, whatever the role says now.
   const limits = [role.parameters.explicitMaxTtlSeconds, entry.explicitMaxTtlSeconds].filter((limit) => limit > 0);
   return {
+    ...(role.parameters.ttlSeconds > 0 && { wantedTtlSeconds: role.parameters.ttlSeconds }),
+    wantedMaxTtlSeconds: role.parameters.maxTtlSeconds,
     periodSeconds: role.parameters.periodSeconds,
     explicitMaxTtlSeconds: limits.length > 0 ? Math.min(...limits) : 0,
   };
@@ -53,13 +61,17 @@ export async function periodicTtlOf(
   // Other auth methods check a renewal against its request.
   if (!mount || !entry.path.startsWith('auth/token/')) throw badRequest('the token was not created by auth/token');
   const { clock, system } = mount.context;
-  const { periodSeconds, explicitMaxTtlSeconds } =
-    entry.role === '' ? entry : await roleTermsOf(entry, mount, withdrawals, tx);
+  const {
+    periodSeconds,
+    explicitMaxTtlSeconds,
+    wantedMaxTtlSeconds = 0,
+  }: RoleTerms = entry.role === '' ? entry : await roleTermsOf(entry, mount, withdrawals, tx);
   if (!entry.renewable || entry.expiresMs === 0 || periodSeconds === 0)
     throw badRequest('the token is not periodic and renewable');
   const { ttlSeconds } = decideTtl({
     defaultTtlSeconds: system.defaultLeaseTtlSeconds(),
     maxTtlSeconds: system.maxLeaseTtlSeconds(),
+    wantedMaxTtlSeconds,
     periodSeconds,
     explicitMaxTtlSeconds,
     issuedMs: entry.createdMs,

@@ -52,9 +52,9 @@ const roleFields = {
     deprecated: true,
     newerName: 'token_bound_cidrs',
   }),
+  token_ttl: field.duration('TTL of tokens that are created or renewed without one.', { sinceFormat: 8 }),
+  token_max_ttl: { ...tokenFields.token_max_ttl, sinceFormat: 8 },
   // Terraform sends these, too. Vault drops them.
-  token_ttl: field.duration('Has no effect.', { noEffect: 'pass ttl when creating the token' }),
-  token_max_ttl: field.duration('Has no effect.', { noEffect: 'a token role has an explicit max TTL only' }),
   token_policies: field.commaStrings('Has no effect.', { noEffect: 'use allowed_policies' }),
   alias_metadata: field.keyValues('Has no effect.', { noEffect: 'token roles are not used for logins' }),
   token_bound_cidrs: tokenFields.token_bound_cidrs,
@@ -95,10 +95,8 @@ function apply(sent: RoleFields, before: TokenRole): TokenRole {
     // Roles of the token store have types of their own, and other rules for them: see refuseBatch.
     token_type: undefined,
     alias_metadata: undefined,
-    token_max_ttl: 0,
     token_policies: [],
     token_strictly_bind_ip: false,
-    token_ttl: 0,
   };
   const parameters: TokenParameters = {
     ...applyTokenFields(legacy, { ...before.parameters, type: 'default' }),
@@ -194,6 +192,8 @@ function describeParameters(parameters: TokenParameters) {
     token_no_default_policy: parameters.noDefaultPolicy,
     ...(parameters.boundCidrs.length > 0 ? { token_bound_cidrs: parameters.boundCidrs } : {}),
     ...(parameters.numUses > 0 ? { token_num_uses: parameters.numUses } : {}),
+    ...(parameters.ttlSeconds > 0 ? { token_ttl: parameters.ttlSeconds } : {}),
+    ...(parameters.maxTtlSeconds > 0 ? { token_max_ttl: parameters.maxTtlSeconds } : {}),
   };
 }
 
