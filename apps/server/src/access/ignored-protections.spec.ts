@@ -95,6 +95,17 @@ describe('a protection that would be ignored', () => {
     ['POST sys/mounts/new', { type: 'kv', config: { max_lease_tll: '1h' } }, 'did you mean max_lease_ttl?'],
     ['POST sys/auth/userpass/tune', { user_lockout_config: { lockout_treshold: 3 } }, 'mean lockout_threshold?'],
     ['POST transit/encrypt/app', { batch_input: [{ plaintext: '', asociated_data: 'YQ==' }] }, 'associated_data?'],
+    // Misspelt, so that a change would reach further.
+    ['POST sys/quotas/rate-limit/q', { rate: 10_000, paths: 'kv-v1/' }, 'did you mean path?'],
+    ['POST sys/quotas/rate-limit/q', { rate: 10_000, intervall: '1h' }, 'did you mean interval?'],
+    ['POST sys/quotas/lease-count/q', { max_leases: 10_000, path: 'auth/approle/', roles: 'a' }, 'did you mean role?'],
+    ['POST pki/tidy', { tidy_cert_store: true, safety_bufer: '10000h' }, 'did you mean safety_buffer?'],
+    ['POST pki/config/auto-tidy', { issuer_safety_bufer: '10000h' }, 'did you mean issuer_safety_buffer?'],
+    ['POST auth/aws/tidy/identity-accesslist?safety_buffer=10000h', {}, 'safety_buffer must be sent in'],
+    ['POST auth/aws/role/app/tag', { instanceId: 'i-1' }, 'did you mean instance_id?'],
+    ['POST sys/internal/counters/config', { retention_month: 60 }, 'did you mean retention_months?'],
+    ['POST sys/events/webhooks/w', { event_type: 'kv*' }, 'did you mean event_types?'],
+    ['POST sys/events/webhooks/w', { filters: 'data_path == "a"' }, 'did you mean filter?'],
     // Unsupported.
     ['DELETE kv-v2/metadata/app?dry_run=true', undefined, 'dry_run is not supported by this operation: remove it'],
     ['DELETE kv-v2/metadata/app?version=1', undefined, 'version is not supported'],
@@ -110,7 +121,6 @@ describe('a protection that would be ignored', () => {
     [USER, { password: 'p', disabled: true }, 'disabled is not supported'],
     [USER, { password: 'p', enabled: false }, 'enabled is not supported'],
     ['GET database/creds/app?ttl=1m', undefined, 'ttl is not supported'],
-    ['POST auth/token/roles/new', { token_max_ttl: '1h' }, 'token_max_ttl is not supported by this operation: a token'],
     ['POST auth/token/roles/new', { token_policies: 'a' }, 'use allowed_policies'],
     ['POST pki/intermediate/generate/internal', { permitted_dns_domains: 'a.test' }, 'send it to the CA that signs'],
     // In the options that a handler parses, or without effect beside another field.

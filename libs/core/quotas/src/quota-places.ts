@@ -11,9 +11,11 @@ export const placeFields = {
     default: '',
     spelling: 'folder',
     asWritten: true,
+    protection: 'limit',
   }),
   role: field.string('Apply only to logins with this role. The path must be an auth method that has roles.', {
     default: '',
+    protection: 'limit',
   }),
   inheritable: field.bool('Whether the quota applies to child namespaces. Default: true only for a global quota.'),
 };

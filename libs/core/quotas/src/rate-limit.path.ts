@@ -59,8 +59,11 @@ export const rateLimitPaths: readonly PathDeclaration<QuotaService>[] = [
       type: field.string('Type of the quota. Always "rate-limit".'),
       ...placeFields,
       rate: field.float('Maximum number of requests per client in each interval.'),
-      interval: field.duration('Interval that the rate applies to. Default: 1s.', { default: 0 }),
-      block_interval: field.duration('How long to block a client that exceeds the rate.', { default: 0 }),
+      interval: field.duration('Interval that the rate applies to. Default: 1s.', { default: 0, protection: 'limit' }),
+      block_interval: field.duration('How long to block a client that exceeds the rate.', {
+        default: 0,
+        protection: 'limit',
+      }),
       group_by: field.string(
         "How requests are grouped: by IP address, all together, or by the token's entity if it has one.",
         {

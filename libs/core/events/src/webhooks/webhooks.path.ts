@@ -96,9 +96,9 @@ export const webhookPaths: readonly PathDeclaration<EventService>[] = [
     fields: {
       name,
       url: field.string('URL to POST events to: `https://…`.'),
-      event_types: field.commaStrings('Event types, with `*` as a wildcard. Default: all.'),
+      event_types: field.commaStrings('Event types, with `*` as a wildcard. Default: all.', { protection: 'limit' }),
       namespaces: field.commaStrings('Child namespaces whose events to include, with `*` as a wildcard.'),
-      filter: field.string('Filter expression, such as `data_path == "secret/data/app"`.'),
+      filter: field.string('Filter expression, such as `data_path == "secret/data/app"`.', { protection: 'limit' }),
       secret: field.string('Signing secret: `whsec_` followed by 24 to 64 bytes in base64. Generated if omitted.', {
         secret: true,
       }),

@@ -8,6 +8,7 @@ export const roleTagPath = definePath('role/:role/tag', {
   fields: {
     role: field.lowerCaseString('Name of the role.', { default: '', word: true }),
     instance_id: field.string('Restricts the tag to this instance ID. If omitted, any instance may use it.', {
+      protection: 'limit',
       default: '',
     }),
     policies: field.commaStrings(

@@ -62,9 +62,9 @@ export interface FieldOptions<D> {
   readonly rejected?: string;
   /**
    * A request that would ignore a protection is rejected: if the field is misplaced, misspelt or sent twice, or the
-   * operation does not use it. A `limit` restricts access or a lifetime. A `safety-option` prevents or narrows what a
-   * destructive operation does, and must not be empty either. Declare it only where `protectionOf` derives the wrong
-   * kind from the field's name and other options.
+   * operation does not use it. A `limit` restricts access, a lifetime or the reach of a setting. A `safety-option`
+   * prevents or narrows what a destructive operation does, and must not be empty either. Declare it only where
+   * `protectionOf` derives the wrong kind from the field's name and other options.
    */
   readonly protection?: 'limit' | 'safety-option' | 'none';
   /**

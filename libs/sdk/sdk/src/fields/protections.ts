@@ -36,6 +36,8 @@ const LIMIT_WORDS = wordPattern([
 const FIELD_LIMIT_WORDS = wordPattern([
   'lease|increment|rate|threshold|bind|audiences?|scopes?|principals|critical options|usages?|boundary|associated data',
   'starttls|ca (cert|pem)|verify|verification|ocsp|mfa|revocation statements|local',
+  // How much a cleanup spares.
+  'safety buffer|retain|retention',
 ]);
 
 /** A switch with one of these words in its name permits something, so it protects when it is turned off. */
