@@ -98,6 +98,8 @@ describe('a deny beside a wide grant', () => {
     ['aws/creds/prod', 'GET aws/sts/prod'],
     ['transit/hmac/app', 'POST transit/hmac/app/sha2-512', { input: '' }],
     ['transit/export/+/app', 'GET transit/export/hmac-key/app/1'],
+    ['transit/export/+/app/1', 'GET transit/export/hmac-key/app'],
+    ['transit/export/hmac-key/app/latest', 'GET transit/export/hmac-key/app'],
     ['transit/restore/copy', 'POST transit/restore', { name: 'copy', backup }],
     ['transit/restore/saved', 'POST transit/restore', { backup }],
     ['identity/entity-alias/id/a1', 'POST identity/entity-alias', { id: 'a1' }],

@@ -193,6 +193,7 @@ const ENGINE_PAIRS: Readonly<Record<string, readonly PathPair[]>> = {
   transit: [
     ...['sign', 'hmac', 'verify'].flatMap((action) => obeying([`${action}/NAME/+`], [`${action}/NAME`], ['update'])),
     ...obeying(['export/+/NAME/+'], ['export/+/NAME'], ['read']),
+    ...obeying(['export/+/NAME'], ['export/+/NAME/latest'], ['read']),
   ],
 };
 

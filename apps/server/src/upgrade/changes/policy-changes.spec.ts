@@ -92,7 +92,9 @@ describe('the table of path pairs', () => {
 
   /** The node finds the other names of these objects in its storage, and the examples are not stored. */
   const needsStoredObject = (prefix: string, { sent, obeyed }: PathPair): boolean =>
-    prefix === 'ssh/' || (/NAME|PATH/.test(obeyed.path) && !/NAME|PATH/.test(sent.path));
+    prefix === 'ssh/' ||
+    obeyed.path.endsWith('/latest') ||
+    (/NAME|PATH/.test(obeyed.path) && !/NAME|PATH/.test(sent.path));
 
   it('has only requests that a deny on the other path stops', async () => {
     const namespaces = await readNamespaces(new ClusterReader(send, ''));

@@ -54,6 +54,13 @@ export const exportPath = definePath('export/:type/:name/:version?', {
   help: { synopsis: 'Exports a key, if its configuration allows it.' },
   otherPaths: ({ captures: { type = '', name = '', version } }) =>
     version === undefined ? [] : [{ path: `export/${type}/${name}` }],
+  // An export without a version returns them all.
+  storedPaths: async ({ type, name, version }, { view }) => {
+    const key = version ? undefined : await keys.get(view, name);
+    if (!key) return [];
+    const numbers = versionsOf(key, undefined).map(([number]) => number);
+    return [...numbers, 'latest'].map((each) => ({ path: `export/${type}/${name}/${each}` }));
+  },
   secretAnswer: true,
   read: {
     summary: 'The key',
