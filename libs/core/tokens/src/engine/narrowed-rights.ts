@@ -1,4 +1,5 @@
 /* A token renews only while a new login, or a new token of its role, would get all that it has. */
+import { isDeepStrictEqual } from 'node:util';
 import type { GrantChanges, TokenEntry } from '@coffer/core-api';
 import { areWithin, badRequest, policyNames } from '@coffer/sdk';
 import type { LoginRenewal } from '@coffer/sdk';
@@ -44,10 +45,13 @@ export async function requireLoginRights(
   deps: TokenEngineDeps,
   token: TokenEntry,
   { parameters, policies }: LoginRenewal,
-  { isNarrowed, hasGainedPolicy }: GrantChanges,
+  readChanges: () => Promise<GrantChanges>,
 ): Promise<void> {
-  if (!policies && !isNarrowed && !hasGainedPolicy) return;
   const granted = policyNames(policies ?? parameters.policies);
+  const ofNewLogin = parameters.noDefaultPolicy ? granted : policyNames([...granted, 'default']);
+  if (isDeepStrictEqual(ofNewLogin, token.policies) && areWithin(token.boundCidrs, parameters.boundCidrs)) return;
+  const { isNarrowed, hasGainedPolicy } = await readChanges();
+  if (!policies && !isNarrowed && !hasGainedPolicy) return;
   const keepsDefault = !isNarrowed || !parameters.noDefaultPolicy;
   if (policies || isNarrowed)
     requirePolicies(token, (policy) => granted.includes(policy) || (policy === 'default' && keepsDefault));

@@ -46,7 +46,7 @@ async function termsOf(
   const { asked, renewal } = await askAgain(mount, auth, context);
   if (!asked) return own;
   if (!renewal) return undefined;
-  await requireLoginRights(deps, entry, renewal, await withdrawals.changesOf(transaction, mount, entry));
+  await requireLoginRights(deps, entry, renewal, () => withdrawals.changesOf(transaction, mount, entry));
   const { parameters, groupAliases, internal } = renewal;
   if (groupAliases && entry.entityId !== '')
     await deps.identity().followLogin(transaction, entry.entityId, mount.entry.accessor, groupAliases);
