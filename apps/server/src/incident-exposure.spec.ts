@@ -463,8 +463,8 @@ describe('containment', () => {
     const tokens = server.node.services()?.tokens;
     if (!tokens) throw new Error('the node is sealed');
     const [entered, released] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
-    const all = tokens.all.bind(tokens);
-    jest.spyOn(tokens, 'all').mockImplementationOnce(async function* (namespace) {
+    const all = tokens.revocable.all.bind(tokens.revocable);
+    jest.spyOn(tokens.revocable, 'all').mockImplementationOnce(async function* (namespace) {
       entered.resolve();
       await released.promise;
       yield* all(namespace);

@@ -32,7 +32,7 @@ async function chain(type?: string) {
 
 /** @returns whether the new lease still exists */
 async function leaseOf({ token }: Person): Promise<() => Promise<boolean>> {
-  const body = await server.write('team/ssh/creds/app', { ip: '127.0.0.1' }, token);
+  const body = { lease_id: (await server.write('team/ssh/creds/app', { ip: '127.0.0.1' }, token)).lease_id };
   return async () => (await server.call({ method: 'POST', path: 'sys/leases/lookup', body })).status === 200;
 }
 
@@ -70,15 +70,12 @@ describe.each(['first', 'survivor'] as const)('given the ID of the %s of a chain
     expect(await Promise.all(Object.values(all).map((one) => read(one)))).toEqual([403, 403, 403]);
   });
 
-  it.each([
-    ['batch', REVOKE],
-    ['service', RESPOND],
-  ])('leases of %s tokens are revoked after the survivor was deleted', async (type, path) => {
+  it.each(['batch', 'service'])('leases of %s tokens are revoked when the survivor is deleted', async (type) => {
     const all = await chain(type);
-    const hasLease = await leaseOf(all.second);
+    const hasLease = await leaseOf(all[named]);
+    expect(await hasLease()).toBe(true);
     await server.must({ method: 'DELETE', path: `team/identity/entity/id/${all.survivor.id}` });
-    expect([await read(all.second), await hasLease()]).toEqual([403, true]);
-    await server.write(path, { entity_id: all[named].id });
+    expect(await read(all.second)).toBe(403);
     await until(async () => !(await hasLease()));
   });
 

@@ -1,3 +1,5 @@
+import { jest } from '@jest/globals';
+import { leaseRecords } from '@coffer/core-leases';
 import { tokenRecords } from '@coffer/core-tokens';
 import { DATA_FORMAT_RECORD, encodeDataFormat, encodeJson } from '@coffer/core-records';
 import { Secret } from '@coffer/kernel';
@@ -150,6 +152,19 @@ describe('deleting a user', () => {
     await untilRevoked(lease);
   });
 
+  it('revokes the lease of a batch token, although the lease records no sources', async () => {
+    const login = await userLogin('old-batch', { token_type: 'batch' });
+    const exists = await leaseOf(login);
+    for await (const { namespace, id } of services.leases.ofBatchTokens(String(login.entity_id)))
+      await transactor.run(async (tx) => {
+        const key = leaseRecords.idKey(namespace.id, id);
+        const lease = await tx.getParsed(key, leaseRecords.parseLease);
+        tx.put(key, encodeJson({ ...lease, batchToken: { ...lease?.batchToken, sources: undefined } }));
+      });
+    await remove('auth/userpass/users/old-batch');
+    await untilRevoked(exists);
+  });
+
   it('spares the token that an older node issues to the next user during an upgrade', async () => {
     const format = await barrier.get(DATA_FORMAT_RECORD);
     await transactor.run((tx) => tx.put(DATA_FORMAT_RECORD, encodeDataFormat(7)));
@@ -257,6 +272,20 @@ describe.each(['service', 'batch'])('an entity with a %s token', (type) => {
     await untilRevoked(lease);
     await done(path, { disabled: false });
     expect(await isValid(child)).toBe(true);
+  });
+
+  it('gets no lease from a request that was in progress when it was disabled', async () => {
+    const login = await userLogin(`racer-${type}`, { token_type: type });
+    await done('ssh/roles/raced', { key_type: 'otp', default_user: 'app', cidr_list: '127.0.0.0/8' });
+    const registerSecret = services.leases.registerSecret;
+    jest.spyOn(services.leases, 'registerSecret').mockImplementationOnce(async (...request) => {
+      await done(`identity/entity/id/${String(login.entity_id)}`, { disabled: true });
+      await untilCleanedUp();
+      return registerSecret(...request);
+    });
+    const response = await ask('update', 'ssh/creds/raced', { ip: '127.0.0.1' }, tokenOf(login));
+    const leases = await ask('list', 'sys/leases/lookup/ssh/creds/raced/');
+    expect([response.status, leases.status]).toEqual([403, 404]);
   });
 
   it('loses its leases when it is deleted', async () => {

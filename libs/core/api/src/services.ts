@@ -112,7 +112,7 @@ export interface Identity {
   /** The other entities of the same person, whose aliases have the same address in another spelling. */
   duplicateIds(entityId: string): Promise<readonly string[]>;
   /** Whether tokens of the entity are good for nothing: it is gone, or it or one of its duplicates is disabled. */
-  isBarred(entityId: string): MaybePromise<boolean>;
+  isBarred(entityId: string, tx?: Transaction): MaybePromise<boolean>;
   stateOf(entityId: string): Promise<EntityState | undefined>;
   /**
    * Names of the policies that come from the entity and its groups in its own namespace.

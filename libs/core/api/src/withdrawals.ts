@@ -39,7 +39,7 @@ export interface Withdrawals {
   withdrawGrant(tx: Transaction, mount: LiveMount, grant: GrantName, entityId?: string): Promise<void>;
   /** Ends the batch tokens of an auth method that is disabled or moved, and revokes their leases. */
   withdrawMount(tx: Transaction, namespace: NamespaceRef, prefix: string): Promise<void>;
-  /** Revokes the leases of an entity that is disabled or deleted. Its tokens are denied because of the entity's state. */
+  /** Revokes the leases of an entity that is disabled or deleted. The entity's state denies its tokens. */
   withdrawEntity(tx: Transaction, namespaceId: string, entityIds: readonly string[]): void;
   /** From now on, renewals compare the tokens of this user, role or configuration with what a new login would get. */
   markChanged(tx: Transaction, mount: LiveMount, grant: GrantName, change: GrantChanges): Promise<void>;

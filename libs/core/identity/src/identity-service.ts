@@ -383,9 +383,9 @@ export class IdentityService implements Identity {
     return times.every((ms) => ms !== undefined) ? Math.min(...times) : undefined;
   }
 
-  async isBarred(entityId: string): Promise<boolean> {
-    const entity = await this.#entity(entityId);
-    return entity === undefined || this.#isDisabled(this.reader, entity);
+  async isBarred(entityId: string, tx?: Transaction): Promise<boolean> {
+    const entity = await (tx ? entityOfToken(tx, entityId) : this.#entity(entityId));
+    return entity === undefined || this.#isDisabled(tx ?? this.reader, entity);
   }
 
   async stateOf(entityId: string): Promise<EntityState | undefined> {

@@ -69,6 +69,17 @@ async function logIn(
   return outcome;
 }
 
+/**
+ * Disabling an entity revokes the leases that exist by then. Reading it here makes a later lease's transaction fail.
+ *
+ * @throws RequestError `permission-denied`
+ */
+async function refuseBarredHolder({ token, services }: ServingRun, transaction: Transaction): Promise<void> {
+  if (!token) return;
+  for (const id of [token.entityId, token.actorId, ...(token.ancestorEntityIds ?? [])])
+    if (id && (await services.identity.isBarred(id, transaction))) throw new RequestError('permission-denied');
+}
+
 async function lease(
   run: ServingRun,
   transaction: Transaction,
@@ -78,6 +89,7 @@ async function lease(
   const { route, token, services } = run;
   if (!response.secret) return response;
   refuseLeaseOfLastUse(run);
+  await refuseBarredHolder(run, transaction);
   const registered = await services.leases.registerSecret(transaction, response.secret, {
     namespace: run.request.namespace,
     mountAccessor: route.mount.entry.accessor,

@@ -203,7 +203,8 @@ export class QuotaGuard {
   }
 
   #boundOf(tx: Transaction, changes: readonly Change[], isOfPlugin: boolean): StorageBound {
-    // Its history must not keep a policy from being tightened: that may use the reserve. So may an expiry date or a withdrawal.
+    // Its history must not keep a policy from being tightened: that may use the reserve.
+    // So may a new expiry date, and a withdrawal of access.
     const growth = this.#growthOf(
       changes.filter(({ key }) => !isRecordOf(key, POLICY_HISTORY) && !isExpiryChange(key) && !isWithdrawalRecord(key)),
     );

@@ -76,8 +76,14 @@ export class WithdrawalCleanup {
     if (tasks.length === 0) return;
     const withdrawnMs = new Map<string, number>();
     for (const task of tasks) for (const id of task.entityIds ?? []) withdrawnMs.set(id, task.withdrawnMs);
+    const userEntityIds = new Set(tasks.flatMap(({ userEntityId }) => userEntityId ?? []));
+    const matches = async (lease: LeaseEntry): Promise<boolean> => {
+      const { batchToken } = lease;
+      if (batchToken && !batchToken.sources && userEntityIds.has(batchToken.entityId)) return true;
+      return this.#hasLostHolder(lease, withdrawnMs);
+    };
     for (const namespaceId of await this.#namespacesOfHolders(tasks))
-      await this.#deps.leases().revokeMatching(namespaceId, (lease) => this.#hasLostHolder(lease, withdrawnMs));
+      await this.#deps.leases().revokeMatching(namespaceId, matches);
   }
 
   /** The leases of batch tokens are indexed in the root namespace, wherever those tokens were issued. */

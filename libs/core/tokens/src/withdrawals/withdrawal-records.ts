@@ -79,7 +79,8 @@ export class WithdrawalRecords implements Withdrawals {
     const revokesLeases = grant.type === 'user';
     await this.#withdraw(tx, grantSourceId(mount, grant), { revokesLeases, entityId });
     const tokenPrefix = grant.loginPath ? `${mount.prefix}${grant.loginPath}/` : mount.prefix;
-    scheduleCleanup(tx, this.#deps, { namespaceId: mount.entry.namespace.id, tokenPrefix, revokesLeases });
+    const namespaceId = mount.entry.namespace.id;
+    scheduleCleanup(tx, this.#deps, { namespaceId, tokenPrefix, revokesLeases, userEntityId: entityId });
   }
 
   async withdrawMount(tx: Transaction, namespace: NamespaceRef, prefix: string): Promise<void> {
