@@ -126,10 +126,14 @@ export class Site {
 
   /** @param {import('./model/decide.mjs').Policy} policy */
   writePolicy(policy) {
-    // Scenarios share the names of policies, and a write keeps an expiration unless it clears it.
+    // Scenarios share the names of policies, and a write keeps the settings that it omits.
+    const { settings = {} } = policy;
     return this.root.write(`${policy.namespace}sys/policies/acl/${policy.name}`, {
       policy: hclOf(policy),
-      ...(policy.settings ?? { ttl: 0 }),
+      allow_slashes_in_identity_templates: false,
+      allow_wildcards_in_identity_templates: false,
+      ...(settings.expiration === undefined && { ttl: 0 }),
+      ...settings,
     });
   }
 
