@@ -14,7 +14,7 @@ const ANY_TYPE = 'unknown';
 /** Returns the paths that have a plugin's name in their URL. A reload by name alone covers plugins of every type. */
 function namedReloadPaths(plugin: string): readonly OtherPath[] {
   if (plugin === '') return [];
-  const types = ['secret', 'auth', 'database', ANY_TYPE];
+  const types = ['secret', 'auth', DATABASE_KIND, ANY_TYPE];
   return types.map((type) => ({ path: `plugins/reload/${type}/${plugin}`, onlyParameters: ['scope'] }));
 }
 
