@@ -1,3 +1,4 @@
+import { TOKEN_SOURCES } from '@coffer/core-records';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { Operation } from '@coffer/sdk';
 import { ManualClock, RecordingStore, undeclaredSpellings } from '@coffer/testing';
@@ -18,8 +19,12 @@ const mounts = await node.asRoot((services) => Promise.resolve(services.router.a
 
 /** Where something new is counted is left to chance, and tells nothing of its name. */
 const COUNTS = /^sys\/identity\/\w+-count\//;
-/** A token role's write reads policies only to warn of missing ones. */
-const READS_POLICIES = /^roles\//;
+const TOKEN_ROLES = /^roles\//;
+/**
+ * A token role's write reads policies only to warn of missing ones. Any value that narrows the role marks its tokens for
+ * a check at renewal, under a key that only the role's name decides.
+ */
+const isSideEffectOfRole = (key: string): boolean => key.includes('polic') || key.includes(TOKEN_SOURCES);
 /** Deleted namespaces, entities and groups are cleaned up in the background. That must not overlap a request. */
 const CLEANUP_QUEUES = ['core/namespace-endings/', 'sys/identity/gone/'];
 
@@ -31,7 +36,7 @@ describe('the paths of the core', () => {
         const touched = [...(await store.touchedBy(() => ask(operation, prefix + path, data)))];
         while (CLEANUP_QUEUES.some((queue) => store.list(queue).length > 0)) await clock.advance(0);
         return new Set(
-          touched.filter((key) => !COUNTS.test(key) && !(READS_POLICIES.test(path) && key.includes('polic'))),
+          touched.filter((key) => !COUNTS.test(key) && !(TOKEN_ROLES.test(path) && isSideEffectOfRole(key))),
         );
       });
       expect(found).toEqual([]);
