@@ -38,7 +38,8 @@ for (const type of ['userpass', 'approle', 'jwt']) await post(`sys/auth/${type}`
 for (const [path, loginPath, data] of [user('bob'), role('ci', 'service'), role('cron', 'batch')])
   it(`delete auth/${path} ends its token, and says so`, async () => {
     await post(`auth/${path}`, { ...data, token_policies: 'app' });
-    const token = (await call(url, 'POST', `auth/${loginPath}`, { body: data })).body.auth.client_token;
+    const body = { password: data.password, role_id: data.role_id };
+    const token = (await call(url, 'POST', `auth/${loginPath}`, { body })).body.auth.client_token;
     assert.equal(await statusOf(token), 200);
     const { stdout, warnings } = run(`delete auth/${path}`);
     assert.match(stdout, /^Success! .*\n$/);

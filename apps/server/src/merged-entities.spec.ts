@@ -32,7 +32,8 @@ async function chain(type?: string) {
 
 /** @returns whether the new lease still exists */
 async function leaseOf({ token }: Person): Promise<() => Promise<boolean>> {
-  const body = { lease_id: (await server.write('team/ssh/creds/app', { ip: '127.0.0.1' }, token)).lease_id };
+  const issued = await server.write('team/ssh/creds/app', { ip: '127.0.0.1' }, token);
+  const body = { lease_id: (issued as { lease_id?: string }).lease_id };
   return async () => (await server.call({ method: 'POST', path: 'sys/leases/lookup', body })).status === 200;
 }
 

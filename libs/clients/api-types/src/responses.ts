@@ -3108,6 +3108,7 @@ type SysWriteInternalExplainResult = Envelope & {
     readonly path: string;
     readonly operation: string;
     readonly allowed: boolean;
+    readonly uncertain?: boolean;
     readonly decision: 'permit' | 'conditional' | 'deny' | 'not-applicable';
     readonly reason: string;
     readonly message: string;
