@@ -213,6 +213,13 @@ function tune(kind: MountKind): Command {
   };
 }
 
+/** `sys/remount` takes any path without the segment `auth` for a secrets engine. A namespace may precede that segment. */
+function remountPath(kind: MountKind, typed: string): string {
+  if (kind.word !== 'auth') return withSlash(typed);
+  const path = mountPath(typed);
+  return /(?:^|\/)auth\/./.test(path) ? path : `auth/${path}`;
+}
+
 function move(kind: MountKind): Command {
   return {
     name: `${kind.word} move`,
@@ -225,7 +232,7 @@ function move(kind: MountKind): Command {
     arguments: { min: 2, max: 2 },
     async run(context) {
       const { client, args, print } = context;
-      const [from, to] = [withSlash(args[0] ?? ''), withSlash(args[1] ?? '')];
+      const [from, to] = [remountPath(kind, args[0] ?? ''), remountPath(kind, args[1] ?? '')];
       const names = `${kind.noun} ${from} to ${to}`;
       const request = { method: 'POST', path: 'sys/remount', body: { from, to } } as const;
       if (context.flags.bool('dry-run')) return dryRun(context, request);
