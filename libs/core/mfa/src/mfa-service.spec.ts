@@ -114,6 +114,13 @@ describe('a login that needs a second factor', () => {
     await expect(validate(id, { [method]: [ann.code()] })).rejects.toThrow('no longer mounted');
   });
 
+  it('ends when its auth method moves', async () => {
+    const { waiting, validate, movedTo, method, ann } = await enrolled();
+    const id = await waiting('ann');
+    movedTo.set('userpass_1', 'people/');
+    await expect(validate(id, { [method]: [ann.code()] })).rejects.toThrow('has moved: log in again');
+  });
+
   it('is refused where its method would refuse it by now, and has the bounds that it would get', async () => {
     const { waiting, validate, method: totp, ann, ...w } = await enrolled();
     const id = await waiting('ann');

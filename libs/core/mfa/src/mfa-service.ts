@@ -234,6 +234,9 @@ export class MfaService implements SecondFactor, StepUpMfa {
     // The method's removal revokes its tokens, and would pass by one that is made later.
     if (!live || !(await this.#deps.mounts().stillServes(tx, live.entry)))
       throw new RequestError('no-route', 'the auth method is no longer mounted');
+    // The token would be issued under the former path, whose tokens have ended.
+    if (live.entry.path !== mount.path || live.entry.namespace.id !== mount.namespace.id)
+      throw badRequest('the auth method has moved: log in again');
     const now = await loginNow(live, login, context);
     const { auth, warnings } = await this.#deps.tokens().login(tx, now, mount, { ...from, requestId, shown });
     if (!auth) throw new RequestError('internal', 'a login that showed its second factor was asked for it again');

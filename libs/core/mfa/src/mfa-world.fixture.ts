@@ -50,6 +50,8 @@ export function world(store = new TestStore(), clock = new ManualClock()) {
   const transactor = store.transactor();
   let requests = 0;
   const mounted = new Set(ACCESSORS);
+  /** The present paths of moved auth methods, by accessor. */
+  const movedTo = new Map<string, string>();
   /** Groups of entities, and entities that were merged into them. */
   const groups = new Map<string, readonly string[]>();
   const merged = new Map<string, readonly string[]>();
@@ -87,7 +89,7 @@ export function world(store = new TestStore(), clock = new ManualClock()) {
     router: () => ({
       byAccessor: (accessor) =>
         ({
-          entry: entryOf(accessor),
+          entry: { ...entryOf(accessor), path: movedTo.get(accessor) ?? entryOf(accessor).path },
           type: { renewLogin: () => renewing.answer },
           storagePrefix: 'auth/',
           partOfCore: true,
@@ -166,6 +168,7 @@ export function world(store = new TestStore(), clock = new ManualClock()) {
     clock,
     service,
     mounted,
+    movedTo,
     groups,
     merged,
     deleted,
