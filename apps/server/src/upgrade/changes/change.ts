@@ -58,7 +58,7 @@ interface Place {
 }
 
 /** Reads the objects of a folder, or the one object at a path without a trailing slash, which need not exist. */
-async function* objectsAt(reader: ClusterReader, path: string): AsyncIterable<readonly [string, JsonObject]> {
+export async function* objectsAt(reader: ClusterReader, path: string): AsyncIterable<readonly [string, JsonObject]> {
   if (!path.endsWith('/')) {
     const object = await reader.readOptional(path);
     if (object) yield [path, object];

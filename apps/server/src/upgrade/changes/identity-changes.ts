@@ -1,8 +1,19 @@
-import { foldAddress } from '@coffer/kernel';
+import { foldAddress, foldName } from '@coffer/kernel';
 import type { JsonObject } from '@coffer/sdk';
 import type { ClusterReader } from '../cluster-reader.ts';
-import type { StoredNamespace } from '../stored-namespaces.ts';
+import type { StoredMount, StoredNamespace } from '../stored-namespaces.ts';
+import { objectsAt } from './change.ts';
 import type { Change, Find, Finding, Source } from './change.ts';
+
+/** Returns the entity aliases of an auth method, each with its ID. */
+async function aliasesOf(
+  namespace: StoredNamespace,
+  { accessor }: StoredMount,
+  reader: ClusterReader,
+): Promise<readonly (readonly [id: string, alias: JsonObject])[]> {
+  const listed = await reader.listDetails(`${namespace.path}identity/entity-alias/id/`);
+  return listed.filter(([, alias]) => alias.mount_accessor === accessor);
+}
 
 /** Returns the groups of aliases that are spellings of one address, and belong to several entities. */
 async function duplicateAliases(namespace: StoredNamespace, reader: ClusterReader): Promise<readonly JsonObject[][]> {
@@ -49,6 +60,45 @@ async function* ownerlessSenders(namespace: StoredNamespace, { server, reader }:
   }
 }
 
+/** The alias of a disabled entity is not reported: it blocks the name. */
+async function* aliasesWithoutUser(namespace: StoredNamespace, { reader }: Source): AsyncIterable<Finding> {
+  for (const method of namespace.authMethods.filter(({ type }) => type === 'userpass' || type === 'passkey')) {
+    const aliases = await aliasesOf(namespace, method, reader);
+    if (aliases.length === 0) continue;
+    const folder = `${method.path}users/`;
+    const users = new Set((await reader.list(folder)).map(foldName));
+    if (reader.unknown.some(({ path }) => path === folder)) continue;
+    for (const [id, alias] of aliases) {
+      const name = String(alias.name);
+      if (users.has(foldName(name))) continue;
+      const entity = await reader.read(`${namespace.path}identity/entity/id/${String(alias.canonical_id)}`);
+      if (entity && entity.disabled !== true)
+        yield { path: `${namespace.path}identity/entity-alias/id/${id}`, detail: folder + name };
+    }
+  }
+}
+
+/** The API does not show who created a token. It has a creator only without an entity, or with a token role's alias. */
+async function isCreatedToken(owner: JsonObject, { namespaces, reader }: Source): Promise<boolean> {
+  if (owner.entity_id === '') return owner.client_name !== 'root';
+  for (const namespace of namespaces)
+    for (const method of namespace.authMethods.filter(({ type }) => type === 'token')) {
+      const aliases = await aliasesOf(namespace, method, reader);
+      if (aliases.some(([, alias]) => alias.canonical_id === owner.entity_id)) return true;
+    }
+  return false;
+}
+
+/** Finds the sync destinations and webhooks that pause if the creator of their owner's token has left. */
+async function* sendersOfCreatedTokens(namespace: StoredNamespace, source: Source): AsyncIterable<Finding> {
+  if (source.server === 'Vault') return;
+  for (const folder of ['sys/sync/destinations/', 'sys/events/webhooks/'])
+    for await (const [path, sender] of objectsAt(source.reader, namespace.path + folder)) {
+      const owner = sender.owner as JsonObject | null | undefined;
+      if (owner && (await isCreatedToken(owner, source))) yield { path, detail: String(owner.client_name) };
+    }
+}
+
 export const IDENTITY_CHANGES: readonly Change[] = [
   {
     code: 'disabled-duplicate',
@@ -71,5 +121,19 @@ export const IDENTITY_CHANGES: readonly Change[] = [
     change: 'Its owner has lost access. If the owner was disabled or deleted, it is paused and sends nothing',
     remedy: 'Check where it sends. Then write it with take_over=true, or delete it',
     find: ownerlessSenders,
+  },
+  {
+    code: 'owner-is-created-token',
+    needsAction: false,
+    change: "It is paused if whoever created its owner's token is disabled, deleted or has no login left",
+    remedy: 'Unless you know that the creator still has access, log in and write it with take_over=true',
+    find: sendersOfCreatedTokens,
+  },
+  {
+    code: 'alias-without-user',
+    needsAction: false,
+    change: 'The alias has no user. A new user of that name gets its entity, with all policies and groups',
+    remedy: 'Delete the alias, unless it is meant for a user who is yet to be created',
+    find: aliasesWithoutUser,
   },
 ];
