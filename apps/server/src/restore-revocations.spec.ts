@@ -3,6 +3,7 @@ import { buffer } from 'node:stream/consumers';
 import { jest } from '@jest/globals';
 import { AesGcmBarrier } from '@coffer/barrier';
 import { WARNING_HEADER } from '@coffer/kernel';
+import { eventually } from '@coffer/testing';
 import { TestServer } from './access/test-server.fixture.ts';
 
 const server = await TestServer.start();
@@ -69,6 +70,36 @@ it('is complete only if all was repeated, and leaves a deleted engine whole', as
   await remove('sys/mounts/pki');
   expect(JSON.parse((await restore(second)).text)).toMatchObject({ data: { complete: false } });
   expect(await statusOf('pki/roles/web')).toBe(200);
+});
+
+it('keeps tokens ended whose role was deleted and created again, or whose auth method moved', async () => {
+  const role = { bind_secret_id: false, secret_id_bound_cidrs: '127.0.0.0/8', token_type: 'batch' };
+  const logIn = async (mount: string, name: string) => {
+    await server.write(`${mount}/role/${name}`, { ...role, role_id: name });
+    return (await server.write(`${mount}/login`, { role_id: name })).auth.client_token;
+  };
+  await server.write('sys/namespaces/shop');
+  for (const path of ['shop/sys/auth/apps', 'sys/auth/old']) await server.write(path, { type: 'approle' });
+  await logIn('shop/auth/apps', 'kept');
+  await remove('shop/auth/apps/role/kept');
+  const kept = await logIn('shop/auth/apps', 'kept');
+  const replaced = await logIn('shop/auth/apps', 'web');
+  const moved = await logIn('auth/old', 'web');
+  await server.write('auth/token/roles/jobs', { orphan: true });
+  const service = (await server.write('auth/token/create/jobs', { policies: ['default'] })).auth.client_token;
+  const snapshot = await save();
+
+  await remove('auth/token/roles/jobs');
+  await server.write('auth/token/roles/jobs', { orphan: true });
+  await remove('shop/auth/apps/role/web');
+  const successor = await logIn('shop/auth/apps', 'web');
+  await server.write('sys/remount', { from: 'auth/old', to: 'auth/new' });
+  await eventually('the auth method has moved', async () => (await statusOf('auth/new/role/web')) === 200);
+
+  expect((await restore(snapshot)).status).toBe(200);
+  expect(await Promise.all([replaced, moved, kept, successor].map(isValid))).toEqual([false, false, true, true]);
+  expect(await isValid(service)).toBe(false);
+  expect(await isValid(await logIn('auth/old', 'web'))).toBe(true);
 });
 
 it('without the option, warns of the access that it brings back', async () => {

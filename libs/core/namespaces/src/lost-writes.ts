@@ -1,5 +1,5 @@
 import { ROOT_NAMESPACE, lostVersions } from '@coffer/sdk';
-import type { LostObject, LostRecord, LostRecordDescribers } from '@coffer/sdk';
+import type { ComparedView, LostObject, LostRecord, LostRecordDescribers } from '@coffer/sdk';
 import { childrenOf, endings, parsePath, pathKey, splitPath } from './records.ts';
 import type { StoredNamespace } from './records.ts';
 
@@ -45,4 +45,9 @@ export async function namespacePathIn(
   if (id === ROOT_NAMESPACE.id) return '';
   const path = (await former.getParsed(pathKey(id), parsePath)) ?? (await current.getParsed(pathKey(id), parsePath));
   return path ?? `(deleted namespace ${id})/`;
+}
+
+/** Whether one side has a namespace. */
+export async function hasNamespaceIn(side: ComparedView, id: string): Promise<boolean> {
+  return id === ROOT_NAMESPACE.id || (await side.getParsed(pathKey(id), parsePath)) !== undefined;
 }

@@ -5,3 +5,4 @@ export { lostCoreRecords } from './lost-writes/core-records.ts';
 export { entitiesByAlias, entityKey, entityOfToken, groupKey } from '@coffer/core-identity';
 export { tokenRecords } from '@coffer/core-tokens';
 export { policyDeletionCheck, policyKeys, writablePrefixes } from '@coffer/core-policies';
+export { ENDED_TOKENS } from './lost-writes/ended-tokens.ts';

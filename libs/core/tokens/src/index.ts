@@ -7,3 +7,4 @@ export type { TokenEngineDeps } from './engine/deps.ts';
 export { createTokenEngine } from './engine/token-engine.ts';
 export * from './tokens.part.ts';
 export * as tokenRecords from './records.ts';
+export type { SourceRecord } from './withdrawals/withdrawal-records.ts';

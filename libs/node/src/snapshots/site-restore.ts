@@ -94,7 +94,8 @@ async function keepingSeal(
   }
   const isSameSeal = await hasSameSealKey(target, keys);
   const undone = await reportingUndone(target.comparison, pages(), keyring, repeatRevocations, async (plan) => {
-    const kept = await siteRecords(storage, barrier, keyring, new Map([...values, ...planRecords(plan)]));
+    const overrides = new Map([...values, ...plan.records, ...planRecords(plan.objects)]);
+    const kept = await siteRecords(storage, barrier, keyring, overrides);
     await install(kept, (key) => isSiteLocal(key) || backups.includes(key));
   });
   const isUsable = unreadableCount === 0;

@@ -2,7 +2,7 @@
 import type { OtherKeyring } from '@coffer/barrier';
 import type { StateRecord } from '@coffer/cluster';
 import { leaseRecords } from '@coffer/core-leases';
-import { tokenRecords } from '@coffer/core-parts';
+import { ENDED_TOKENS, tokenRecords } from '@coffer/core-parts';
 import { namespaceIdOfKey } from '@coffer/core-records';
 import type { RestoreResult } from '@coffer/core-system';
 import { AssertionFailure, confirmedMs } from '@coffer/kernel';
@@ -19,6 +19,7 @@ import { withSafeRequest } from '../replication/lost-writes/safe-request.ts';
 import { digestOf } from '../replication/lost-writes/stored-report.ts';
 import type { StoredObject } from '../replication/lost-writes/stored-report.ts';
 import type { ReplicationDeps } from '../replication/replication-deps.ts';
+import { keptWithdrawals } from './kept-withdrawals.ts';
 import { cannotRepeat } from './revocation-plan.ts';
 import { UndoneSummary } from './undone-summary.ts';
 
@@ -36,6 +37,13 @@ const NO_TRACE = 'certificates and batch tokens revoked in a mount or namespace 
 const FORK = { wal: undefined, isLogComplete: false, written: new Map() };
 
 type Pages = AsyncIterable<readonly StateRecord[]>;
+
+/** What a restore installs with the snapshot, so that withdrawn access stays withdrawn. */
+interface Plan {
+  readonly objects: StoredObject[];
+  /** See `keptWithdrawals`. */
+  records: ReadonlyMap<string, Uint8Array>;
+}
 
 async function expiryOf(object: LostObject, key: string, restored: ComparedView): Promise<number | undefined> {
   if (object.type === 'lease') return (await restored.getParsed(key, leaseRecords.parseLease))?.expiresMs;
@@ -55,7 +63,7 @@ async function compare(
   current: Pages,
   { decrypt }: OtherKeyring,
   summary: UndoneSummary,
-  plan: StoredObject[] | undefined,
+  plan: Plan | undefined,
 ): Promise<string | undefined> {
   const { raft, barrier, clock } = deps;
   const phaseMs = plan ? PLAN_PHASE_MS_MAX : PHASE_MS_MAX;
@@ -76,6 +84,7 @@ async function compare(
   const describer = new RecordDescriber(present, states, fork);
   await describer.load();
   endMs = clock.monotonicMs() + phaseMs;
+  const sourceKeys: string[] = [];
   // Tokens and policies have the last keys.
   for await (const [key, difference] of inTurns([...byKey].reverse())) {
     if (isLate()) break;
@@ -86,12 +95,17 @@ async function compare(
       return [];
     });
     for (const object of objects) {
+      // Without a plan, the summary names the user, role or auth method itself.
+      if (object.type === ENDED_TOKENS) {
+        sourceKeys.push(key);
+        continue;
+      }
       if (((await expiryOf(object, key, states.views('').current)) || Infinity) <= fork.endMs) continue;
       const place = await describer.locate(key);
       if (plan && object.impact === 'access' && object.type !== 'secret') {
         const isKept = object.change !== 'revoked' && isInDeletedContainer(present, key);
         const repeat = isKept ? undefined : withSafeRequest(object, difference, true).repeat;
-        plan.push({
+        plan.objects.push({
           ...object,
           ...place,
           ...NO_FAILOVER,
@@ -103,6 +117,7 @@ async function compare(
       } else summary.add(object, place);
     }
   }
+  if (plan) plan.records = await keptWithdrawals(barrier, states, sourceKeys);
   if (isTruncated || isLate()) return 'the comparison reached its limit of time or memory';
   return isClockInDoubt ? CLOCK_IN_DOUBT : undefined;
 }
@@ -119,7 +134,7 @@ export async function reportingUndone(
   pages: Pages,
   keyring: Uint8Array,
   repeats: boolean,
-  install: (plan: readonly StoredObject[]) => Promise<unknown>,
+  install: (plan: Plan) => Promise<unknown>,
 ): Promise<Pick<RestoreResult, 'warning' | 'plan'>> {
   const { barrier, log } = deps;
   const summary = new UndoneSummary(log);
@@ -128,7 +143,8 @@ export async function reportingUndone(
       summary.addUnknown('writes during the restore were not compared');
   });
   try {
-    const plan: StoredObject[] | undefined = repeats ? [] : undefined;
+    const installed: Plan = { objects: [], records: new Map() };
+    const plan = repeats ? installed : undefined;
     const failure = await barrier
       .withOtherKeyring(keyring, (other) => compare(deps, pages, other, summary, plan))
       .catch((error: unknown) => {
@@ -138,9 +154,9 @@ export async function reportingUndone(
       });
     if (failure && plan) throw cannotRepeat(failure);
     if (failure) summary.addUnknown(failure);
-    await install(plan ?? []);
+    await install(installed);
     const { warning = '', counts, hasUnknown } = summary;
-    if (plan) return { warning, plan: { count: plan.length, isComplete: !hasUnknown } };
+    if (plan) return { warning, plan: { count: plan.objects.length, isComplete: !hasUnknown } };
     return {
       warning: Object.keys(counts).every((kind) => kind.endsWith(' secret')) ? warning : `${warning} ${OPTION}`,
     };

@@ -53,8 +53,11 @@ export interface LostObject {
   readonly repeat?: RepeatRequest | undefined;
   /** Storage prefixes that `repeat` deletes too: it is not offered once the new primary has written there. */
   readonly contents?: readonly string[];
-  /** The JSON record's member that is set, or has this item, once the write is repeated. A deletion needs none. */
-  readonly resolvedBy?: { readonly member: string; readonly item?: unknown };
+  /**
+   * The JSON record's member that has this item, or is set to a value other than `otherThan`, once the write is
+   * repeated. A deletion needs none.
+   */
+  readonly resolvedBy?: { readonly member: string; readonly item?: unknown; readonly otherThan?: string | undefined };
   /** Of a revoked token: its salted ID, which the orphans that it created refer to. It is not shown. */
   readonly saltedTokenId?: string;
   /** Of a revocation of batch tokens: its request had no end time. */

@@ -4,18 +4,18 @@ import { lostIdentityRecords } from '@coffer/core-identity';
 import { lostManagedKeyRecords } from '@coffer/core-managed-keys';
 import { storagePrefixOf } from '@coffer/core-mounts';
 import { lostPolicyRecords } from '@coffer/core-policies';
+import { TOKEN_SOURCES } from '@coffer/core-records';
 import { EXPIRY_INDEXED_RECORD } from '@coffer/core-secrets';
 import { lostSyncRecords } from '@coffer/core-sync';
 import { lostVersions } from '@coffer/sdk';
 import type { LostObject, LostRecord, LostRecordDescribers } from '@coffer/sdk';
 import type { Comparison } from './comparison.ts';
+import { lostSource } from './ended-tokens.ts';
 import { lostTokensAndLeases } from './tokens-and-leases.ts';
 
 /** Indexes, counters, and parts of objects that another record stands for. */
 const DERIVED = [
-  ...['parent', 'elsewhere', 'revoking', 'created', 'summary', 'due', 'source', 'cleanup'].map(
-    (index) => `sys/token/${index}/`,
-  ),
+  ...['parent', 'elsewhere', 'revoking', 'created', 'summary', 'due', 'cleanup'].map((index) => `sys/token/${index}/`),
   'sys/token/expiry-watermarks',
   ...['due', 'away', 'token', 'failing', 'irrevocable', 'batch-owner', 'unconfirmed'].map(
     (index) => `sys/expire/${index}/`,
@@ -83,6 +83,7 @@ export const lostCoreRecords = (comparison: Comparison): LostRecordDescribers =>
   ...lostPolicyRecords,
   ...lostManagedKeyRecords,
   ...lostSyncRecords,
+  [TOKEN_SOURCES]: (record) => lostSource(record, comparison),
   'core/mounts/': (record) => lostMount(record, comparison),
   'core/duties/': (record) => lostDuty(record, comparison),
 });

@@ -17,9 +17,11 @@ interface RecordDeps {
 }
 
 /** What has happened to a source. One that was never deleted or changed has no record. */
-interface SourceRecord extends Partial<GrantChanges> {
+export interface SourceRecord extends Partial<GrantChanges> {
   /** Each deletion draws a new one, which ends all tokens that have another. No clock is involved. */
   readonly generation?: string;
+  /** For reports: the path of the auth method within its namespace, and the name of the user or role if it is one. */
+  readonly origin?: { readonly prefix: string; readonly name?: string };
   /** Whether the last deletion also revokes the leases of its tokens. */
   readonly revokesLeases?: boolean;
   /** The time of a deletion during a rolling upgrade. An older node records no generation in later tokens. */
@@ -77,14 +79,15 @@ export class WithdrawalRecords implements Withdrawals {
 
   async withdrawGrant(tx: Transaction, mount: LiveMount, grant: GrantName, entityId?: string): Promise<void> {
     const revokesLeases = grant.type === 'user';
-    await this.#withdraw(tx, grantSourceId(mount, grant), { revokesLeases, entityId });
+    const origin = { prefix: mount.prefix, name: grant.name };
+    await this.#withdraw(tx, grantSourceId(mount, grant), { origin, revokesLeases, entityId });
     const tokenPrefix = grant.loginPath ? `${mount.prefix}${grant.loginPath}/` : mount.prefix;
     const namespaceId = mount.entry.namespace.id;
     scheduleCleanup(tx, this.#deps, { namespaceId, tokenPrefix, revokesLeases, userEntityId: entityId });
   }
 
   async withdrawMount(tx: Transaction, namespace: NamespaceRef, prefix: string): Promise<void> {
-    await this.#withdraw(tx, mountSourceId(namespace, prefix), { revokesLeases: true });
+    await this.#withdraw(tx, mountSourceId(namespace, prefix), { origin: { prefix }, revokesLeases: true });
     scheduleCleanup(tx, this.#deps, { namespaceId: namespace.id, revokesLeases: true });
   }
 

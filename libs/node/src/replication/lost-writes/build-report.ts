@@ -14,6 +14,7 @@ import { ComparedStates } from './compared-states.ts';
 import { findDifferences } from './differences.ts';
 import type { Differences } from './differences.ts';
 import { endedOnBoth } from './ended-on-both.ts';
+import { withoutImpliedEndings } from './ended-tokens.ts';
 import { inTurns } from './in-turns.ts';
 import { movedRecordCheck } from './moved-records.ts';
 import { OBJECTS_MAX, ObjectList } from './object-list.ts';
@@ -159,7 +160,7 @@ async function compare(
     leasesToRevoke: created.slice(0, OBJECTS_MAX),
     revocationsToRepeat: ended.slice(0, OBJECTS_MAX),
     incompleteReasons: [...reasons],
-    objects: list.objects,
+    objects: withoutImpliedEndings(list.objects),
   };
 }
 

@@ -131,7 +131,8 @@ export class PresentState {
     if (!resolvedBy) return false;
     const bytes = await this.#deps.barrier.get(key);
     const value = bytes && (parseFrozen(bytes) as Readonly<Record<string, unknown>>)[resolvedBy.member];
-    return Array.isArray(value) ? value.some((item) => isDeepStrictEqual(item, resolvedBy.item)) : Boolean(value);
+    if (Array.isArray(value)) return value.some((item) => isDeepStrictEqual(item, resolvedBy.item));
+    return Boolean(value) && value !== resolvedBy.otherThan;
   }
 
   async #hasNewContents({ contents = [], sharedTerm }: StoredObject): Promise<boolean> {
