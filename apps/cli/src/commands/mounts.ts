@@ -213,7 +213,7 @@ function tune(kind: MountKind): Command {
   };
 }
 
-/** `sys/remount` takes any path without the segment `auth` for a secrets engine. A namespace may precede that segment. */
+/** To `sys/remount`, a path without the segment `auth` is a secrets engine. A namespace may precede that segment. */
 function remountPath(kind: MountKind, typed: string): string {
   if (kind.word !== 'auth') return withSlash(typed);
   const path = mountPath(typed);
