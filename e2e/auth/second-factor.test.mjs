@@ -112,6 +112,8 @@ describe('a second factor', () => {
       if (verb !== 'DELETE') waits = await begin();
     }
     await ok('auth/userpass/users/eve', { password: 'p' });
+    // The alias was deleted with the user. With her former entity, the code is still unused.
+    await ok('identity/entity-alias', { name: 'eve', mount_accessor: alias.alias_mount_accessor, canonical_id: id });
     assert.equal((await validate(node, await begin(), code)).status, 200);
   });
 
