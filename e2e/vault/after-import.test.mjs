@@ -92,7 +92,8 @@ for (const [title, origin, migrate] of [
 
     for (const name of Object.keys(KINDS))
       it(name, async (t) => {
-        for (const [step, run] of Object.entries(steps[name])) await t.test(step, () => run(context.server));
+        for (const [step, run] of Object.entries(steps[name]))
+          await t.test(step, () => run(context.server, { isVault: !migrate }));
       });
 
     if (migrate) it('leave the storage intact', () => verifyStorage(context.server.cluster));

@@ -46,11 +46,13 @@ export async function approle(old) {
       await logIn(server, lasting, 'second');
       assert.equal((await server.write('auth/token/renew', { token: first.client_token })).auth.lease_duration, 10_800);
     },
-    async 'recreate the role, and disable the mount'(server) {
+    async 'recreate the role, and disable the mount'(server, { isVault }) {
+      assert.equal(await canRead(server, first), true);
       await remove(server, ROLE);
       await server.write(ROLE, { role_id: 'first' });
       await isRefused(server, lasting);
-      assert.equal(await canRead(server, first), true);
+      // Vault keeps the tokens of a deleted role.
+      assert.equal(await canRead(server, first), isVault);
       await remove(server, 'sys/auth/approle');
       assert.equal(await canRead(server, first), false);
     },
