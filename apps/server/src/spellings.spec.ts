@@ -21,9 +21,8 @@ const mounts = await node.asRoot((services) => Promise.resolve(services.router.a
 const COUNTS = /^sys\/identity\/\w+-count\//;
 const TOKEN_ROLES = /^roles\//;
 /**
- * A token role's write reads policies only to warn of missing ones. Any value that narrows the role
- * marks its tokens for
- * a check at renewal, under a key that only the role's name decides.
+ * A token role's write reads policies only to warn of missing ones. Any value that narrows the role marks its tokens
+ * for a check at renewal, under a key that only the role's name decides.
  */
 const isSideEffectOfRole = (key: string): boolean => key.includes('polic') || key.includes(TOKEN_SOURCES);
 /** Deleted namespaces, entities and groups are cleaned up in the background. That must not overlap a request. */
