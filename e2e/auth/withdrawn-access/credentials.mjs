@@ -43,7 +43,8 @@ function renewal(trial, token) {
 
 async function subscription(trial, token, opened) {
   const url = `${trial.node.url.replace('http', 'ws')}/v1/${trial.namespace}sys/events/subscribe/kv*?json=true`;
-  const socket = new WebSocket(url, { headers: { 'X-Vault-Token': token } });
+  // A standby that cannot serve a subscription redirects it to the active node.
+  const socket = new WebSocket(url, { headers: { 'X-Vault-Token': token }, followRedirects: true });
   opened.defer(() => socket.terminate());
   await once(socket, 'open');
   let received = '';
