@@ -20,8 +20,6 @@ const FIRST = 'first-password';
 const IGNORED = /^\w+ was ignored: it is outdated/;
 const FALLBACK = /^\w+ was stored, but could not be verified.* is used until the new one works/;
 const REJECTED = /authentication failed|invalid credentials|failed to bind|InvalidClientTokenId/i;
-const LEASES =
-  'the connection has leases from its former address. Unless this is the same server, their credentials stay valid there: restore the address and revoke them first';
 let postgresql, slapd, moto, iam, iamProxy, iamUrl;
 /** moto accepts any key, so the proxy rejects these. */
 const deletedKeys = new Set();
@@ -224,15 +222,9 @@ describe('a reapplied configuration', { skip: skipWithout(vault) }, () => {
       assert.match(await warningsOf(mount, mount.config(FIRST, 'localhost')), /not sent to a new address/);
       await assert.rejects(mount.check(server), REJECTED);
       await assertKept(mount, FALLBACK);
-      // Only the checks of a database create leases.
-      const ofMove = kind === 'database' ? LEASES : '';
-      for (const [host, warning] of [
-        ['localhost', ofMove],
-        ['localhost', ''],
-        ['127.0.0.1', ofMove],
-      ]) {
+      for (const host of ['localhost', 'localhost', '127.0.0.1']) {
         await mount.reset(FIRST);
-        assert.equal(await warningsOf(mount, mount.config(FIRST, host)), warning);
+        assert.equal(await warningsOf(mount, mount.config(FIRST, host)), '');
         await mount.check(server);
         await must(server, 'POST', mount.rotate);
       }

@@ -289,6 +289,7 @@ tasks:
     specs:
       - libs/plugins/secrets/database/src/database-faults.spec.ts
       - libs/plugins/secrets/database/src/database.spec.ts
+      - libs/plugins/secrets/database/src/former-connections.spec.ts
       - libs/plugins/secrets/database/src/mssql/mssql.spec.ts
       - libs/plugins/secrets/database/src/postgresql/answer-limit.spec.ts
       - libs/plugins/secrets/database/src/postgresql/leads-elsewhere.spec.ts

@@ -86,6 +86,7 @@ export async function revokeSecret(deps: SecretCallDeps, tx: Transaction, lease:
       warn,
       terminateSessions: lease.terminateSessions,
       hasExpired: hasExpired(lease),
+      leaseIssuedMs: lease.issuedMs,
     }),
   );
   return warnings;

@@ -58,6 +58,8 @@ export interface RequestContext {
   readonly terminateSessions?: boolean | undefined;
   /** In `SecretType.revoke`: nobody has revoked the lease. Its TTL is over, or that of its token. */
   readonly hasExpired?: boolean | undefined;
+  /** In `SecretType.revoke`: when the lease was issued, in wall-clock milliseconds. Absent in external plugins. */
+  readonly leaseIssuedMs?: number | undefined;
   /** The path below the mount. */
   readonly relativePath: string;
   /** Wall-clock milliseconds, one moment for the whole run. */

@@ -86,10 +86,12 @@ export interface SystemView {
    */
   claimWellKnown(view: StorageView, places: ReadonlyMap<string, string>): MaybePromise<void>;
   /**
-   * Whether the mount has a lease whose internal data matches. For warnings only: it samples the leases of each path.
+   * Whether the mount has a lease whose internal data matches. It may read all of them, so requests should not ask.
    * Absent in external plugins.
    */
-  readonly hasLease?: (matches: (internal: Readonly<Record<string, unknown>>) => boolean) => Promise<boolean>;
+  readonly hasLease?: (
+    matches: (internal: Readonly<Record<string, unknown>>, issuedMs: number) => boolean,
+  ) => Promise<boolean>;
   /**
    * Whether a policy of the mount's namespace restricts what others grant, as a `deny` does. Absent in external
    * plugins, like the next.

@@ -20,6 +20,7 @@ import type { Database } from './database.ts';
 import { DELAY_SECONDS, terminateDelayed } from './delayed-sessions.ts';
 import { DRIVERS } from './drivers.ts';
 import { keepSecretsHere, refuseOtherKind, shownConfig } from './external/external-connection.ts';
+import { keepConnection, sharePassword } from './former-connections.ts';
 import { refuseLongTexts } from './long-texts.ts';
 import { refuseStaticUser } from './own-user.ts';
 import { reportedRights } from './remaining-sessions.ts';
@@ -32,7 +33,7 @@ import { warnOfStatements } from './unused-statements.ts';
 import { newUserName } from './user-name.ts';
 import { connectionResponse } from './responses.ts';
 import { withValidPassword } from './retired-password.ts';
-import { serverOf, warnOfUsers } from './user-server.ts';
+import { serverOf } from './user-server.ts';
 
 /** Nodes of an older data format ignore `terminate_sessions`. */
 const TERMINATE_SESSIONS_FORMAT = 7;
@@ -331,7 +332,8 @@ export async function writeConnection(
   if (fields.terminate_sessions && !canTerminate(connection))
     context.warn(`terminate_sessions has no effect with ${connection.pluginName}`);
   await refuseStaticUser(view, name, before, connection);
-  if (!isOffline) await warnOfUsers(database, context, name, before, connection);
+  await keepConnection(database, context, name, before, connection);
+  if (tried.verifies) await sharePassword(database, view, connection);
   if (before && serverOf(before) !== serverOf(connection)) await terminateDelayed(database, name, signal, context.warn);
   if (before && before.details.username !== details.username) reportedRights.delete(view, name);
   // An imported password stays unrecorded, like a rotated one.
@@ -373,13 +375,14 @@ export const connectionPath = definePath('config/:name', {
     handler: (database: Database, fields, context) => writeConnection(database, fields, context),
   },
   delete: {
-    summary: 'Delete a connection; its users cannot be revoked until it is recreated',
+    summary: 'Delete a connection; its users remain until their leases end',
     removes: (_: Database, { name }, { view }) => connectionRemoval(view, name),
     response: returns.empty,
-    handler: async (database: Database, { name }, { view, warn, request }): Promise<undefined> => {
+    handler: async (database: Database, { name }, context): Promise<undefined> => {
+      const { view, warn, request } = context;
       await terminateDelayed(database, name, request.signal, warn);
       reportedRights.delete(view, name);
-      await warnOfUsers(database, { view, warn }, name, await connections.get(view, name));
+      await keepConnection(database, context, name, await connections.get(view, name));
       connections.delete(view, name);
       new RetiredCredentials(database.mount, view, name).clear();
       database.fallbacks.clear(view, name);

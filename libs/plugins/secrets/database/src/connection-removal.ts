@@ -12,6 +12,5 @@ export async function connectionRemoval(view: ReadableView, name: string): Promi
   return {
     roles: [...dynamic.map((role) => `roles/${role}`), ...(await rolePaths(view, staticRoles, 'static-roles/', uses))],
     leases: dynamic.map((role) => `creds/${role}/`),
-    blocksRevocation: true,
   };
 }

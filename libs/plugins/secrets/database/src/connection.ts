@@ -1,7 +1,7 @@
 import { parseDurationSeconds } from '@coffer/kernel';
 import type { Rotation } from '@coffer/schedule';
 import { badRequest, collection } from '@coffer/sdk';
-import type { ReadableView } from '@coffer/sdk';
+import type { ReadableView, RequestError } from '@coffer/sdk';
 import { DRIVERS } from './drivers.ts';
 import type { DriverType } from './drivers.ts';
 import { DatabaseFailure } from './driver/database-driver.ts';
@@ -58,6 +58,8 @@ export interface Connection {
   /** Of the password in `details`. */
   readonly rotation?: Rotation;
   readonly rotationIsDisabled: boolean;
+  /** Only in the hidden copy that leases use: when the connection was deleted or replaced. */
+  readonly retiredMs?: number;
 }
 
 export const connections = collection<Connection>('config/');
@@ -66,10 +68,13 @@ const OPEN_MAX = 4;
 
 export const TLS_VERSIONS = ['tls10', 'tls11', 'tls12', 'tls13'];
 
+export const missingConnection = (name: string): RequestError =>
+  badRequest(`failed to find entry for connection with name: "${name}"`);
+
 /** @throws RequestError where there is none */
 export async function connectionNamed(view: ReadableView, name: string): Promise<Connection> {
   const connection = await connections.get(view, name);
-  if (!connection) throw badRequest(`failed to find entry for connection with name: "${name}"`);
+  if (!connection) throw missingConnection(name);
   return connection;
 }
 

@@ -48,8 +48,9 @@ async function makeCreds(
   const make = connection.external ? makeExternalUser : makeUser;
   const { user, credential } = await make(database, connection, name, role, withGrace(expiresMs), context);
   await tell(database, context.view, 'creds-create', 'creds', name);
-  if (user.mayComeAgain) namedUsers.put(context.view, nameKey(user), { id: user.id, role: name });
-  const secret = userSecret.grant({ ...user, server: serverOf(connection) }, terms);
+  const server = serverOf(connection);
+  if (user.mayComeAgain) namedUsers.put(context.view, nameKey(user), { id: user.id, role: name, server });
+  const secret = userSecret.grant({ ...user, server }, terms);
   return { data: { username: user.username, ...credential }, secret };
 }
 
@@ -83,7 +84,7 @@ async function makeUser(
       const { data, password, values } = await newCredential(database, connection, role, names, context);
       const place = { dbName, ...(home !== undefined && { database: home }) };
       const user = { id: mount.random.uuid(), username, role: roleName, ...place, revocationStatements, mayComeAgain };
-      const begun = { ...user, rollbackStatements };
+      const begun = { ...user, server: serverOf(connection), rollbackStatements };
       await begin(begun);
       const undoing = removalStatements(rollbackStatements, mount.random);
       const wanted = { name: username, password, values, expiresMs, statements, rollbackStatements: undoing };

@@ -110,12 +110,11 @@ describe('the database engine, when something goes wrong', () => {
     expect(await world.rolesLike(String(answer?.data?.username))).toEqual([]);
   });
 
-  it('revokes users whose connection is gone once it is there again', async () => {
+  it('issues nothing with a deleted connection, and revokes once it is there again', async () => {
     const engine = await world.open();
     const answer = await engine.read('creds/app');
     await engine.delete('config/pg');
     const missing = 'failed to find entry for connection with name: "pg"';
-    await expect(engine.revoke(answer)).rejects.toThrow(missing);
     await expect(engine.read('creds/app')).rejects.toMatchObject({ status: 400, clientTexts: [missing] });
     await engine.update('config/pg', world.connection);
     await engine.revoke(answer);

@@ -32,6 +32,7 @@ export class DatabaseEngine implements EngineType<Database> {
   readonly lostWrites = lostWrites;
   readonly externalSessions = externalSessions;
   readonly syncSource = syncSource;
+  readonly periodicWork = 'maintenance';
   readonly warningsKeepStatus = true;
   readonly paths = [
     connectionsPath,
@@ -68,6 +69,11 @@ export class DatabaseEngine implements EngineType<Database> {
 
   stop(database: Database): void {
     database.forgetAll();
+  }
+
+  async periodic(database: Database): Promise<void> {
+    await database.servers.copies.sweep();
+    await database.formerRoles.sweep();
   }
 
   async cleanUp(database: Database, signal: AbortSignal): Promise<void> {

@@ -1,7 +1,7 @@
 import { within } from '@coffer/kernel';
 import { FallbackCredentials } from '@coffer/schedule';
 import { RequestError, KeyedLock } from '@coffer/sdk';
-import type { MountContext } from '@coffer/sdk';
+import type { FormerConfigs, LeaseServers, MountContext } from '@coffer/sdk';
 import { driverTypeOf, settingsOf } from './connection.ts';
 import type { Connection } from './connection.ts';
 import { DatabaseFailure, LATEST_MS, isInvalidSetting } from './driver/database-driver.ts';
@@ -11,6 +11,8 @@ import { externalSettingsOf } from './external/external-connection.ts';
 import { ExternalDriver } from './external/external.driver.ts';
 import type { ExternalSettings } from './external/external.driver.ts';
 import { BegunUsers } from './begun-users.ts';
+import { connectionServers, formerRoles } from './former-connections.ts';
+import type { FormerRole } from './former-connections.ts';
 import { rootCredential } from './retired-password.ts';
 
 /** Made once: its stack would tell nothing, and take its time for each user. */
@@ -26,6 +28,8 @@ interface OpenDatabase {
 export class Database {
   readonly mount: MountContext;
   readonly fallbacks: FallbackCredentials<Connection>;
+  readonly servers: LeaseServers<Connection>;
+  readonly formerRoles: FormerConfigs<FormerRole>;
   readonly users: BegunUsers;
   /** By the names of new users: Redis would add the rules and the password of a second one to the first. */
   readonly userLocks = new KeyedLock();
@@ -34,6 +38,8 @@ export class Database {
   constructor(mount: MountContext) {
     this.mount = mount;
     this.fallbacks = new FallbackCredentials(mount, rootCredential(this));
+    this.servers = connectionServers(mount);
+    this.formerRoles = formerRoles(mount);
     this.users = new BegunUsers();
   }
 
@@ -62,17 +68,25 @@ export class Database {
     signal: AbortSignal,
     work: (driver: Required<DatabaseDriver>, signal: AbortSignal) => Promise<T>,
   ): Promise<T> {
+    // A copy keeps no session open, which would block the deletion of its database.
+    const isCopy = connection.retiredMs !== undefined;
+    const open = (overrides?: Partial<ConnectionSettings>): Promise<Required<DatabaseDriver>> =>
+      isCopy ? this.#make(connection, overrides) : this.#driver(name, connection, overrides);
     return this.#limited(signal, async (until) => {
-      const driver = await this.#driver(name, connection).catch(async (error: unknown) => {
+      const driver = await open().catch(async (error: unknown) => {
         if (!isInvalidSetting(error)) throw error;
-        const lenient = await this.#driver(name, connection, { skipsLegacyParameters: true });
+        const lenient = await open({ skipsLegacyParameters: true });
         this.mount.log.warn('ignoring an invalid connection parameter to remove a user', {
           connection: name,
           reason: error.message,
         });
         return lenient;
       });
-      return work(driver, until);
+      try {
+        return await work(driver, until);
+      } finally {
+        if (isCopy) driver.close();
+      }
     });
   }
 

@@ -8,7 +8,7 @@ import type { Connection } from './connection.ts';
 import type { Database } from './database.ts';
 import { terminateAll } from './driver/server-sessions.ts';
 import { forgetReport, reportFromTask } from './remaining-sessions.ts';
-import { currentServer } from './user-server.ts';
+import { isSameInstance } from './user-server.ts';
 import type { User } from './user.ts';
 
 export const DELAY_SECONDS = 3600;
@@ -53,8 +53,7 @@ async function terminate(
   signal: AbortSignal,
 ): Promise<void> {
   // After a restart the sessions are gone, and on another server the same IDs belong to somebody else.
-  const { isOtherInstance } = await currentServer(database, connection, user, signal);
-  if (isOtherInstance) return;
+  if ((await isSameInstance(database, connection, user, signal)) === false) return;
   const hadSessions = await database.askToRemove(user.dbName, connection, signal, (driver, until) =>
     driver.withSessions(until, (sessions) => terminateAll(sessions, identities, sessionIds)),
   );

@@ -21,6 +21,8 @@ export const lostWrites: LostWritesDeclaration = {
     ),
     'role/': lostAccessRecord('role', 'roles/'),
     'named-user/': null,
+    'former-config/': null,
+    'former-role/': null,
     'delayed-sessions/': null,
     'reported-rights/': null,
     'shared-secret/': null,

@@ -39,44 +39,6 @@ describe('revocation with what was accepted earlier', () => {
     expect(await world.rolesLike(String(creds?.data?.username))).toEqual([]);
   });
 
-  it.each([false, true])('revokes a user only on the server that has it (imported lease: %s)', async (isImported) => {
-    const other = await EngineWorld.start();
-    try {
-      const engine = await world.open({
-        conflicts: true,
-        system: { hasLease: (matches) => Promise.resolve(matches({ dbName: 'pg' })) },
-      });
-      await engine.update('roles/app', {
-        revocation_statements: 'DROP SCHEMA IF EXISTS "{{name}}_s"; DROP ROLE IF EXISTS "{{name}}"',
-        creation_statements: `CREATE ROLE "{{name}}" LOGIN PASSWORD '{{password}}'`,
-      });
-      const [creds, copied] = [await engine.read('creds/app'), await engine.read('creds/app')];
-      if (isImported) [creds, copied].forEach(forgetServer);
-      const isValid = () => world.letsIn(creds?.data?.username, creds?.data?.password);
-      await engine.update('config/pg', other.connection);
-      const { warnings } = engine;
-      await expect(engine.revoke(creds)).rejects.toThrow('may still be valid');
-      expect([await isValid(), warnings]).toEqual([true, [expect.stringContaining('has leases')]]);
-      await other.run(`CREATE ROLE "${String(copied?.data?.username)}"`);
-      await engine.revoke(copied);
-      expect(engine.warnings).toEqual([expect.stringContaining('may still be valid on the former one')]);
-      expect(await world.letsIn(copied?.data?.username, copied?.data?.password)).toBe(true);
-      expect(await other.rolesLike('v-%')).toEqual([]);
-      await engine.delete('config/pg');
-      expect(engine.warnings).toEqual([expect.stringContaining('has leases')]);
-      await engine.update('config/pg', {
-        ...world.connection,
-        connection_url: world.url.replace('127.0.0.1', 'localhost'),
-      });
-      await engine.revoke(creds);
-      expect(await isValid()).toBe(false);
-      expect(engine.warnings).toHaveLength(isImported ? 1 : 0);
-      expect([...(await engine.stored()).keys()].join()).not.toContain('removed-credential');
-    } finally {
-      await other.close();
-    }
-  });
-
   it('warns of a missing user only if its server is unknown', async () => {
     const engine = await world.open({ conflicts: true });
     const [older, newer] = [await engine.read('creds/app'), await engine.read('creds/app')];
@@ -126,7 +88,7 @@ describe('revocation with what was accepted earlier', () => {
     });
     await engine.revoke(creds);
     await world.run('ALTER FUNCTION hidden RENAME TO pg_postmaster_start_time');
-    expect(engine.warnings).toEqual([expect.stringContaining('may still be valid')]);
+    expect(engine.warnings).toEqual([]);
     expect(await world.letsIn(creds?.data?.username, creds?.data?.password)).toBe(false);
   });
 

@@ -3,6 +3,7 @@ import type { DataOf } from '@coffer/sdk';
 import { connections } from './connection.ts';
 import { credentialConfigOf, credentialFields, describeCredential } from './credential.ts';
 import type { Database } from './database.ts';
+import { keepRole } from './former-connections.ts';
 import { refuseLongTexts } from './long-texts.ts';
 import { roles } from './role.ts';
 import type { Role } from './role.ts';
@@ -54,7 +55,8 @@ export const rolePath = definePath('roles/:name', {
   update: {
     summary: 'Create or update a role',
     response: returns.empty,
-    handler: async (database: Database, fields, { view, warn }): Promise<undefined> => {
+    handler: async (database: Database, fields, context): Promise<undefined> => {
+      const { view, warn } = context;
       const { name } = fields;
       refuseLongTexts(fields);
       if (await staticRoles.has(view, name)) throw badRequest('Role and Static Role names must be unique');
@@ -72,6 +74,7 @@ export const rolePath = definePath('roles/:name', {
         credential: credentialConfigOf(fields, before?.credential),
         isSharedPerEntity: fields.share_per_entity ?? before?.isSharedPerEntity ?? false,
       };
+      if (before && before.dbName !== dbName) await keepRole(database, context, name, before);
       roles.put(view, name, role);
       await tell(database, view, before ? 'role-update' : 'role-create', 'roles', name);
       const connection = await connections.get(view, dbName);
@@ -82,7 +85,10 @@ export const rolePath = definePath('roles/:name', {
     summary: 'Delete a role; its users remain until their leases expire',
     removes: (_: Database, { name }) => ({ leases: [`creds/${name}/`] }),
     response: returns.empty,
-    handler: async (database: Database, { name }, { view }): Promise<undefined> => {
+    handler: async (database: Database, { name }, context): Promise<undefined> => {
+      const { view } = context;
+      const role = await roles.get(view, name);
+      if (role) await keepRole(database, context, name, role);
       roles.delete(view, name);
       await tell(database, view, 'role-delete', 'roles', name);
     },

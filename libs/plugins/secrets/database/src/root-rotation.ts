@@ -7,6 +7,7 @@ import { connections, rootUserOf } from './connection.ts';
 import type { Connection } from './connection.ts';
 import { newPassword } from './credential.ts';
 import type { Database } from './database.ts';
+import { sharePassword } from './former-connections.ts';
 import { retirePassword } from './retired-password.ts';
 import { tell } from './tell.ts';
 
@@ -66,6 +67,8 @@ export const rootPassword = definePasswordChange('connection-password', {
     // Somebody may have named another user meanwhile, who has another password.
     if (connection.details.username !== former.details.username) return connection;
     await retirePassword(database, view, name, former, password);
-    return { ...connection, details: { ...connection.details, password } };
+    const rotated = { ...connection, details: { ...connection.details, password } };
+    await sharePassword(database, view, rotated);
+    return rotated;
   },
 });

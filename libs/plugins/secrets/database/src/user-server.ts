@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import { RequestError, warnOfLeases } from '@coffer/sdk';
-import type { LeaseServer, RequestContext } from '@coffer/sdk';
+import { RequestError } from '@coffer/sdk';
+import type { LeaseServer } from '@coffer/sdk';
 import { driverTypeOf, settingsOf } from './connection.ts';
 import type { Connection } from './connection.ts';
 import type { Database } from './database.ts';
@@ -37,17 +37,16 @@ interface LeasedUser extends LeaseServer {
   readonly revocationStatements: readonly string[];
 }
 
-/** As `serverOf`, but the lease's own address if the new one leads to the same running server. @throws RequestError */
-export async function currentServer(
+/** Whether a connection leads to the running server that created a user; undefined if unknown. @throws RequestError */
+export async function isSameInstance(
   database: Database,
   connection: Connection,
-  { dbName, server, instanceId }: Pick<LeasedUser, 'dbName' | 'server' | 'instanceId'>,
+  { dbName, instanceId }: Pick<LeasedUser, 'dbName' | 'instanceId'>,
   signal: AbortSignal,
-): Promise<{ readonly address: string | undefined; readonly isOtherInstance?: boolean }> {
-  const address = serverOf(connection);
-  if (!instanceId) return { address };
+): Promise<boolean | undefined> {
+  if (!instanceId) return undefined;
   const found = await database.askToRemove(dbName, connection, signal, (driver, until) => driver.instanceId(until));
-  return found === instanceId ? { address: server } : { address, isOtherInstance: true };
+  return found === instanceId;
 }
 
 /** Whether the server has a user; undefined if it cannot tell. @throws RequestError if it is unreachable */
@@ -94,17 +93,4 @@ export async function logIfMissing(
     if (!(error instanceof RequestError)) throw error;
     log.debug("cannot look up a revoked lease's user", { ...fields, reason: error.message });
   }
-}
-
-/** See `warnOfLeases`. @param after left out if the connection is deleted */
-export function warnOfUsers(
-  { mount }: Database,
-  context: Pick<RequestContext, 'view' | 'warn'>,
-  name: string,
-  before?: Connection,
-  after?: Connection,
-): Promise<void> {
-  const addressOf = (connection: Connection): string => serverOf(connection) ?? '';
-  const addresses = { connection: name, before: before && addressOf(before), after: after && addressOf(after) };
-  return warnOfLeases(mount, context, addresses, ({ dbName }) => dbName === name);
 }

@@ -1,19 +1,14 @@
-import {
-  badRequest,
-  collection,
-  defineIntent,
-  defineSecretType,
-  defineSharedSecret,
-  revokeOnServer,
-} from '@coffer/sdk';
-import type { LeaseServer, ReadableView } from '@coffer/sdk';
+import { badRequest, collection, defineIntent, defineSecretType, defineSharedSecret } from '@coffer/sdk';
+import type { LeaseServer, RemovalAttempt, RequestContext } from '@coffer/sdk';
 import { removalStatements, renewalStatements } from './checked-statements.ts';
-import { allowsRole, connectionForRole, connectionNamed, connections } from './connection.ts';
+import { connectionForRole } from './connection.ts';
+import type { Connection } from './connection.ts';
 import type { Database } from './database.ts';
 import { LATEST_MS, isInvalidSetting } from './driver/database-driver.ts';
+import { revocationStatementsOf } from './former-connections.ts';
 import { roles } from './role.ts';
 import { removeWithSessions } from './sessions.ts';
-import { currentServer, logIfMissing, userExists } from './user-server.ts';
+import { isSameInstance, logIfMissing, serverOf, userExists } from './user-server.ts';
 
 /** A user of a database, as a lease keeps it. */
 export interface User extends LeaseServer {
@@ -39,7 +34,7 @@ export interface BegunUser extends User {
 }
 
 /** Users whose names may come again, while they live: who undoes or revokes one must not take away the next. */
-export const namedUsers = collection<Pick<User, 'id' | 'role'>>('named-user/');
+export const namedUsers = collection<Pick<User, 'id' | 'role' | 'server'>>('named-user/');
 
 export const nameKey = ({ dbName, username, database }: User): string =>
   [dbName, ...[username, database ?? []].flat().map(encodeURIComponent)].join('/');
@@ -54,11 +49,10 @@ export const withGrace = (expiresMs: number): number => expiresMs + GRACE_MS;
 
 async function remove(
   database: Database,
-  view: ReadableView,
+  connection: Connection,
   { username, dbName, revocationStatements, database: home }: User,
   signal: AbortSignal,
 ): Promise<void> {
-  const connection = await connectionNamed(view, dbName);
   const statements = removalStatements(revocationStatements, database.mount.random);
   await database.askToRemove(dbName, connection, signal, async (driver, until) => {
     try {
@@ -82,7 +76,8 @@ async function removeBegun(database: Database, user: BegunUser, signal: AbortSig
   if (user.mayComeAgain && (await namedUsers.has(mount.view, nameKey(user)))) return;
   const { rollbackStatements, revocationStatements } = user;
   const statements = rollbackStatements.length > 0 ? rollbackStatements : revocationStatements;
-  await remove(database, mount.view, { ...user, revocationStatements: statements }, signal);
+  const connection = await database.servers.newest(user.server, user.dbName);
+  await remove(database, connection, { ...user, revocationStatements: statements }, signal);
 }
 
 /**
@@ -93,7 +88,7 @@ async function wasNotMade(database: Database, user: BegunUser, signal: AbortSign
   const { username, dbName, mayComeAgain } = user;
   if (!database.users.wasRefused(user)) return false;
   if (mayComeAgain) return true;
-  const connection = await connectionNamed(database.mount.view, dbName);
+  const connection = await database.servers.newest(user.server, dbName);
   return !(await database.askToRemove(dbName, connection, signal, (driver, until) =>
     driver.hasUser(username, until, user.database),
   ));
@@ -107,6 +102,33 @@ export const makingUser = defineIntent('user', {
     database.users.forget(user);
   },
 });
+
+/** Removes a leased user through one connection. @returns whether it existed; undefined if that is unknown */
+async function revokeThrough(
+  database: Database,
+  { connection, user }: { readonly connection: Connection; readonly user: User },
+  { mayHaveMoved, skipsMissing }: RemovalAttempt,
+  context: RequestContext,
+): Promise<boolean | undefined> {
+  const { signal } = context.request;
+  const successor = await successorOf(user, context);
+  // The name was free for another one, so this user is gone, unless the other one is on another server.
+  const isElsewhere = successor?.server !== user.server && serverOf(connection) === user.server;
+  if (successor && !(isElsewhere && successor.server !== undefined)) return false;
+  const revoked = { ...user, revocationStatements: await revocationStatementsOf(database, connection, user, context) };
+  const existed = mayHaveMoved ? await userExists(database, connection, revoked, signal) : undefined;
+  if (existed === false && skipsMissing) return false;
+  if (!mayHaveMoved) await logIfMissing(database, connection, revoked, signal);
+  const drop = (): Promise<void> => remove(database, connection, revoked, signal);
+  await removeWithSessions(database, { connection, user: revoked }, context, drop);
+  return existed;
+}
+
+/** The later user that has this one's name. */
+async function successorOf(user: User, { view }: RequestContext): Promise<LeaseServer | undefined> {
+  const holder = user.mayComeAgain ? await namedUsers.get(view, nameKey(user)) : undefined;
+  return holder?.id !== undefined && holder.id !== user.id ? holder : undefined;
+}
 
 export const userSecret = defineSecretType('creds', {
   async renew(database: Database, { username, dbName, role: roleName }: User, context) {
@@ -130,32 +152,16 @@ export const userSecret = defineSecretType('creds', {
     return terms;
   },
   async revoke(database: Database, user: User, context) {
-    const { view, warn, request } = context;
-    const stored = await connections.get(view, user.dbName);
-    const current = stored && (await currentServer(database, stored, user, request.signal));
-    const lease = {
+    const credential = {
       name: user.username,
       server: user.server,
       connection: user.dbName,
-      isOtherInstance: current?.isOtherInstance,
+      isSameInstance: (connection: Connection) => isSameInstance(database, connection, user, context.request.signal),
     };
-    await revokeOnServer(database.mount, { view, warn }, lease, current?.address, async (mayHaveMoved) => {
-      const holder = user.mayComeAgain ? await namedUsers.get(view, nameKey(user)) : undefined;
-      // The name was free for another one, so this user is gone.
-      if (holder?.id !== undefined && holder.id !== user.id) return false;
-      const connection = await connectionNamed(view, user.dbName);
-      const role = await roles.get(view, user.role);
-      // The role may make its users somewhere else by now, or have lost this connection: nothing new of it is run here.
-      const isSame = role?.dbName === user.dbName && allowsRole(connection, user.role);
-      const { revocationStatements } = isSame ? role : user;
-      const revoked = { ...user, revocationStatements };
-      const existed = mayHaveMoved ? await userExists(database, connection, revoked, request.signal) : undefined;
-      if (!mayHaveMoved) await logIfMissing(database, connection, revoked, request.signal);
-      const drop = (): Promise<void> => remove(database, view, revoked, request.signal);
-      await removeWithSessions(database, { connection, user: revoked }, context, drop);
-      if (user.mayComeAgain) namedUsers.delete(view, nameKey(user));
-      return existed;
-    });
+    await database.servers.revoke(context, credential, (connection, attempt) =>
+      revokeThrough(database, { connection, user }, attempt, context),
+    );
+    if (user.mayComeAgain && !(await successorOf(user, context))) namedUsers.delete(context.view, nameKey(user));
   },
 });
 

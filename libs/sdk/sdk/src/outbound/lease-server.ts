@@ -15,13 +15,15 @@ interface OfConnection {
   readonly connection?: string;
 }
 
-/** By connection: its address before the first change, which stands for that of the leases that store none. */
+export const DEFAULT_CONNECTION = 'default';
+
+/** By connection: its address before the first change, for leases that store none. Only earlier releases write it. */
 const firstServers = collection<string>('first-server/');
 
 /** Credentials that were found and removed, until their leases are deleted: a revocation may be repeated. */
-const removed = collection<true>('removed-credential/');
+export const removedCredentials = collection<true>('removed-credential/');
 
-interface RevokedCredential extends LeaseServer, OfConnection {
+export interface RevokedCredential extends LeaseServer, OfConnection {
   /** Identifies it, and is no secret. */
   readonly name: string;
   /** The process that responds is not the one that created it, even if the address is the same. */
@@ -38,7 +40,7 @@ interface RevokedCredential extends LeaseServer, OfConnection {
 export async function revokeOnServer(
   mount: MountContext,
   { view, warn }: Pick<RequestContext, 'view' | 'warn'>,
-  { name, server: own, connection = 'default', isOtherInstance }: RevokedCredential,
+  { name, server: own, connection = DEFAULT_CONNECTION, isOtherInstance }: RevokedCredential,
   current: string | undefined,
   remove: (mayHaveMoved: boolean) => Promise<boolean | undefined>,
 ): Promise<void> {
@@ -47,20 +49,25 @@ export async function revokeOnServer(
   const hasMoved = server !== undefined && server !== current;
   const key = encodeURIComponent(name);
   const existed = await remove(true);
-  if (existed) await mount.transact((tx) => removed.put(tx, key, true));
-  const isMissing = existed === false && !(await removed.has(mount.view, key));
+  if (existed) await mount.transact((tx) => removedCredentials.put(tx, key, true));
+  const isMissing = existed === false && !(await removedCredentials.has(mount.view, key));
   if (hasMoved && isMissing)
     throw badRequest(
       `"${name}" was created on ${server}, and the server that is configured now does not have it, so it may still be valid. ` +
         'Restore the former configuration, or remove it there and run "lease revoke -force -prefix" for this lease',
     );
-  removed.delete(view, key);
+  removedCredentials.delete(view, key);
   if (!hasMoved && !isMissing) return;
   const warning = hasMoved
     ? `"${name}" was created on ${server}, but revoked at the address that is configured now. If that is a copy or another server, it may still be valid on the former one`
     : `"${name}" was not found. If it was created on another server or account than the one that is configured now, it may still be valid there`;
+  warnUnconfirmed(mount, { warn }, warning);
+}
+
+/** Says, in the response and the log, that a revoked credential may still be valid. */
+export function warnUnconfirmed({ log }: MountContext, { warn }: Pick<RequestContext, 'warn'>, warning: string): void {
   warn(warning);
-  mount.log.warn(warning);
+  log.warn(warning);
 }
 
 /**

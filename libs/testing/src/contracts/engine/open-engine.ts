@@ -225,7 +225,7 @@ export class OpenEngine {
   /** Revokes what an answer leased, as the lease manager does. @throws Error for an answer that leases nothing */
   async revoke(
     answer: Response | undefined,
-    cause: Pick<RequestContext, 'hasExpired' | 'terminateSessions'> = {},
+    cause: Pick<RequestContext, 'hasExpired' | 'terminateSessions' | 'leaseIssuedMs'> = {},
   ): Promise<void> {
     const { secret, revoke } = this.#leased(answer);
     return this.#inContext('', (context) => revoke(this.#engine, secret.internal, { ...context, ...cause }));

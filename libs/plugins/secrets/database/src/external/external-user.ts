@@ -5,6 +5,7 @@ import { newCredential } from '../new-credential.ts';
 import type { NewCredential } from '../new-credential.ts';
 import type { Role } from '../role.ts';
 import { harmless } from '../user-name.ts';
+import { serverOf } from '../user-server.ts';
 import { makingUser } from '../user.ts';
 import type { User } from '../user.ts';
 
@@ -47,7 +48,7 @@ export function makeExternalUser(
       revocationStatements,
       mayComeAgain: false,
     };
-    const begun = { ...user, rollbackStatements: [] };
+    const begun = { ...user, server: serverOf(connection), rollbackStatements: [] };
     // `begin` stores nothing for a request that has ended.
     if (signal.aborted) (await makingUser.record(mount, begun)).abandon();
     await begin(begun);

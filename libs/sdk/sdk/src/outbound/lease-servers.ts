@@ -1,0 +1,231 @@
+import type { RequestContext } from '../context.ts';
+import type { MountContext } from '../engine.ts';
+import { RequestError } from '../errors.ts';
+import type { SecretGrant } from '../secret-type.ts';
+import type { ReadableView } from '../storage-view.ts';
+import { FormerConfigs, usableCopies } from './former-configs.ts';
+import { DEFAULT_CONNECTION, removedCredentials, revokeOnServer, warnUnconfirmed } from './lease-server.ts';
+import type { RevokedCredential } from './lease-server.ts';
+
+/** How a mount's configuration `C` leads to the server that has the credentials of its leases. */
+export interface LeaseServersSpec<C> {
+  /** Reads the current configuration. `name` matters only if the mount has several connections. */
+  readonly configured: (view: ReadableView, name: string) => Promise<C | undefined> | C | undefined;
+  /** As leases store it; see `LeaseServer`. */
+  readonly serverOf: (config: C) => string | undefined;
+  /** The error of a revocation without any configuration. */
+  readonly notConfigured: (name: string) => RequestError;
+  /** Whether the server cannot look credentials up, so that an error may only mean that it does not have one. */
+  readonly isOpaque?: (config: C) => boolean;
+  /** The connection that a lease needs, if the mount has several, or if some leases need none. */
+  readonly connectionOf?: (internal: SecretGrant['internal']) => string | undefined;
+}
+
+/** What one attempt to remove a credential must know. */
+export interface RemovalAttempt {
+  /** The credential may have been created elsewhere, so the result counts. */
+  readonly mayHaveMoved: boolean;
+  /** If this server does not have the credential, nothing must be changed there. */
+  readonly skipsMissing: boolean;
+  /** The configuration is a copy, so no client for it may stay open. */
+  readonly isFormer: boolean;
+}
+
+/** Removes a credential from a server. It returns whether the credential existed, or undefined if that is unknown. */
+type Remove<C> = (config: C, attempt: RemovalAttempt) => Promise<boolean | undefined>;
+
+interface LeasedCredential<C> extends Omit<RevokedCredential, 'isOtherInstance'> {
+  /** Whether a configuration leads to the very process that created it; undefined if that cannot be told. */
+  readonly isSameInstance?: (config: C) => Promise<boolean | undefined>;
+}
+
+type Revocation = Pick<RequestContext, 'view' | 'warn' | 'leaseIssuedMs'>;
+
+/** One configuration that leads to a server. */
+interface Route<C> {
+  readonly config: C;
+  readonly server: string | undefined;
+  readonly isFormer: boolean;
+}
+
+interface Outcome {
+  readonly result?: boolean | undefined;
+  readonly error?: RequestError;
+}
+
+/** Revokes credentials where they are, also after their configuration was deleted or pointed to another server. */
+export class LeaseServers<C> {
+  readonly copies: FormerConfigs<C>;
+  readonly #mount: MountContext;
+  readonly #spec: LeaseServersSpec<C>;
+
+  constructor(mount: MountContext, spec: LeaseServersSpec<C>) {
+    this.#mount = mount;
+    this.#spec = spec;
+    this.copies = new FormerConfigs(mount, {
+      prefix: 'former-config/',
+      nameOf: spec.connectionOf ?? (() => DEFAULT_CONNECTION),
+      configuredServer: async (name) => (await this.#current(name))?.server,
+    });
+  }
+
+  /** Whether a write takes the configuration away from its server. @param after undefined for a deletion */
+  isLeaving(before: C, after: C | undefined): boolean {
+    return after === undefined || this.#spec.serverOf(before) !== this.#spec.serverOf(after);
+  }
+
+  /** Keeps a hidden copy of a configuration for its leases. */
+  keep({ view, nowMs }: Pick<RequestContext, 'view' | 'nowMs'>, config: C, name = DEFAULT_CONNECTION): Promise<void> {
+    return this.copies.keep(view, name, { config, server: this.#spec.serverOf(config), keptMs: nowMs });
+  }
+
+  /** Call it with each write and deletion of the configuration. @param after undefined for a deletion */
+  async record(context: RequestContext, before: C | undefined, after: C | undefined): Promise<void> {
+    if (before !== undefined && this.isLeaving(before, after)) await this.keep(context, before);
+  }
+
+  /**
+   * The newest configuration that leads to a server, or else the newest of all. It serves rollbacks.
+   *
+   * @throws RequestError if there is none
+   */
+  async newest(server: string | undefined, name = DEFAULT_CONNECTION): Promise<C> {
+    const routes = await this.#routes(name, { server, issuedMs: 0 });
+    const route = routes.find((one) => one.server === server) ?? routes[0];
+    if (!route) throw this.#spec.notConfigured(name);
+    return route.config;
+  }
+
+  /**
+   * Removes a credential from the server that created it, and from the one that has taken its place, which may be a
+   * replica. It warns if the credential may remain.
+   *
+   * @throws RequestError if the credential remains, and another attempt or configuration can remove it
+   */
+  async revoke(context: Revocation, credential: LeasedCredential<C>, remove: Remove<C>): Promise<void> {
+    const { connection = DEFAULT_CONNECTION } = credential;
+    const routes = await this.#routes(connection, { server: credential.server, issuedMs: context.leaseIssuedMs ?? 0 });
+    const servers = Map.groupBy(routes, ({ server }) => server);
+    const [latest, ...earlier] = servers.values();
+    if (!latest) throw this.#spec.notConfigured(connection);
+    const origin = servers.get(credential.server ?? routes.at(-1)?.server);
+    if (!origin || origin === latest)
+      return firstAccepted(latest, (route) => this.#revokeAt(route, context, credential, remove));
+    const between = earlier.filter((one) => one !== origin);
+    await this.#revokeMoved({ latest, between, origin }, context, credential, remove);
+  }
+
+  async #revokeAt(
+    { config, server, isFormer }: Route<C>,
+    context: Revocation,
+    credential: LeasedCredential<C>,
+    remove: Remove<C>,
+  ): Promise<void> {
+    const isSameInstance = await credential.isSameInstance?.(config);
+    const revoked = { ...credential, isOtherInstance: isSameInstance === false };
+    await revokeOnServer(this.#mount, context, revoked, isSameInstance ? credential.server : server, (mayHaveMoved) =>
+      remove(config, { mayHaveMoved, skipsMissing: false, isFormer }),
+    );
+  }
+
+  /** The failure of one server must not leave the credential valid on the other, so both are asked in any case. */
+  async #revokeMoved(
+    { latest, between, origin }: MovedRoutes<C>,
+    context: Revocation,
+    credential: LeasedCredential<C>,
+    remove: Remove<C>,
+  ): Promise<void> {
+    const mount = this.#mount;
+    const key = encodeURIComponent(credential.name);
+    const wasRemoved = async (): Promise<boolean> => removedCredentials.has(mount.view, key);
+    const attempt = async (routes: readonly Route<C>[], skipsMissing: boolean): Promise<Outcome> => {
+      const outcome = await outcomeOf(
+        firstAccepted(routes, ({ config, isFormer }) => remove(config, { mayHaveMoved: true, skipsMissing, isFormer })),
+      );
+      if (outcome.result) await mount.transact((view) => removedCredentials.put(view, key, true));
+      return outcome;
+    };
+    const isSameInstance = (routes: readonly Route<C>[]): Promise<Outcome> =>
+      outcomeOf(firstAccepted(routes, async ({ config }) => credential.isSameInstance?.(config)));
+
+    const probe = await isSameInstance(latest);
+    if (probe.result) return firstAccepted(latest, (route) => this.#revokeAt(route, context, credential, remove));
+    const atLatest = probe.error ? probe : await attempt(latest, true);
+    const atOrigin = await attempt(origin, await wasRemoved());
+    for (const routes of between) if (!(await wasRemoved())) await attempt(routes, true);
+
+    const { name } = credential;
+    const isFound = await wasRemoved();
+    const unconfirmed = (routes: readonly Route<C>[], { message }: RequestError): string =>
+      `"${name}" may still be valid on ${routes[0]?.server ?? 'another server'} (${message})`;
+    if (atOrigin.error) {
+      const text = unconfirmed(origin, atOrigin.error);
+      const isRevokedElsewhere = isFound || (!atLatest.error && atLatest.result === undefined);
+      if (atLatest.error || !isRevokedElsewhere) throw originFailure(text, atOrigin.error);
+      warnUnconfirmed(mount, context, `${text}. It was revoked at the new address, which suffices if the server moved`);
+    } else if (atLatest.error) {
+      const canRetry = latest.some(({ config, isFormer }) => !isFormer && !this.#spec.isOpaque?.(config));
+      if (canRetry) throw atLatest.error;
+      warnUnconfirmed(mount, context, `${unconfirmed(latest, atLatest.error)}, if that is a copy of its server`);
+    } else if (!isFound && atOrigin.result === false) {
+      const isCertain = credential.server !== undefined && (await isSameInstance(origin)).result !== false;
+      if (!isCertain) warnUnconfirmed(mount, context, `"${name}" was not found, and may still be valid elsewhere`);
+    }
+    removedCredentials.delete(context.view, key);
+  }
+
+  async #current(name: string): Promise<Route<C> | undefined> {
+    const config = await this.#spec.configured(this.#mount.view, name);
+    return config === undefined ? undefined : { config, server: this.#spec.serverOf(config), isFormer: false };
+  }
+
+  /** Returns the configurations that a lease may use, newest first. */
+  async #routes(name: string, lease: Parameters<typeof usableCopies>[1]): Promise<readonly Route<C>[]> {
+    const current = await this.#current(name);
+    const copies = usableCopies(await this.copies.list(name), lease, current?.server);
+    const former = copies.map(({ config, server }) => ({ config, server, isFormer: true }));
+    return current ? [current, ...former] : former;
+  }
+}
+
+/** The routes to the servers that a connection has had since a lease was issued. */
+interface MovedRoutes<C> {
+  readonly latest: readonly Route<C>[];
+  readonly between: readonly (readonly Route<C>[])[];
+  readonly origin: readonly Route<C>[];
+}
+
+const originFailure = (text: string, cause: RequestError): RequestError =>
+  new RequestError(
+    cause.code,
+    `${text}. Configure that server again, or remove the credential there and run "lease revoke -force -prefix" for this lease`,
+    { cause },
+  );
+
+async function outcomeOf(call: Promise<boolean | undefined>): Promise<Outcome> {
+  try {
+    return { result: await call };
+  } catch (error) {
+    if (error instanceof RequestError) return { error };
+    throw error;
+  }
+}
+
+/**
+ * Tries the routes to one server in turn. The current configuration gives way only if the server itself has refused:
+ * after a failed handshake, an attacker could otherwise obtain a copy's weaker TLS settings.
+ *
+ * @throws the first error
+ */
+async function firstAccepted<C, T>(routes: readonly Route<C>[], work: (route: Route<C>) => Promise<T>): Promise<T> {
+  const errors: RequestError[] = [];
+  for (const route of routes) {
+    try {
+      return await work(route);
+    } catch (error) {
+      if (!(error instanceof RequestError) || (!route.isFormer && error.code !== 'bad-request')) throw error;
+      errors.push(error);
+    }
+  }
+  throw errors[0] ?? new Error('a server has at least one route');
+}
