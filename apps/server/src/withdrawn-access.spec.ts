@@ -3,6 +3,7 @@ import { leaseRecords } from '@coffer/core-leases';
 import { tokenRecords } from '@coffer/core-tokens';
 import { DATA_FORMAT_RECORD, encodeDataFormat, encodeJson } from '@coffer/core-records';
 import { Secret } from '@coffer/kernel';
+import { ROOT_NAMESPACE } from '@coffer/sdk';
 import { eventually } from '@coffer/testing';
 import { askedNode } from './asked-node.fixture.ts';
 import type { Data } from './whole-node.fixture.ts';
@@ -11,7 +12,7 @@ const { node, ask, done, close } = await askedNode();
 afterAll(close);
 const services = node.services();
 if (!services) throw new Error('the node is sealed');
-const { barrier, tokens, transactor } = services;
+const { barrier, leases, tokens, transactor } = services;
 
 const password = 'correct horse';
 const OPEN_ROLE = { bind_secret_id: false, secret_id_bound_cidrs: '127.0.0.0/8', token_policies: 'a,b' };
@@ -55,6 +56,18 @@ async function leaseOf(auth: Data, namespace = ''): Promise<() => Promise<boolea
   await done(`${namespace}ssh/roles/${role}`, { key_type: 'otp', default_user: 'app', cidr_list: '127.0.0.0/8' });
   await as(auth, `${namespace}ssh/creds/${role}`, { ip: '127.0.0.1' });
   return async () => (await ask('list', `${namespace}sys/leases/lookup/ssh/creds/${role}/`)).status === 200;
+}
+
+/** Obtains a lease, and rewrites it as a batch token's lease was stored before data format 8. */
+async function leaseWithoutSources(auth: Data): Promise<() => Promise<boolean>> {
+  const exists = await leaseOf(auth);
+  for await (const { namespace, id } of leases.ofBatchTokens(String(auth.entity_id)))
+    await transactor.run(async (tx) => {
+      const key = leaseRecords.idKey(namespace.id, id);
+      const lease = await tx.getParsed(key, leaseRecords.parseLease);
+      tx.put(key, encodeJson({ ...lease, batchToken: { ...lease?.batchToken, sources: undefined } }));
+    });
+  return exists;
 }
 
 const untilRevoked = (exists: () => Promise<boolean>) =>
@@ -154,15 +167,48 @@ describe('deleting a user', () => {
 
   it('revokes the lease of a batch token, although the lease records no sources', async () => {
     const login = await userLogin('old-batch', { token_type: 'batch' });
-    const exists = await leaseOf(login);
-    for await (const { namespace, id } of services.leases.ofBatchTokens(String(login.entity_id)))
-      await transactor.run(async (tx) => {
-        const key = leaseRecords.idKey(namespace.id, id);
-        const lease = await tx.getParsed(key, leaseRecords.parseLease);
-        tx.put(key, encodeJson({ ...lease, batchToken: { ...lease?.batchToken, sources: undefined } }));
-      });
+    const exists = await leaseWithoutSources(login);
     await remove('auth/userpass/users/old-batch');
     await untilRevoked(exists);
+  });
+
+  it("revokes such a lease of a provider's user, who keeps the entity", async () => {
+    const login = await userLogin('mapped', { token_type: 'batch' });
+    const exists = await leaseWithoutSources(login);
+    await done('sys/auth/radius', { type: 'radius' });
+    await done('auth/radius/users/mapped', { policies: 'a' });
+    const { accessor } = await done('sys/auth/radius', {}, 'read');
+    await done('identity/entity-alias', { name: 'mapped', mount_accessor: accessor, canonical_id: login.entity_id });
+    await remove('auth/radius/users/mapped');
+    await untilRevoked(exists);
+    expect((await done(`identity/entity/id/${String(login.entity_id)}`, {}, 'read')).aliases).toHaveLength(2);
+  });
+
+  it('rejects a new user for an alias that was left behind, until it is deleted or written again', async () => {
+    const entities: unknown[] = [];
+    for (const name of ['same', 'another']) {
+      entities.push((await userLogin(name)).entity_id);
+      const mount = services.router.mount(ROOT_NAMESPACE, 'auth/userpass/');
+      await transactor.run((tx) => tx.delete(`${String(mount?.storagePrefix)}user/${name}`));
+    }
+    const rejected = async (name: string): Promise<string> => {
+      const { status, errors } = await ask('update', `auth/userpass/users/${name}`, { password });
+      expect(status).toBe(400);
+      expect((await ask('read', `auth/userpass/users/${name}`)).status).toBe(404);
+      return errors;
+    };
+    await done(/write -f (\S+)/.exec(await rejected('same'))?.[1] ?? '');
+    expect((await userLogin('same')).entity_id).toBe(entities[0]);
+    await remove(/delete (identity\/[\w/-]+)/.exec(await rejected('another'))?.[1] ?? '');
+    expect(entities).not.toContain((await userLogin('another')).entity_id);
+  });
+
+  it('lets a user return to an entity that kept its alias, and was enabled again', async () => {
+    const { entity_id: id } = await userLogin('returning');
+    await done(`identity/entity/id/${String(id)}`, { disabled: true });
+    await remove('auth/userpass/users/returning');
+    await done(`identity/entity/id/${String(id)}`, { disabled: false });
+    expect((await userLogin('returning')).entity_id).toBe(id);
   });
 
   it('spares the token that an older node issues to the next user during an upgrade', async () => {
@@ -368,6 +414,28 @@ describe('a renewal', () => {
     const login = await roleLogin('unchecked', { check_policies_on_renewal: false });
     await done('auth/approle/role/unchecked', { token_policies: 'a' });
     expect((await renew(login)).status).toBe(200);
+  });
+
+  const JWT_ROLE = { role_type: 'jwt', user_claim: 'sub', bound_audiences: 'a', bound_claims: { repo: ['x', 'y'] } };
+  it.each<[string, Data, Data, Data]>([
+    ['jwt', JWT_ROLE, { bound_claims: { repo: ['x', 'y', 'z'] } }, { bound_claims: { repo: 'x' } }],
+    ['jwt', JWT_ROLE, { bound_audiences: 'a,b' }, { bound_subject: 'ann' }],
+    ['azure', { bound_group_ids: 'g' }, { bound_group_ids: 'g,h' }, { bound_locations: 'westeurope' }],
+    ['approle', OPEN_ROLE, { secret_id_bound_cidrs: '127.0.0.0/8,10.0.0.0/8' }, { bind_secret_id: true }],
+  ])('of a %s token that does not record its login stops at tighter bindings', async (type, role, wider, tighter) => {
+    const id = `unrecorded-${String(Object.keys(tighter))}`;
+    await done(`sys/auth/${id}`, { type });
+    const write = (change: Data) => done(`auth/${id}/role/app`, { ...role, token_policies: 'a', ...change });
+    await write({});
+    const times = { creation_time: new Date().toISOString(), expire_time: '2100-01-01T00:00:00Z' };
+    const origin = { path: `auth/${id}/login`, login: { role: 'app', role_name: 'app' } };
+    await done('auth/token/import', { id, accessor: id, policies: 'a', renewable: true, ttl: 60, ...times, ...origin });
+    for (const change of [{}, wider]) {
+      await write(change);
+      expect((await renew({ client_token: id })).errors).toBe('');
+    }
+    await write(tighter);
+    expect((await renew({ client_token: id })).errors).toMatch(/bindings are tighter/);
   });
 
   it('ignores a change from before the import, until the role is narrowed again', async () => {

@@ -27,16 +27,22 @@ export interface GrantChanges {
   readonly isNarrowed: boolean;
   /** Whether that restricts its tokens depends on the policy's text, which can change later. */
   readonly hasGainedPolicy: boolean;
+  /** It may reject a login that it accepted before. See `LoginGrant.bindings`. */
+  readonly hasTighterBindings: boolean;
+}
+
+/** The entities of a user who is deleted. */
+export interface UserEntities {
+  /** All that the user has logged in as. */
+  readonly entityIds: readonly string[];
+  /** The one whose alias is deleted with the user. */
+  readonly formerEntityId: string | undefined;
 }
 
 /** Each change takes effect with its transaction. Tokens and leases are then revoked in the background. */
 export interface Withdrawals {
-  /**
-   * Ends the tokens of a deleted user or role. It also revokes a user's leases, while a role's leases run out.
-   *
-   * @param entityId of the entity whose alias is deleted with the user
-   */
-  withdrawGrant(tx: Transaction, mount: LiveMount, grant: GrantName, entityId?: string): Promise<void>;
+  /** Ends the tokens of a deleted user or role. It also revokes a user's leases, while a role's leases run out. */
+  withdrawGrant(tx: Transaction, mount: LiveMount, grant: GrantName, user?: UserEntities): Promise<void>;
   /** Ends the batch tokens of an auth method that is disabled or moved, and revokes their leases. */
   withdrawMount(tx: Transaction, namespace: NamespaceRef, prefix: string): Promise<void>;
   /** Revokes the leases of an entity that is disabled or deleted. The entity's state denies its tokens. */

@@ -23,6 +23,7 @@ import { listWithInfo } from './listed.ts';
 import type { ParsedReader } from './reader.ts';
 import { rewrittenAlias } from './records.ts';
 import type { StoredAlias, StoredEntity } from './records.ts';
+import { reserveAlias } from './reserve-alias.ts';
 import { aliasResponse, aliasesResponse, savedAliasResponse, savedEntityResponse } from './responses.ts';
 import { asUpdateOfOwner, pathsOfAlias, pathsOfEntities } from './stored-paths.ts';
 
@@ -165,7 +166,10 @@ async function change(
     customMetadata: metadataAfter(customMetadata, sent.custom_metadata, context, 'custom_metadata'),
   };
   const target = (await targetOf(sent, context)) ?? known.entity;
-  if (target.id === known.entity.id && isDeepStrictEqual(compared(alias), compared(known.alias))) return undefined;
+  if (target.id === known.entity.id && isDeepStrictEqual(compared(alias), compared(known.alias))) {
+    await reserveAlias(transaction, known);
+    return undefined;
+  }
   refuseMount(deps, mountAccessor, context);
   await refuseTakenName(deps, known.alias, alias, context);
   if (!sent.id && known.entity.disabled && !target.disabled)
@@ -175,7 +179,7 @@ async function change(
     );
   if (hasOther(target, alias))
     throw badRequest('Alias cannot be updated as the given entity already has an alias for this mount');
-  const changed = { ...alias, updatedMs: context.nowMs };
+  const changed: StoredAlias = { ...alias, isReserved: true, updatedMs: context.nowMs };
   const isMoved = target.id !== known.entity.id;
   if (isMoved) {
     const others = known.entity.aliases.filter(({ id }) => id !== alias.id);
@@ -221,6 +225,7 @@ async function save(
     ...service.newAlias(sent.mount_accessor, name, { customMetadata: sent.custom_metadata ?? {} }),
     ...names,
     ...(sent.issuer ? { issuer: sent.issuer } : {}),
+    isReserved: true,
   };
   const target = await targetOf(sent, context);
   if (target && hasOther(target, alias))

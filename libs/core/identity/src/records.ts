@@ -22,6 +22,11 @@ export interface StoredAlias {
   readonly local: boolean;
   /** It came from another server. Releases up to 0.6.0 do not record this. */
   readonly isImported?: true;
+  /**
+   * A user who is created with its name is meant to get its entity: an operator wrote it, or kept it when the user was
+   * deleted. Any other alias without a user was left by a deletion in Vault, or before data format 8.
+   */
+  readonly isReserved?: true;
   /** Entities that it belonged to before they were merged into this one. */
   readonly mergedFromIds?: readonly string[];
   readonly createdMs: number;

@@ -20,6 +20,8 @@ export interface LoginGrant {
   /** Policies, or globs of them, that its tokens must not have. Adding one narrows the grant. */
   readonly excludedPolicies?: readonly string[] | undefined;
   readonly parameters: TokenParameters;
+  /** A login must match one value of each binding. One without values accepts all. */
+  readonly bindings?: Readonly<Record<string, readonly string[] | null | undefined>> | undefined;
   /** Set if all its logins have this alias. The name can be a credential, such as a role ID: never show it. */
   readonly alias?: AliasClaim | undefined;
   /** Those of `LoginAuth.groupAliases` that do not depend on the provider. */

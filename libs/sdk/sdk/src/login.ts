@@ -108,6 +108,11 @@ export interface LoginRenewal {
    * `parameters` and `loginGrants` lists their user or role.
    */
   readonly policies?: readonly string[];
+  /**
+   * The token does not record what its role's bindings need, as after an import. It renews until the role gets tighter
+   * `LoginGrant.bindings`.
+   */
+  readonly areBindingsUnchecked?: boolean;
   /** As of a login. */
   readonly groupAliases?: readonly string[];
   /** Replaces `LoginAuth.internal` for later renewals. */

@@ -132,8 +132,8 @@ export const IDENTITY_CHANGES: readonly Change[] = [
   {
     code: 'alias-without-user',
     needsAction: false,
-    change: 'The alias has no user. A new user of that name gets its entity, with all policies and groups',
-    remedy: 'Delete the alias, unless it is meant for a user who is yet to be created',
+    change: 'The alias has no user. Creating a user of that name is rejected, since it would get the entity',
+    remedy: 'Delete the alias. If it is meant for a user who is yet to be created, write it again after the upgrade',
     find: aliasesWithoutUser,
   },
 ];

@@ -12,7 +12,7 @@ import { isRoleAlias, loginDisplayName } from '@coffer/core-authorizer';
 import { foldName } from '@coffer/sdk';
 import type { LoginGrant } from '@coffer/sdk';
 import { aliasesNamed, comparedName } from '../alias-lookup.ts';
-import { entitiesById, entityAliases, entityByName, entityOfToken } from '../entities.ts';
+import { entitiesById, entityAliases, entityByName, entityOfToken, idsOfEntity } from '../entities.ts';
 import type { ParsedReader } from '../reader.ts';
 import type { StoredAlias, StoredEntity } from '../records.ts';
 
@@ -60,6 +60,13 @@ async function ownersByMetadata({ barrier }: Deps, { entry, type }: LiveMount, n
   const isNamed = ({ mountAccessor, metadata }: StoredAlias): boolean =>
     mountAccessor === entry.accessor && foldName(metadata?.[key] ?? '') === foldName(name);
   return (await entitiesById(barrier, ids)).filter(({ aliases }) => aliases.some(isNamed));
+}
+
+/** Returns the IDs of the entities that a user has logged in as. */
+export async function entitiesOfUser(deps: Deps, mount: LiveMount, user: LoginGrant): Promise<readonly string[]> {
+  if (!user.alias) return (await ownersByMetadata(deps, mount, user.name)).flatMap(idsOfEntity);
+  const owner = await aliasOwner(deps.barrier, mount, user.alias.name);
+  return owner ? idsOfEntity(owner) : [];
 }
 
 async function* matchesIn(deps: Deps, mount: LiveMount, name: string, all: NamespaceGrants): AsyncIterable<Match> {

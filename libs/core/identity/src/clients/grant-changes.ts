@@ -1,14 +1,14 @@
 /* Withdraws access in the transaction that deletes or narrows a user or role of an auth method. */
-import type { Clients, GrantChanges, GrantName, LiveMount, Route } from '@coffer/core-api';
+import type { Clients, GrantChanges, GrantName, GrantRequest, LiveMount, Route } from '@coffer/core-api';
 import { grantAt } from '@coffer/core-records';
 import { isCorrupt } from '@coffer/kernel';
 import { areWithin, grantOfPath, policyNames } from '@coffer/sdk';
 import type { JsonObject, LoginGrant } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
-import { putEntity } from '../entities.ts';
 import type { ClientsDeps } from './client-directory.ts';
-import { aliasOf, aliasOwner } from './client-names.ts';
+import { entitiesOfUser } from './client-names.ts';
 import { grantWarnings } from './grant-warnings.ts';
+import { checkNewUser, deleteUserAlias } from './user-alias.ts';
 
 /** The grant cannot be read: the auth method lists none, or its record is damaged. */
 const UNKNOWN = 'unknown';
@@ -32,6 +32,15 @@ function tokenPolicies({ policies, parameters }: LoginGrant): readonly string[] 
   return policyNames(parameters.noDefaultPolicy ? policies : [...policies, 'default']);
 }
 
+function hasTighterBindings({ bindings: before = {} }: LoginGrant, { bindings: after = {} }: LoginGrant): boolean {
+  return Object.entries(after).some(([name, accepted]) => {
+    if (!accepted?.length) return false;
+    const former = before[name];
+    const present = new Set(accepted);
+    return !former?.length || former.some((value) => !present.has(value));
+  });
+}
+
 function changesBetween(before: LoginGrant, after: LoginGrant): GrantChanges {
   const former = tokenPolicies(before);
   const present = tokenPolicies(after);
@@ -41,26 +50,8 @@ function changesBetween(before: LoginGrant, after: LoginGrant): GrantChanges {
   return {
     isNarrowed: hasLostPolicy || excludesMore || hasTighterBlocks,
     hasGainedPolicy: present.some((policy) => !former.includes(policy)),
+    hasTighterBindings: hasTighterBindings(before, after),
   };
-}
-
-/**
- * The next user of this name is another person. A disabled entity keeps its alias, which blocks the name.
- *
- * @returns the ID of the entity that has lost the alias
- */
-async function deleteAlias(tx: Transaction, mount: LiveMount, aliasName: string): Promise<string | undefined> {
-  const entity = await aliasOwner(tx, mount, aliasName);
-  if (!entity || entity.disabled) return undefined;
-  const alias = aliasOf(entity, mount, aliasName);
-  const aliases = entity.aliases.filter((each) => each !== alias);
-  await putEntity(tx, { ...entity, aliases }, entity);
-  return entity.id;
-}
-
-/** Returns the name of the alias that is deleted with a grant. A provider's user is still the same person. */
-export function aliasDeletedWith({ type, hasCredentials, alias }: LoginGrant): string | undefined {
-  return type === 'user' && hasCredentials ? alias?.name : undefined;
 }
 
 /** Deleting a group's mapping or a configuration only takes policies away, which renewals notice. */
@@ -74,16 +65,18 @@ async function withdraw(
   keepsAlias = false,
 ): Promise<void> {
   if (!endsTokens(grant)) return;
-  const aliasName = aliasDeletedWith(grant);
-  const entityId = aliasName === undefined || keepsAlias ? undefined : await deleteAlias(tx, mount, aliasName);
-  await deps.tokens().withdrawals.withdrawGrant(tx, mount, grant, entityId);
+  const entityIds = grant.type === 'user' ? await entitiesOfUser(deps, mount, grant) : [];
+  const formerEntityId = await deleteUserAlias(tx, mount, grant, keepsAlias);
+  await deps.tokens().withdrawals.withdrawGrant(tx, mount, grant, { entityIds, formerEntityId });
 }
 
 /** See `Clients.watch`. */
 export async function watchGrant(
   deps: ClientsDeps,
-  ...[tx, { caller, route, values, isDeletion, keepsAlias }]: Parameters<Clients['watch']>
+  tx: Transaction,
+  request: GrantRequest,
 ): ReturnType<Clients['watch']> {
+  const { caller, route, values, isDeletion, keepsAlias } = request;
   const { mount } = route;
   const before = await readGrant(tx, route, values);
   return async () => {
@@ -97,8 +90,10 @@ export async function watchGrant(
     if (before && !after) await withdraw(deps, tx, mount, before, keepsAlias);
     if (before && after) {
       const change = changesBetween(before, after);
-      if (change.isNarrowed || change.hasGainedPolicy) await withdrawals.markChanged(tx, mount, after, change);
+      if (Object.values(change).includes(true)) await withdrawals.markChanged(tx, mount, after, change);
     }
-    return after ? grantWarnings(deps, { caller, route, values }, after, before === undefined) : [];
+    if (!after) return [];
+    const ofName = before ? [] : await checkNewUser(tx, caller, mount, after);
+    return [...ofName, ...(await grantWarnings(deps, request))];
   };
 }

@@ -6,7 +6,8 @@ import type { LoginGrant, NamespaceRef } from '@coffer/sdk';
 import type { ClientsDeps } from './client-directory.ts';
 import { aliasOwner } from './client-names.ts';
 import { commandIn } from './command-in.ts';
-import { aliasDeletedWith, endsTokens } from './grant-changes.ts';
+import { endsTokens } from './grant-changes.ts';
+import { aliasDeletedWith } from './user-alias.ts';
 
 /** No index leads from a role to its tokens, and the request waits for the search. */
 const TOKENS_MAX = 1000;

@@ -14,9 +14,9 @@ const REMEDY_FOR_MOUNT =
   'The auth method at this path was moved or disabled, and the batch tokens that this ended work again. Move or ' +
   'disable it again.';
 
-/** A deletion clears both marks, so a record without them was last written by one. */
+/** A deletion clears all marks, so a record without them was last written by one. */
 const isLastWriteDeletion = (record: SourceRecord | undefined): boolean =>
-  record?.generation !== undefined && !record.isNarrowed && !record.hasGainedPolicy;
+  record?.generation !== undefined && !record.isNarrowed && !record.hasGainedPolicy && !record.hasTighterBindings;
 
 /** Only this record shows that something was deleted and created again, if its settings are the same. */
 export async function lostSource(

@@ -44,9 +44,11 @@ async function requireRestrictions(
 export async function requireLoginRights(
   deps: TokenEngineDeps,
   token: TokenEntry,
-  { parameters, policies }: LoginRenewal,
+  { parameters, policies, areBindingsUnchecked }: LoginRenewal,
   readChanges: () => Promise<GrantChanges>,
 ): Promise<void> {
+  if (areBindingsUnchecked && (await readChanges()).hasTighterBindings)
+    throw badRequest("the role's bindings are tighter, and this token does not record what they need. Log in again");
   const granted = policyNames(policies ?? parameters.policies);
   const ofNewLogin = parameters.noDefaultPolicy ? granted : policyNames([...granted, 'default']);
   if (isDeepStrictEqual(ofNewLogin, token.policies) && areWithin(token.boundCidrs, parameters.boundCidrs)) return;

@@ -14,8 +14,8 @@ export interface CleanupTask {
   readonly tokenPrefix?: string;
   /** All IDs of an entity that was disabled or deleted. */
   readonly entityIds?: readonly string[];
-  /** The entity of a deleted user. It finds the leases of batch tokens from before data format 8. */
-  readonly userEntityId?: string | undefined;
+  /** The entities of a deleted user. They find the leases of batch tokens from before data format 8. */
+  readonly userEntityIds?: readonly string[] | undefined;
   readonly revokesLeases: boolean;
   /** When the access was withdrawn, in milliseconds since 1970. */
   readonly withdrawnMs: number;

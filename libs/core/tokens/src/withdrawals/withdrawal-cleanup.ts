@@ -76,7 +76,7 @@ export class WithdrawalCleanup {
     if (tasks.length === 0) return;
     const withdrawnMs = new Map<string, number>();
     for (const task of tasks) for (const id of task.entityIds ?? []) withdrawnMs.set(id, task.withdrawnMs);
-    const userEntityIds = new Set(tasks.flatMap(({ userEntityId }) => userEntityId ?? []));
+    const userEntityIds = new Set(tasks.flatMap((task) => task.userEntityIds ?? []));
     const matches = async (lease: LeaseEntry): Promise<boolean> => {
       const { batchToken } = lease;
       if (batchToken && !batchToken.sources && userEntityIds.has(batchToken.entityId)) return true;

@@ -1,4 +1,12 @@
-import type { GrantChanges, GrantName, LiveMount, SourcedCredential, TokenSource, Withdrawals } from '@coffer/core-api';
+import type {
+  GrantChanges,
+  GrantName,
+  LiveMount,
+  SourcedCredential,
+  TokenSource,
+  UserEntities,
+  Withdrawals,
+} from '@coffer/core-api';
 import { TOKEN_SOURCES, encodeJson, formatAllows, parseFrozen, placeOfId } from '@coffer/core-records';
 import { whenReady } from '@coffer/kernel';
 import type { Clock, MaybePromise, Random } from '@coffer/kernel';
@@ -56,6 +64,7 @@ function bothChanges(one: Partial<GrantChanges> = {}, other: Partial<GrantChange
   return {
     isNarrowed: Boolean(one.isNarrowed) || Boolean(other.isNarrowed),
     hasGainedPolicy: Boolean(one.hasGainedPolicy) || Boolean(other.hasGainedPolicy),
+    hasTighterBindings: Boolean(one.hasTighterBindings) || Boolean(other.hasTighterBindings),
   };
 }
 
@@ -77,13 +86,13 @@ export class WithdrawalRecords implements Withdrawals {
     return sources;
   }
 
-  async withdrawGrant(tx: Transaction, mount: LiveMount, grant: GrantName, entityId?: string): Promise<void> {
+  async withdrawGrant(tx: Transaction, mount: LiveMount, grant: GrantName, user?: UserEntities): Promise<void> {
     const revokesLeases = grant.type === 'user';
     const origin = { prefix: mount.prefix, name: grant.name };
-    await this.#withdraw(tx, grantSourceId(mount, grant), { origin, revokesLeases, entityId });
+    await this.#withdraw(tx, grantSourceId(mount, grant), { origin, revokesLeases, entityId: user?.formerEntityId });
     const tokenPrefix = grant.loginPath ? `${mount.prefix}${grant.loginPath}/` : mount.prefix;
     const namespaceId = mount.entry.namespace.id;
-    scheduleCleanup(tx, this.#deps, { namespaceId, tokenPrefix, revokesLeases, userEntityId: entityId });
+    scheduleCleanup(tx, this.#deps, { namespaceId, tokenPrefix, revokesLeases, userEntityIds: user?.entityIds });
   }
 
   async withdrawMount(tx: Transaction, namespace: NamespaceRef, prefix: string): Promise<void> {

@@ -54,16 +54,19 @@ export class AppRoleMethod implements EngineType<AppRole> {
     requireSameBounds(auth, boundsOf(role));
     requireLoginAllowed(role, auth.internal);
     const { parameters, renewalChecksPolicies } = role;
-    if (renewalChecksPolicies === undefined) return { parameters };
-    return { parameters, policies: renewalChecksPolicies ? parameters.policies : auth.policies };
+    const renewal = { parameters, areBindingsUnchecked: typeof auth.internal?.address !== 'string' };
+    if (renewalChecksPolicies === undefined) return renewal;
+    return { ...renewal, policies: renewalChecksPolicies ? parameters.policies : auth.policies };
   }
 
   readonly loginGrants: Required<EngineType<AppRole>>['loginGrants'] = (_, view, path) => {
     const source = { type: 'role', records: roles, folder: 'role/' } as const;
-    return storedGrants(view, path?.split('/', 2).join('/'), source, ({ name, roleId, parameters }) => {
+    return storedGrants(view, path?.split('/', 2).join('/'), source, (role) => {
+      const { name, roleId, parameters } = role;
+      const bindings = { address: role.secretIdBoundCidrs, secretId: role.bindSecretId ? ['required'] : [] };
       const metadata = { role_name: name };
       const alias = { name: roleId, metadata };
-      return { parameters, alias, aliasMetadata: metadata, internal: metadata, hasCredentials: true };
+      return { parameters, bindings, alias, aliasMetadata: metadata, internal: metadata, hasCredentials: true };
     });
   };
 

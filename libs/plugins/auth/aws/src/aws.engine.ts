@@ -93,7 +93,8 @@ export class AwsMethod implements EngineType<AwsMount> {
 
   async *loginGrants(_: AwsMount, view: ReadableView, path?: string): AsyncIterable<LoginGrant> {
     const { iamAlias, ec2Alias } = (await identityConfig.get(view)) ?? DEFAULT_IDENTITY;
-    yield* roleGrants(view, path, roles, ({ authType, id }) => ({
+    yield* roleGrants(view, path, roles, ({ authType, id, instance, roleTag }) => ({
+      bindings: { ...instance, roleTag: roleTag === '' ? [] : [roleTag] },
       alias: (authType === 'iam' ? iamAlias : ec2Alias) === 'role_id' ? { name: id } : undefined,
     }));
   }

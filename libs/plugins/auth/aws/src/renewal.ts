@@ -20,7 +20,8 @@ export async function renew(
   const login = auth.internal as unknown as IamLogin | Ec2Login;
   const role = await roles.get(context.view, login.role);
   if (role) requireSameBounds(auth, instanceRulesOf(role));
-  return login.type === 'iam' ? renewSigned(aws, login, context) : renewInstance(aws, login, context);
+  const renewal = await (login.type === 'iam' ? renewSigned(aws, login, context) : renewInstance(aws, login, context));
+  return login.checksInstance ? renewal : { ...renewal, areBindingsUnchecked: true };
 }
 
 async function renewSigned(

@@ -25,7 +25,7 @@ import { AzureMount } from './azure-mount.ts';
 import { configPath } from './config.path.ts';
 import { loginPath } from './login.path.ts';
 import { renew } from './renewal.ts';
-import { roles } from './role.ts';
+import { bindingsOf, roles } from './role.ts';
 import { rolePath, rolesPath } from './roles.path.ts';
 
 /** Logs in managed identities and service principals of Microsoft Entra ID. */
@@ -74,5 +74,5 @@ export class AzureMethod implements EngineType<AzureMount> {
   }
 
   readonly loginGrants: Required<EngineType<AzureMount>>['loginGrants'] = (_, view, path) =>
-    roleGrants(view, path, roles);
+    roleGrants(view, path, roles, (role) => ({ bindings: bindingsOf(role) }));
 }

@@ -22,7 +22,7 @@ export async function renew(azure: AzureMount, login: LoginToRenew, context: Req
   const renewal = { parameters: role.parameters };
   // Imported tokens, and those of releases before 0.7.0, keep no caller.
   const caller = login.internal?.caller as Caller | undefined;
-  if (!caller) return renewal;
+  if (!caller) return { ...renewal, areBindingsUnchecked: true };
   const { tenant, audience } = trustOf(azure.complete(stored ?? DEFAULT_CONFIG));
   if (tenant !== caller.tenant || audience !== caller.audience)
     throw badRequest('tenant_id, environment or resource has changed since the login: log in again');

@@ -1,5 +1,5 @@
 import { RequestError, collection } from '@coffer/sdk';
-import type { TokenParameters } from '@coffer/sdk';
+import type { LoginGrant, TokenParameters } from '@coffer/sdk';
 import type { Config } from './config.ts';
 
 export const BOUNDS = [
@@ -44,3 +44,7 @@ export function admitsNobody({ bound_service_principal_ids: ids = [], bound_grou
 
 export const NOBODY =
   "the role accepts no login: bound_service_principal_ids and bound_group_ids are both empty or both '*'";
+
+/** See `LoginGrant.bindings`. */
+export const bindingsOf = ({ bounds }: Role): LoginGrant['bindings'] =>
+  Object.fromEntries(Object.entries(bounds).filter(([, values]) => isSpecific(values)));

@@ -13,7 +13,7 @@ import { CertLogins } from './cert-logins.ts';
 import { certPath, certsPath } from './certs.path.ts';
 import { configPath } from './config.path.ts';
 import { config } from './config.ts';
-import { entries } from './entry.ts';
+import { bindingsOf, entries } from './entry.ts';
 import { importListPath } from './import.path.ts';
 import { revocationListPath, listsPath } from './lists.path.ts';
 import { loginPath } from './login.path.ts';
@@ -81,6 +81,11 @@ export class CertMethod implements EngineType<CertLogins> {
   readonly loginGrants: Required<EngineType<CertLogins>>['loginGrants'] = (_, view, path) => {
     const source = { type: 'role', records: entries, folder: 'certs/' } as const;
     const unknown = 'the holders of the certificates that this role trusts are unknown';
-    return storedGrants(view, path, source, ({ parameters }, name) => ({ parameters, internal: { name }, unknown }));
+    return storedGrants(view, path, source, (entry, name) => ({
+      parameters: entry.parameters,
+      bindings: bindingsOf(entry),
+      internal: { name },
+      unknown,
+    }));
   };
 }

@@ -1,5 +1,5 @@
 import { collection } from '@coffer/sdk';
-import type { TokenParameters } from '@coffer/sdk';
+import type { LoginGrant, TokenParameters } from '@coffer/sdk';
 
 /** A certificate that counts, as it is compared: DER in base64, and its subject as `Certificate.subjectName`. */
 export interface TrustedCertificate {
@@ -63,3 +63,9 @@ export const boundsOf = (entry: Entry): unknown => [
   entry.requiredExtensions,
   entry.ocsp,
 ];
+
+/** See `LoginGrant.bindings`. */
+export function bindingsOf({ certificate, names, requiredExtensions }: Entry): LoginGrant['bindings'] {
+  const extensions = (requiredExtensions ?? []).map((extension) => [`extension ${extension}`, ['required']] as const);
+  return { certificate: [certificate.replaceAll(/\s/g, '')], ...names, ...Object.fromEntries(extensions) };
+}

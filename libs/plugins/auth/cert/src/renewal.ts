@@ -47,5 +47,5 @@ export async function renew(
       );
   }
   const { parameters } = entry;
-  return { parameters, policies: parameters.policies };
+  return { parameters, policies: parameters.policies, areBindingsUnchecked: disableBinding && !login.certificates };
 }

@@ -19,7 +19,7 @@ import { callbackPath, exchangingCode } from './oidc/callback.path.ts';
 import { pollPath } from './oidc/poll.path.ts';
 import { renew } from './renewal.ts';
 import { rolePath, rolesPath } from './roles.path.ts';
-import { roles } from './role.ts';
+import { bindingsOf, roles } from './role.ts';
 
 /** Logs in whoever shows a token of an issuer that the mount trusts, or logs in there with a browser. */
 @AuthMethod()
@@ -70,9 +70,10 @@ export class JwtMethod implements EngineType<JwtMount> {
   }
 
   readonly loginGrants: Required<EngineType<JwtMount>>['loginGrants'] = (_, view, path) =>
-    roleGrants(view, path, roles, ({ templatesPolicies }, role) => ({
-      aliasMetadata: { role },
-      ...(templatesPolicies && {
+    roleGrants(view, path, roles, (role, name) => ({
+      aliasMetadata: { role: name },
+      bindings: bindingsOf(role),
+      ...(role.templatesPolicies && {
         unknown: 'claims decide who can log in with this role, and fill in its policy names',
       }),
     }));

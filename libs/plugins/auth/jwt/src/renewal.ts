@@ -30,7 +30,7 @@ export async function renew(
   requireSameBounds(auth, boundsOf(role));
   const { parameters, templatesPolicies } = role;
   // Without the claims, nobody knows what templates would give.
-  if (!claims) return { parameters };
+  if (!claims) return { parameters, areBindingsUnchecked: true };
   assert(config !== undefined, 'a configuration is never deleted');
   if (login.bounds !== boundsDigest(boundsOf(role))) checkRole(role, login, claims);
   const policies = templatesPolicies ? policiesBy(parameters.policies, claims, engine.mount) : parameters.policies;

@@ -1,6 +1,7 @@
 import { collection } from '@coffer/sdk';
-import type { TokenParameters } from '@coffer/sdk';
+import type { LoginGrant, TokenParameters } from '@coffer/sdk';
 import type { BoundClaims } from './bound-claims.ts';
+import { itemsOf, shown } from './claims.ts';
 
 /** What a provider answers to: a browser that comes back to the client, or to the server, or none at all. */
 export type CallbackMode = 'client' | 'direct' | 'device';
@@ -51,3 +52,17 @@ export const boundsOf = (role: Role): unknown => [
   [role.type, role.boundAudiences, role.boundSubject, role.boundClaims, role.maxAgeSeconds],
   [role.userClaim, role.userClaimIsPointer, role.groupsClaim, role.claimMappings],
 ];
+
+/** See `LoginGrant.bindings`. */
+export function bindingsOf({ type, boundAudiences, boundSubject, boundClaims }: Role): LoginGrant['bindings'] {
+  const claims = Object.entries(boundClaims.values ?? {});
+  const ofClaims = claims.map(([name, bound]) => [`claim ${name}`, (itemsOf(bound) ?? []).map(shown)] as const);
+  return {
+    type: [type],
+    // A role without audiences accepts only a JWT that has none.
+    audience: boundAudiences?.length ? boundAudiences : [''],
+    subject: boundSubject === '' ? [] : [boundSubject],
+    matching: boundClaims.type === 'string' && claims.length > 0 ? ['string'] : [],
+    ...Object.fromEntries(ofClaims),
+  };
+}
