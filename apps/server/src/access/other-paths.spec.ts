@@ -111,6 +111,27 @@ describe('a deny beside a wide grant', () => {
       { method_name: 'phone', issuer: 'Coffer' },
     ],
     ['sys/plugins/reload/secret/mine', 'POST sys/plugins/reload/backend', { plugin: 'mine' }],
+    ['sys/plugins/reload/secret/transit', 'POST sys/plugins/reload/backend', { mounts: 'v1,transit' }],
+    ['sys/plugins/reload/auth/userpass', 'POST sys/plugins/reload/backend', { mounts: 'auth/userpass' }],
+    ['sys/plugins/reload/secret/transit', 'POST sys/plugins/reload/unknown/transit'],
+    ['identity/entity/name/boss', `GET identity/entity/id/${entityId}/access`],
+    ['identity/group/name/admins', `GET identity/group/id/${groupId}/access`],
+    ['identity/entity/name/boss', 'POST identity/group', { member_entity_ids: [entityId] }],
+    ['identity/group/name/admins', 'POST identity/group/name/outer', { member_group_ids: [groupId] }],
+    ['identity/entity/name/boss', `DELETE identity/group/id/${groupId}/members/${entityId}`],
+    ...['admin-generate', 'admin-destroy'].flatMap((action): [string, string, object][] => [
+      ['identity/entity/name/boss', `POST sys/mfa/method/totp/phone/${action}`, { entity_id: entityId }],
+      [
+        'identity/entity/name/boss',
+        `POST identity/mfa/method/totp/${action}`,
+        { entity_id: entityId, method_id: methodId },
+      ],
+      [
+        `sys/mfa/method/totp/phone/${action}`,
+        `POST identity/mfa/method/totp/${action}`,
+        { entity_id: entityId, method_id: methodId },
+      ],
+    ]),
     ['pki/issue/prod', 'POST pki/issuer/top/issue/prod', {}],
     ['pki/root/*', 'POST pki/issuer/top/sign-intermediate', {}],
     ['pki/issuer/top/*', 'POST pki/root/sign-intermediate', {}],
@@ -129,6 +150,52 @@ describe('a deny beside a wide grant', () => {
     expect(await send('POST identity/entity/batch-delete', { entity_ids: [id, entityId] })).toBe('denied');
     expect(await send(`POST identity/entity/id/${id}`, { name: 'bigwig' })).toBe('denied');
     expect(await send('POST identity/entity/batch-delete', { entity_ids: [id] })).toBe('authorized');
+  });
+
+  it("holds for the members that a group's write adds or removes, and for no others", async () => {
+    const { id, send } = await user(rule('identity/*', ALL) + rule('identity/entity/name/boss', 'deny'));
+    const board = (await server.write('identity/group/name/board', { member_entity_ids: [entityId] })).data.id;
+    expect(await send(`POST identity/group/id/${board}`, { member_entity_ids: [entityId, id] })).toBe('authorized');
+    expect(await send(`POST identity/group/id/${board}`, { member_entity_ids: [id] })).toBe('denied');
+    expect(await send('POST identity/group/name/board', { member_entity_ids: [] })).toBe('denied');
+    expect(await send('POST identity/group/name/board', { policies: 'a' })).toBe('authorized');
+  });
+
+  it('holds for what a SCIM client creates, adopts, renames, deletes or puts into a group', async () => {
+    const denied = rule('identity/entity/name/vip*', 'deny') + rule('identity/group/name/vip*', 'deny');
+    const { id, name, token, send } = await user(rule('identity/scim/v2/*', ALL) + denied);
+    const { accessor } = (await server.must({ path: 'sys/auth/userpass' })).data;
+    const client = { access_grant_principal: id, alias_mount_accessor: accessor, allow_user_adoption: true };
+    await server.write('identity/scim/client/idp', client);
+    const create = async (place: string, body: object) =>
+      (
+        JSON.parse((await server.call({ method: 'POST', path: `identity/scim/v2/${place}`, token, body })).text) as {
+          id: string;
+        }
+      ).id;
+    const plain = await create('Users', { userName: 'plain' });
+    const vip = await create('Users', { userName: 'soon-vip' });
+    const team = await create('Groups', { displayName: 'team' });
+    const adoptable = (await server.write('identity/entity', { name: 'vip-2' })).data.id;
+    await server.write('identity/entity-alias', { name: 'login', mount_accessor: accessor, canonical_id: adoptable });
+    const patch = (path: string, value: unknown) => ({ Operations: [{ op: 'add', path, value }] });
+    const users = 'identity/scim/v2/Users';
+    const groups = 'identity/scim/v2/Groups';
+    expect(await send(`POST ${users}`, { userName: 'vip-1' })).toBe('denied');
+    expect(await send(`POST ${users}`, { userName: 'other', USERNAME: 'vip-1' })).toBe('denied');
+    expect(await send(`POST ${users}`, { userName: 'login' })).toBe('denied');
+    expect(await send(`PATCH ${users}/${plain}`, patch('userName', 'vip-1'))).toBe('denied');
+    expect(await send(`PUT ${groups}/${team}`, { displayName: 'vips' })).toBe('denied');
+
+    const policy = rule('identity/scim/v2/*', ALL) + rule('identity/entity/name/soon-vip', 'deny');
+    await server.write(`sys/policies/acl/${name}`, { policy });
+    expect(await send(`GET ${users}/${vip}`)).toBe('denied');
+    expect(await send(`DELETE ${users}/${vip}`)).toBe('denied');
+    expect(await send(`PATCH ${groups}/${team}`, patch('members', [{ value: vip }]))).toBe('denied');
+    expect(await send(`POST ${groups}`, { displayName: 'new', members: [{ value: vip }] })).toBe('denied');
+    expect(await send(`PATCH ${groups}/${team}`, patch('members', [{ value: plain }]))).toBe('authorized');
+    expect(await send(`PATCH ${groups}/${team}`, { Operations: [{ op: 'nonsense' }] })).toBe('authorized');
+    expect(await send(`DELETE ${users}/${plain}`)).toBe('authorized');
   });
 
   it('lets a backup be restored under another name than the denied one', async () => {

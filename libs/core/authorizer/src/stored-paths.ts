@@ -24,10 +24,10 @@ export async function lookUpStoredPaths(
 ): Promise<readonly OtherPath[]> {
   const { path, mount, captures } = route;
   if (!path?.storedPaths) return [];
-  const lookup: CorePathLookup = { request: { namespace, operation }, view: mount.context.view, transaction };
+  const lookup: CorePathLookup = { request: { namespace, operation, data }, view: mount.context.view, transaction };
   try {
     const fields = coerceFields(path.fields, captures, data, true, isLegacy).values;
-    return await path.storedPaths(fields, lookup);
+    return await path.storedPaths(fields, lookup, mount.engine);
   } catch (error) {
     // The pipeline or the handler rejects the same invalid input, and only a caller who is authorized learns of it.
     if (error instanceof RequestError && error.code === 'bad-request') return [];

@@ -10,7 +10,7 @@ export function servedPaths<S>(
   paths: readonly PathDeclaration<S>[],
   service: () => S,
 ): readonly PathDeclaration<unknown>[] {
-  return paths.map(({ operations, exists, target, dependsOn, review, previewToken, ...rest }) => ({
+  return paths.map(({ operations, exists, target, dependsOn, review, previewToken, storedPaths, ...rest }) => ({
     ...rest,
     operations: Object.fromEntries(
       Object.entries(operations).map(([name, operation]) => [name, served(operation, service)]),
@@ -20,6 +20,7 @@ export function servedPaths<S>(
     ...(dependsOn && { dependsOn: (_, fields, context) => dependsOn(service(), fields, context) }),
     ...(review && { review: (_, fields, context) => review(service(), fields, context) }),
     ...(previewToken && { previewToken: (_, fields, context) => previewToken(service(), fields, context) }),
+    ...(storedPaths && { storedPaths: (fields, lookup) => storedPaths(fields, lookup, service()) }),
   }));
 }
 

@@ -7,6 +7,7 @@ import { ofNamespace, transactionOf } from './identity-paths.ts';
 import type { IdentityPathDeps } from './identity-paths.ts';
 import type { ParsedReader } from './reader.ts';
 import type { IdentityService } from './identity-service.ts';
+import { asOperation, pathsOfEntities, pathsOfGroups } from './stored-paths.ts';
 
 interface Named {
   readonly id: string;
@@ -102,6 +103,7 @@ export function accessPaths({ service }: IdentityPathDeps): readonly PathDeclara
         synopsis: "Reads an entity's groups and effective policies with their sources, and its MFA enrollment.",
         description: 'Tokens also have the policies that their auth method gave them. Those are not listed.',
       },
+      storedPaths: async ({ id }, lookup) => asOperation('read', await pathsOfEntities([id], lookup)),
       read: {
         summary: 'Read the effective access of an entity',
         response: entityAccessResponse,
@@ -118,6 +120,7 @@ export function accessPaths({ service }: IdentityPathDeps): readonly PathDeclara
     definePath('group/id/:id/access', {
       fields: { id: field.name('ID of the group.') },
       help: { synopsis: "Reads a group's parent groups and the policies that its members get, with their sources." },
+      storedPaths: async ({ id }, lookup) => asOperation('read', await pathsOfGroups([id], lookup)),
       read: {
         summary: 'Read the effective access of a group',
         response: groupAccessResponse,

@@ -2,6 +2,7 @@
 import { mapInSlices } from '@coffer/kernel';
 import type { OtherPath, PathLookup } from '@coffer/sdk';
 import { entityById } from './entities.ts';
+import { groupById } from './group/groups.ts';
 import { ofNamespace, transactionOf } from './identity-paths.ts';
 
 /**
@@ -33,6 +34,18 @@ export const asUpdateOfOwner = (paths: readonly OtherPath[]): readonly OtherPath
 export async function pathsOfEntities(ids: readonly string[], lookup: PathLookup): Promise<readonly OtherPath[]> {
   const entities = await mapInSlices([...new Set(ids)], async (id) => entityById(transactionOf(lookup), id));
   return entities.flatMap((entity) => pathsOf('entity', ofNamespace(entity, lookup)));
+}
+
+export async function pathsOfGroups(ids: readonly string[], lookup: PathLookup): Promise<readonly OtherPath[]> {
+  const groups = await mapInSlices([...new Set(ids)], async (id) => groupById(transactionOf(lookup), id));
+  return groups.flatMap((group) => pathsOf('group', ofNamespace(group, lookup)));
+}
+
+/** Returns the members that join or leave. That changes their access, so it counts as updating them. */
+export function changedMembers(before: Iterable<string>, after: Iterable<string>): readonly string[] {
+  const former = new Set(before);
+  const present = new Set(after);
+  return [...former, ...present].filter((id) => id !== '' && former.has(id) !== present.has(id));
 }
 
 /** For a write that names an alias in its body: the paths that have the alias's ID in their URL. */

@@ -301,10 +301,14 @@ export class MfaService implements SecondFactor, StepUpMfa {
     return { key, entity };
   }
 
+  /** Returns undefined for an entity that does not exist, or is in another namespace. */
+  async findEntity(entityId: string, namespaceId: string): Promise<EntityView | undefined> {
+    return namespaceIdOf(entityId) === namespaceId ? this.#deps.identity().entity(entityId) : undefined;
+  }
+
   /** @throws RequestError `bad-request` for one that is not there, or in another namespace */
   async #entity(entityId: string, namespaceId: string): Promise<EntityView> {
-    const isOfNamespace = namespaceIdOf(entityId) === namespaceId;
-    const entity = isOfNamespace ? await this.#deps.identity().entity(entityId) : undefined;
+    const entity = await this.findEntity(entityId, namespaceId);
     if (!entity) throw badRequest('invalid entity ID');
     return entity;
   }

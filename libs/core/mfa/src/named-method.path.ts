@@ -2,6 +2,7 @@ import { coreContext, permits } from '@coffer/core-authorizer';
 import { RequestError, badRequest, definePath, field, legacy200, listResponse, returns } from '@coffer/sdk';
 import type { FieldValues, Fields, Operation, PathDeclaration, RequestContext } from '@coffer/sdk';
 import { OTPAUTH_TYPE } from '@coffer/totp';
+import { pathsOfEntity } from './admin-paths.ts';
 import { configOf, described, pathsOfMethod, putMethod, removeMethod, requireType } from './methods.ts';
 import type { MfaService } from './mfa-service.ts';
 import { authorizeDestroy } from './own-factor.ts';
@@ -189,6 +190,7 @@ export const namedMethodPaths: readonly PathDeclaration<MfaService>[] = [
   definePath('mfa/method/totp/:name/admin-generate', {
     fields: { name: nameField, entity_id: entityField },
     help: { synopsis: 'Generates a TOTP secret for an entity, unless it has one.' },
+    storedPaths: pathsOfEntity,
     secretAnswer: true,
     effect: 'ordinary',
     rootNamespaceOnly: false,
@@ -203,6 +205,7 @@ export const namedMethodPaths: readonly PathDeclaration<MfaService>[] = [
   definePath('mfa/method/totp/:name/admin-destroy', {
     fields: { name: nameField, entity_id: entityField },
     help: { synopsis: 'Deletes the TOTP secret of an entity, so that it can enroll again.' },
+    storedPaths: pathsOfEntity,
     rootNamespaceOnly: false,
     sinceFormat: 5,
     update: {

@@ -1,6 +1,7 @@
 import { coreContext } from '@coffer/core-authorizer';
 import { RequestError, badRequest, definePath, field, legacy200, returns } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, ResponseOf } from '@coffer/sdk';
+import { pathsOfAction } from './admin-paths.ts';
 import { keyForUser } from './enrolment.ts';
 import type { MfaService } from './mfa-service.ts';
 import { authorizeDestroy, authorizeEnrollment } from './own-factor.ts';
@@ -62,6 +63,7 @@ export const totpKeyPaths: readonly PathDeclaration<MfaService>[] = [
   definePath('mfa/method/totp/admin-generate', {
     fields: { method_id: methodField, entity_id: entityField },
     help: { synopsis: 'Generates a TOTP secret for an entity, unless it has one.' },
+    storedPaths: pathsOfAction('admin-generate'),
     secretAnswer: true,
     effect: 'ordinary',
     update: {
@@ -74,6 +76,7 @@ export const totpKeyPaths: readonly PathDeclaration<MfaService>[] = [
   definePath('mfa/method/totp/admin-destroy', {
     fields: { method_id: methodField, entity_id: entityField },
     help: { synopsis: 'Deletes the TOTP secret of an entity, so that it can enroll again.' },
+    storedPaths: pathsOfAction('admin-destroy'),
     update: {
       summary: 'Delete the TOTP secret of an entity',
       response: returns.empty,

@@ -2,7 +2,7 @@ import { prefixOf } from '@coffer/core-router';
 import type { MountEntry, Mounts } from '@coffer/core-api';
 import { asFolder } from '@coffer/kernel';
 import { ROOT_NAMESPACE, badRequest, definePath, field } from '@coffer/sdk';
-import type { NamespaceRef, OtherPath, RequestContext, ResponseOf } from '@coffer/sdk';
+import type { NamespaceRef, OtherPath, PathLookup, RequestContext, ResponseOf } from '@coffer/sdk';
 import { DATABASE_KIND, catalogView, readEntry } from './catalog.ts';
 import { kindOf, pluginFields } from './plugin-catalog.path.ts';
 import type { PluginService } from './plugin-service.ts';
@@ -12,10 +12,10 @@ import { reloadResponse } from './responses.ts';
 const ANY_TYPE = 'unknown';
 
 /** Returns the paths that have a plugin's name in their URL. A reload by name alone covers plugins of every type. */
-function namedReloadPaths(plugin: string): readonly OtherPath[] {
+function namedReloadPaths(type: string, plugin: string): readonly OtherPath[] {
   if (plugin === '') return [];
-  const types = ['secret', 'auth', DATABASE_KIND, ANY_TYPE];
-  return types.map((type) => ({ path: `plugins/reload/${type}/${plugin}`, onlyParameters: ['scope'] }));
+  const types = type === ANY_TYPE ? ['secret', 'auth', DATABASE_KIND, ANY_TYPE] : [type, ANY_TYPE];
+  return types.map((each) => ({ path: `plugins/reload/${each}/${plugin}`, onlyParameters: ['scope'] }));
 }
 
 /** Mounts of the namespace that come from plugins: all others are the core's own. */
@@ -41,6 +41,17 @@ function mountAt(all: readonly MountEntry[], path: string): MountEntry {
   const entry = all.find((each) => prefixOf(each) === plain);
   if (!entry) throw badRequest(`mounts: no reloadable mount at "${plain}"`);
   return entry;
+}
+
+/** Returns the paths that reload the plugins of these mounts. */
+function reloadPathsOfMounts(
+  { deps }: PluginService,
+  paths: readonly string[],
+  { request }: PathLookup,
+): readonly OtherPath[] {
+  const prefixes = new Set(paths.map(asFolder));
+  const entries = reloadable(deps.mounts(), request.namespace).filter((entry) => prefixes.has(prefixOf(entry)));
+  return entries.flatMap(({ table, type }) => namedReloadPaths(table, type));
 }
 
 async function reloadMounts(
@@ -107,7 +118,8 @@ const backendPath = definePath('plugins/reload/backend', {
     scope: scopeField,
   },
   help: { synopsis: 'Reloads mounts. Their stored data is kept.', description },
-  storedPaths: ({ plugin }) => Promise.resolve(namedReloadPaths(plugin)),
+  storedPaths: ({ plugin, mounts }, lookup, service: PluginService) =>
+    Promise.resolve([...namedReloadPaths(ANY_TYPE, plugin), ...reloadPathsOfMounts(service, mounts, lookup)]),
   effect: 'ordinary',
   rootNamespaceOnly: false,
   update: {
@@ -133,6 +145,7 @@ const pluginPath = definePath('plugins/reload/:type/:name', {
     scope: scopeField,
   },
   help: { synopsis: 'Reloads the mounts of one plugin.', description },
+  otherPaths: ({ captures: { type = '', name = '' } }) => namedReloadPaths(type, name),
   effect: 'ordinary',
   rootNamespaceOnly: false,
   update: {

@@ -129,6 +129,10 @@ const ISSUER_ACTIONS = [
   '/sign-revocation-list',
 ];
 
+const MFA_ADMINISTRATION = ['admin-generate', 'admin-destroy'].map(
+  (action) => [`identity/mfa/method/totp/${action}`, `sys/mfa/method/totp/+/${action}`] as const,
+);
+
 const CORE_PAIRS: readonly PathPair[] = [
   ...same('sys/policy/PATH', 'sys/policies/acl/PATH'),
   ...same('sys/auth/NAME/tune', 'sys/mounts/auth/NAME/tune'),
@@ -152,8 +156,15 @@ const CORE_PAIRS: readonly PathPair[] = [
     'identity/entity/merge',
     'identity/entity/batch-delete',
     'identity/agent-registry/register',
+    'identity/group',
+    'identity/group/id/+',
+    'identity/group/name/+',
+    'identity/scim/v2/Users/+',
+    'identity/scim/v2/Groups/+',
+    ...MFA_ADMINISTRATION.flat(),
   ),
-  ...identityPairs('group'),
+  ...identityPairs('group', 'identity/scim/v2/Groups/+'),
+  ...MFA_ADMINISTRATION.flatMap(([byId, byName]) => obeying([byId], [byName.replace('+', 'NAME')], ['update'])),
   ...aliasPairs('entity', 'entity-alias', 'alias'),
   ...aliasPairs('group', 'group-alias'),
   ...byNameAndId('identity/agent-registry/registration/display-name', 'identity/agent-registry/registration/id'),

@@ -17,11 +17,12 @@ import { searchableGroups } from '../searchable.ts';
 import { describeGroup } from './describe-group.ts';
 import { refuseOwned, scimClientField } from '../scim/records.ts';
 import { deleteGroup, groupById, groupByName, groupRegister, groupsById } from './groups.ts';
+import { memberIds, subgroupIds } from './members.ts';
 import type { StoredGroup } from './records.ts';
 import { saveGroup } from './save-group.ts';
 import type { GroupChange } from './save-group.ts';
 import { groupResponse, groupsResponse, savedGroupResponse } from '../responses.ts';
-import { pathsOf } from '../stored-paths.ts';
+import { asUpdateOfOwner, changedMembers, pathsOf, pathsOfEntities, pathsOfGroups } from '../stored-paths.ts';
 import { parametersOfTerraform } from '../terraform-parameters.ts';
 
 /** A group of a child namespace gets a member from elsewhere. IDs come as a list, or separated by commas. */
@@ -66,13 +67,20 @@ const byId = async (id: string, context: PathLookup) =>
 const byName = (name: string, context: PathLookup) =>
   groupByName(transactionOf(context), context.request.namespace.id, name);
 
-/** The paths of the group with this ID, or else with this name. */
+/** The paths of the group with this ID, or else with this name, and of the members that it gains or loses. */
 async function groupPathsOf(
-  { id, name }: { readonly id?: string | undefined; readonly name?: string | undefined },
+  sent: GroupChange & { readonly id?: string | undefined },
   lookup: PathLookup,
 ): Promise<readonly OtherPath[]> {
-  if (id) return pathsOf('group', await byId(id, lookup), name);
-  return name ? pathsOf('group', await byName(name, lookup), name) : [];
+  const { id, name = '', member_entity_ids: entityIds, member_group_ids: groupIds } = sent;
+  const tx = transactionOf(lookup);
+  const group = await (id ? byId(id, lookup) : byName(name, lookup));
+  // Logins decide on the members of an external group, whatever a write says.
+  if (group?.type === 'external') return pathsOf('group', group, name);
+  const entities = entityIds ? changedMembers(group ? await memberIds(tx, group.id) : [], entityIds) : [];
+  const subgroups = groupIds ? changedMembers(group ? await subgroupIds(tx, group.id) : [], groupIds) : [];
+  const ofMembers = [...(await pathsOfEntities(entities, lookup)), ...(await pathsOfGroups(subgroups, lookup))];
+  return [...pathsOf('group', group, name), ...asUpdateOfOwner(ofMembers)];
 }
 
 /** New members get the policies that the group has, unless the request replaces them. */
@@ -219,7 +227,7 @@ export function groupPaths(deps: IdentityPathDeps): readonly PathDeclaration<nul
     definePath('group/name/:name+', {
       fields: { ...fields, name: field.name('Name of the group.', { spelling: 'folded', asWritten: true }) },
       help: { synopsis: 'Reads, creates, updates or deletes a group by its name.' },
-      storedPaths: ({ name }, lookup) => groupPathsOf({ name }, lookup),
+      storedPaths: (sent, lookup) => groupPathsOf({ ...sent, id: undefined }, lookup),
       dependsOn: (_: null, sent, context) => dependsOn(null, { ...sent, id: undefined }, context),
       read: {
         summary: 'Read a group',

@@ -1,5 +1,5 @@
 import { badRequest, definePath, field, returns } from '@coffer/sdk';
-import type { OtherPath, PathDeclaration, PathLookup } from '@coffer/sdk';
+import type { PathDeclaration } from '@coffer/sdk';
 import { entityById, putGroupIds } from '../entities.ts';
 import { ofNamespace, transactionOf } from '../identity-paths.ts';
 import type { IdentityPathDeps } from '../identity-paths.ts';
@@ -10,7 +10,7 @@ import { dropMember, memberIds, subgroupIds } from './members.ts';
 import type { Registered } from '../register.ts';
 import type { Searchable } from '../search.ts';
 import { entitiesResponse, groupsResponse } from '../responses.ts';
-import { asOperation, pathsOf } from '../stored-paths.ts';
+import { asOperation, pathsOfEntities, pathsOfGroups } from '../stored-paths.ts';
 
 const fields = { ...searchFields, id: field.name('ID of the group.') };
 
@@ -29,17 +29,14 @@ function qualified<T extends Registered, I>(
   return { ...source, byId };
 }
 
-async function pathsOfGroup(id: string, lookup: PathLookup): Promise<readonly OtherPath[]> {
-  return pathsOf('group', ofNamespace(await groupById(transactionOf(lookup), id), lookup));
-}
-
 /** Only for a disabled entity: it overrides identity providers, and leaving a group can lift a restriction. */
 const memberPath: PathDeclaration<null> = definePath('group/id/:id/members/:entity_id', {
   fields: { id: fields.id, entity_id: field.name('ID of the entity.') },
   help: { synopsis: 'Removes a disabled entity from a group of any type, and keeps the other members.' },
   // A policy that protects one group could not name this path.
   otherPaths: ({ captures: { id = '' } }) => [{ path: `group/id/${id}`, operation: 'update', obeys: 'restrictions' }],
-  storedPaths: async ({ id }, lookup) => asOperation('update', await pathsOfGroup(id, lookup)),
+  storedPaths: async ({ id, entity_id: entityId }, lookup) =>
+    asOperation('update', [...(await pathsOfGroups([id], lookup)), ...(await pathsOfEntities([entityId], lookup))]),
   sudo: true,
   effect: 'revocation',
   sinceFormat: 7,
@@ -65,7 +62,7 @@ export function memberPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
     definePath('group/id/:id/members', {
       fields,
       help: { synopsis: 'Lists or searches the entities that are direct members of a group.' },
-      storedPaths: async ({ id }, lookup) => asOperation('read', await pathsOfGroup(id, lookup)),
+      storedPaths: async ({ id }, lookup) => asOperation('read', await pathsOfGroups([id], lookup)),
       list: {
         summary: 'List member entities',
         response: entitiesResponse,
@@ -82,7 +79,7 @@ export function memberPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
     definePath('group/id/:id/subgroups', {
       fields,
       help: { synopsis: 'Lists or searches the groups that are direct members of a group.' },
-      storedPaths: async ({ id }, lookup) => asOperation('read', await pathsOfGroup(id, lookup)),
+      storedPaths: async ({ id }, lookup) => asOperation('read', await pathsOfGroups([id], lookup)),
       list: {
         summary: 'List subgroups',
         response: groupsResponse,

@@ -33,6 +33,7 @@ export function resourcePaths<T extends Searchable, V, const F extends Fields>(
       ...traits,
       fields: { ...ownFields, ...searchFields, ...selectionFields },
       help: { synopsis: `Lists or creates SCIM 2.0 ${place}.` },
+      storedPaths: (sent, lookup) => resources.storedPaths(own(sent), {}, lookup),
       read: {
         summary: 'List matching resources',
         handler: (_: null, sent, context) => answerScim(() => resources.list(sent, context)),
@@ -54,6 +55,8 @@ export function resourcePaths<T extends Searchable, V, const F extends Fields>(
         }),
       },
       help: { synopsis: `Reads, replaces, patches or deletes one of a SCIM client's ${place.toLowerCase()}.` },
+      storedPaths: (sent, lookup) =>
+        resources.storedPaths(own(sent), { id: sent.id, operations: sent.Operations }, lookup),
       read: {
         summary: 'Read a resource',
         handler: (_: null, sent, context) => answerScim(() => resources.read(sent.id, sent, context)),

@@ -1,9 +1,11 @@
+import { namespaceIdOf } from '@coffer/core-records';
 import { mapInSlices } from '@coffer/kernel';
-import type { Fields, FieldValues, RequestContext, Response } from '@coffer/sdk';
+import type { Fields, FieldValues, OtherPath, PathLookup, RequestContext, Response } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import { transactionOf } from '../identity-paths.ts';
 import type { IdentityPathDeps } from '../identity-paths.ts';
 import type { IndexReader } from '../reader.ts';
+import { asOperation } from '../stored-paths.ts';
 import { wantedBy } from './attributes.ts';
 import type { Resource, Selection, Wanted } from './attributes.ts';
 import { directoryOf, locationOf } from './directory.ts';
@@ -33,6 +35,17 @@ export interface ResourceKind<T extends Searchable, V, F extends Fields> extends
     before: T | undefined,
     context: RequestContext,
   ) => Promise<T>;
+  /**
+   * Returns the identity paths that a request reaches.
+   *
+   * @param values what it writes; undefined for a read or a deletion
+   */
+  readonly pathsOf: (
+    deps: IdentityPathDeps,
+    before: T | undefined,
+    values: V | undefined,
+    lookup: PathLookup,
+  ) => Promise<readonly OtherPath[]>;
   readonly remove: (deps: IdentityPathDeps, tx: Transaction, one: T) => Promise<void>;
   readonly describe: (
     deps: IdentityPathDeps,
@@ -80,9 +93,29 @@ export class Resources<T extends Searchable, V, F extends Fields> {
   }
 
   patch(id: string, operations: readonly unknown[], context: RequestContext): Promise<Response> {
-    return this.#change(id, context, (before) =>
-      patchesOf(this.#kind.schema, operations).reduce<V>(this.#kind.patched, before),
-    );
+    return this.#change(id, context, (before) => this.#patched(operations, before));
+  }
+
+  /** See `PathSpec.storedPaths`. It throws no `ScimFault`: the handler reports invalid input. */
+  async storedPaths(
+    sent: FieldValues<F>,
+    { id, operations = [] }: { readonly id?: string; readonly operations?: readonly unknown[] },
+    lookup: PathLookup,
+  ): Promise<readonly OtherPath[]> {
+    const { operation } = lookup.request;
+    const one = id === undefined ? undefined : await this.#kind.byId(transactionOf(lookup), id);
+    const isOwnedHere = one?.scim && namespaceIdOf(one.id) === lookup.request.namespace.id;
+    if (id !== undefined && !isOwnedHere) return [];
+    if (operation === 'read' || operation === 'delete')
+      return asOperation(operation, await this.#kind.pathsOf(this.#deps, one, undefined, lookup));
+    const before = one?.scim && (await this.#kind.valuesOf(transactionOf(lookup), one.scim.clientId, one));
+    let values: V | undefined;
+    try {
+      values = before && operation === 'patch' ? this.#patched(operations, before) : this.#sent(sent, before, lookup);
+    } catch (error) {
+      if (!(error instanceof ScimFault)) throw error;
+    }
+    return asOperation('update', await this.#kind.pathsOf(this.#deps, one, values, lookup));
   }
 
   async remove(id: string, context: RequestContext): Promise<Response> {
@@ -92,7 +125,11 @@ export class Resources<T extends Searchable, V, F extends Fields> {
     return noContent;
   }
 
-  #sent(sent: FieldValues<F>, before: V | undefined, { request }: RequestContext): V {
+  #patched(operations: readonly unknown[], before: V): V {
+    return patchesOf(this.#kind.schema, operations).reduce<V>(this.#kind.patched, before);
+  }
+
+  #sent(sent: FieldValues<F>, before: V | undefined, { request }: PathLookup): V {
     const { schema, fields, patched } = this.#kind;
     return respelledIn(schema, Object.keys(fields), request.data).reduce<V>(patched, this.#kind.sent(sent, before));
   }

@@ -10,6 +10,7 @@ import { discoveryPaths } from './discovery.path.ts';
 import { describeDirectoryGroup, patchedGroup, saveDirectoryGroup, valuesOf as valuesOfGroup } from './groups.ts';
 import type { GroupValues } from './groups.ts';
 import { textsIn } from './patches.ts';
+import { pathsOfGroup, pathsOfUser } from './reached-paths.ts';
 import { scimGroups, scimUsers } from './records.ts';
 import { resourcePaths } from './resource-paths.ts';
 import type { ResourceKind } from './resources.ts';
@@ -40,6 +41,7 @@ const users: ResourceKind<StoredEntity, UserValues, typeof userFields> = {
   valuesOf: (_, __, entity) => valuesOfUser(entity),
   patched: patchedUser,
   save: saveUser,
+  pathsOf: pathsOfUser,
   remove: deleteUser,
   describe: describeUser,
 };
@@ -65,6 +67,7 @@ const groups: ResourceKind<StoredGroup, GroupValues, typeof groupFields> = {
   valuesOf: valuesOfGroup,
   patched: patchedGroup,
   save: saveDirectoryGroup,
+  pathsOf: pathsOfGroup,
   remove: (_, tx, group) => deleteGroup(tx, group),
   describe: describeDirectoryGroup,
 };

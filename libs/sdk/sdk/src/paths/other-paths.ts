@@ -37,7 +37,7 @@ export type OtherPaths = (request: RoutedRequest) => readonly OtherPath[];
 
 /** What a route may use to find the stored names of an object. A `RequestContext` is one. */
 export interface PathLookup {
-  readonly request: Pick<Request, 'namespace' | 'operation'>;
+  readonly request: Pick<Request, 'namespace' | 'operation' | 'data'>;
   readonly view: ReadableView;
 }
 

@@ -254,7 +254,7 @@ export interface PathSpec<E, F extends Fields> extends OperationTable<E, F>, Pat
    */
   readonly otherPaths?: OtherPaths;
   /** As `otherPaths`, where only storage knows them: an object's ID and its name. It runs before authorization. */
-  readonly storedPaths?: (fields: FieldValues<F>, lookup: PathLookup) => Promise<readonly OtherPath[]>;
+  readonly storedPaths?: (fields: FieldValues<F>, lookup: PathLookup, engine: E) => Promise<readonly OtherPath[]>;
 }
 
 /**
@@ -276,5 +276,5 @@ export interface PathDeclaration<E = never> extends PathTraits {
   readonly preview?: Previewer<FieldValues<Fields>>;
   readonly actsAs?: (fields: FieldValues<Fields>, operation: Operation) => readonly OrdinaryAccess[];
   readonly otherPaths?: OtherPaths;
-  readonly storedPaths?: (fields: FieldValues<Fields>, lookup: PathLookup) => Promise<readonly OtherPath[]>;
+  readonly storedPaths?: (fields: FieldValues<Fields>, lookup: PathLookup, engine: E) => Promise<readonly OtherPath[]>;
 }
