@@ -177,6 +177,21 @@ describe('the pages of engines', () => {
     assert.equal((await ask('GET', 'pki/certs/revoked?list=true')).keys.length, 1);
   });
 
+  it('pki: marks an intermediate CA, and names what its revocation stops', async () => {
+    await ask('POST', 'sys/mounts/int', { type: 'pki' });
+    const { csr } = await ask('POST', 'int/intermediate/generate/internal', { common_name: 'Issuing', key_type: 'ec' });
+    const { certificate } = await ask('POST', 'pki/root/sign-intermediate', { csr, common_name: 'Issuing', ttl: '9h' });
+    await ask('POST', 'int/intermediate/set-signed', { certificate });
+    await open('pki/');
+    await page.getByRole('rowheader', { name: 'Issuing CA' }).waitFor();
+    await page.getByRole('button', { name: /^Revoke Issuing/ }).click();
+    await page.getByText('Revoke the CA Issuing?').waitFor();
+    await page.getByText(/stops issuers from issuing \(1\): int\/issuer\//).waitFor();
+    await confirm('Revoke');
+    await said(/Revoked the certificate of Issuing/);
+    await ask('DELETE', 'sys/mounts/int');
+  });
+
   describe('database', () => {
     let postgresql;
     const letsIn = async (user, password) => {

@@ -183,6 +183,23 @@ describe(`operator upgrade check on ${latestRelease.version}`, () => {
     assert.equal((await check()).code, 0);
   });
 
+  it('fails for a default issuer that its root has revoked, until it is replaced', async () => {
+    const subject = { common_name: 'int', key_type: 'ec' };
+    await must(server, 'POST', 'sys/mounts/int', { type: 'pki' });
+    const { csr } = (await must(server, 'POST', 'int/intermediate/generate/internal', subject)).data;
+    const signed = (await must(server, 'POST', 'pki/root/sign-intermediate', { csr, common_name: 'int' })).data;
+    const { data } = await must(server, 'POST', 'int/intermediate/set-signed', { certificate: signed.certificate });
+    assert.equal((await check()).code, 0);
+    await must(server, 'POST', 'pki/revoke', { serial_number: signed.serial_number });
+    assert.partialDeepStrictEqual(await check(), {
+      code: 2,
+      urgent: [`issuer-revoked int/issuer/${data.imported_issuers[0]}`],
+    });
+    await must(server, 'POST', 'int/root/generate/internal', { ...subject, issuer_name: 'next' });
+    await must(server, 'POST', 'int/config/issuers', { default: 'next' });
+    assert.equal((await check()).code, 0);
+  });
+
   it('names duplicate entities in a namespace, and fails while only one of them is disabled', async () => {
     await must(server, 'POST', 'sys/namespaces/team');
     await enableMounts(server, 'team/');

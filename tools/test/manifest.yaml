@@ -424,6 +424,7 @@ tasks:
   in-process/conditions/crls: { tier: rotating, seconds: 10, cores: 0.5 }
   in-process/conditions/database: { tier: rotating, seconds: 45, cores: 0.5, needs: [postgresql] }
   in-process/conditions/full-disk: { tier: rotating, seconds: 35, cores: 0.5, needs: [root] }
+  in-process/conditions/revoked-issuer: { tier: rotating, seconds: 15, cores: 0.5, needs: [openssl] }
   in-process/conditions/identity: { tier: rotating, seconds: 15, cores: 0.5 }
   in-process/conditions/integrity: { tier: rotating, seconds: 55, cores: 0.5 }
   in-process/conditions/exits: { tier: rotating, seconds: 75, cores: 0.5, needs: [netns] }

@@ -185,6 +185,7 @@ async function writeAt(context: CommandContext, method: 'PUT' | 'PATCH'): Promis
   const policy = pairs.length === 0 && !flags.bool('force') ? await pipedPolicy(path, context) : undefined;
   if (pairs.length === 0 && !flags.bool('force') && !policy) throw new UsageError('Must supply data or use -force');
   const body = policy ?? (pairs.length === 0 ? null : parseKeyValues(pairs, context));
+  if (method === 'PUT' && flags.bool('dry-run')) return dryRun(context, { method, path, body: body ?? {} });
   const written = await writing(context, `Error writing data to ${path}`, client.send({ method, path, body }));
   const answer = await withSecondFactor(context, written);
   // A script that wants the token must not take anything else for it.
@@ -203,7 +204,7 @@ const write: Command = {
   help: 'Writes data to the server at the given path. Data is given as key=value, key=@file, key=- or JSON by @file or -.\n\n    $ vault write auth/userpass/users/ann password=secret',
   http: true,
   output: 'field',
-  flags: [force],
+  flags: [force, dryRunFlag],
   completes: ['api-path'],
   arguments: { min: 1, max: many, text: '1' },
   run: (context) => writeAt(context, 'PUT'),
@@ -214,6 +215,7 @@ const patch: Command = {
   name: 'patch',
   synopsis: 'Patch data, configuration, and secrets',
   help: 'Merges data into the existing data at the given path.\n\n    $ vault patch pki/roles/example allow_localhost=false',
+  flags: [force],
   run: (context) => writeAt(context, 'PATCH'),
 };
 

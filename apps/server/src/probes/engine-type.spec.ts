@@ -241,6 +241,7 @@ const upgradeOnce = (): Promise<void> => (upgrading ??= upgrade());
 // `warningsKeepStatus` takes two types: warnings.spec.ts probes it.
 // `syncSource` takes a destination: the specs in ../sync probe it.
 // `expiringIssuers` takes a CA: production-checks.spec.ts probes it.
+// So does `revokedIssuers`: e2e/conditions/revoked-issuer.test.mjs.
 // `overdueCrls` takes a CA: e2e/conditions/crls.test.mjs probes it.
 // `retainedRoles` takes a cloud: e2e/vault/gcp-engine.test.mjs probes it.
 const TYPE_PROBES: Readonly<
@@ -251,6 +252,7 @@ const TYPE_PROBES: Readonly<
       | 'clientNameKey'
       | 'loginRole'
       | 'expiringIssuers'
+      | 'revokedIssuers'
       | 'overdueCrls'
       | 'retainedRoles'
       | 'keyPrefixes'

@@ -17,6 +17,7 @@ export interface CertificateFacts {
   readonly issuer: string;
   readonly fromMs: number;
   readonly toMs: number;
+  readonly isCa: boolean;
 }
 
 const COMMON_NAME = '2.5.4.3';
@@ -44,6 +45,11 @@ function alternativeNames(certificate: TBSCertificate): readonly string[] {
   ];
 }
 
+function basicConstraintsOf(certificate: TBSCertificate): BasicConstraints | undefined {
+  const value = extensionOf(certificate, id_ce_basicConstraints);
+  return value && AsnConvert.parse(value, BasicConstraints);
+}
+
 /** @throws Error for what is no certificate */
 export function factsOf(pem: string): CertificateFacts {
   const certificate = parse(pem);
@@ -53,6 +59,7 @@ export function factsOf(pem: string): CertificateFacts {
     issuer: commonName(issuer),
     fromMs: validity.notBefore.getTime().getTime(),
     toMs: validity.notAfter.getTime().getTime(),
+    isCa: basicConstraintsOf(certificate)?.cA ?? false,
   };
 }
 
@@ -95,9 +102,8 @@ function nameConstraintsOf(value: ArrayBuffer): Omit<Constraints, 'pathLength'> 
 export function constraintsOf(pem: string): Constraints {
   const certificate = parse(pem);
   const names = extensionOf(certificate, id_ce_nameConstraints);
-  const basic = extensionOf(certificate, id_ce_basicConstraints);
   return {
     ...(names ? nameConstraintsOf(names) : { names: {}, hasOthers: false }),
-    pathLength: (basic && AsnConvert.parse(basic, BasicConstraints).pathLenConstraint) ?? -1,
+    pathLength: basicConstraintsOf(certificate)?.pathLenConstraint ?? -1,
   };
 }

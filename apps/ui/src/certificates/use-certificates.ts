@@ -14,6 +14,7 @@ export interface Certificate {
   readonly issuer: string;
   readonly fromMs: number;
   readonly toMs: number;
+  readonly isCa: boolean;
 }
 
 /** What a list says of a certificate. */
@@ -31,6 +32,7 @@ const certificateOf = (mount: string, serial: string, told: Overview): Certifica
   issuer: /(?:^|,)CN=([^,]*)/.exec(told.issuer)?.[1] ?? told.issuer,
   fromMs: Date.parse(told.not_before),
   toMs: Date.parse(told.not_after),
+  isCa: told.is_ca,
 });
 
 /** The last part of a lifetime, in which a certificate should have been renewed. */

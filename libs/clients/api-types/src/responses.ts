@@ -969,6 +969,7 @@ type PkiListCertsDetailedResult = Envelope & {
           readonly not_before: string;
           readonly not_after: string;
           readonly dns_names: readonly string[] | null;
+          readonly is_ca: boolean;
         }
       >
     >;
@@ -2732,7 +2733,15 @@ type SysWriteControlGroupReviewResult = Envelope & {
     readonly can_read_values: boolean;
     readonly dependents?: readonly {
       readonly type:
-        'synced-copy' | 'lease' | 'pending-request' | 'role' | 'alias' | 'mount' | 'policy' | 'policy-holder';
+        | 'synced-copy'
+        | 'lease'
+        | 'pending-request'
+        | 'role'
+        | 'issuer'
+        | 'alias'
+        | 'mount'
+        | 'policy'
+        | 'policy-holder';
       readonly effect: 'deleted' | 'replaced' | 'moved' | 'left' | 'broken';
       readonly count: number;
       readonly names: readonly string[];
@@ -2748,7 +2757,15 @@ type SysWriteDependentsResult = Envelope & {
   readonly data: {
     readonly dependents: readonly {
       readonly type:
-        'synced-copy' | 'lease' | 'pending-request' | 'role' | 'alias' | 'mount' | 'policy' | 'policy-holder';
+        | 'synced-copy'
+        | 'lease'
+        | 'pending-request'
+        | 'role'
+        | 'issuer'
+        | 'alias'
+        | 'mount'
+        | 'policy'
+        | 'policy-holder';
       readonly effect: 'deleted' | 'replaced' | 'moved' | 'left' | 'broken';
       readonly count: number;
       readonly names: readonly string[];
@@ -3258,7 +3275,15 @@ type SysWriteSecretsCopyResult = Envelope & {
     }[];
     readonly dependents: readonly {
       readonly type:
-        'synced-copy' | 'lease' | 'pending-request' | 'role' | 'alias' | 'mount' | 'policy' | 'policy-holder';
+        | 'synced-copy'
+        | 'lease'
+        | 'pending-request'
+        | 'role'
+        | 'issuer'
+        | 'alias'
+        | 'mount'
+        | 'policy'
+        | 'policy-holder';
       readonly effect: 'deleted' | 'replaced' | 'moved' | 'left' | 'broken';
       readonly count: number;
       readonly names: readonly string[];

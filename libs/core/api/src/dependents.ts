@@ -40,6 +40,7 @@ const DEPENDENTS = {
     'lease',
     'pending-request',
     'role',
+    'issuer',
     'alias',
     'mount',
     'policy',
@@ -75,6 +76,8 @@ export interface Dependent {
   readonly count?: number;
   /** Why there may be more. */
   readonly unknown?: string | undefined;
+  /** Where it is, if not in the namespace of the target. */
+  readonly namespace?: NamespaceRef;
   /** Whether the route that lists it would show it to the caller. */
   readonly isVisible: boolean;
 }

@@ -20,6 +20,7 @@ import { storagePrefixOf } from './mount-record.ts';
 import { MountService } from './mount-service.ts';
 import { crlOverdue } from './overdue-crl.conditions.ts';
 import { restrictingGroupBeyond } from './restricting-group.ts';
+import { issuerRevoked } from './revoked-issuer.conditions.ts';
 import { claimWellKnown } from './well-known.ts';
 import { mountTainted, mountUnavailable, taskFailing } from './mount-failure.conditions.ts';
 import { importHold, importLeftBehind, rotationPostponed } from './mount-pause.conditions.ts';
@@ -85,6 +86,7 @@ export const mounts = definePart({
     mountUnavailable,
     taskFailing,
     crlOverdue,
+    issuerRevoked,
   ],
   paths: importHoldPaths,
 });

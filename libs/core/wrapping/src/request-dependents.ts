@@ -14,7 +14,8 @@ const OUTDATED: Consequence = {
 function matcherOf(target: RemovalTarget): ((held: HeldRequest) => boolean) | undefined {
   if (target.kind === 'namespace') return () => true;
   if (target.kind === 'mount') return ({ path }) => path.startsWith(prefixOf(target.entry));
-  if (target.kind !== 'objects') return undefined;
+  // Other requests on the path of a revocation are for other certificates.
+  if (target.kind !== 'objects' || target.issuers) return undefined;
   const { mount, secrets = [], values = 'deleted', leases = [] } = target;
   const names = new Set(secrets === 'all' ? [] : secrets);
   const paths = new Set([...names].flatMap((name) => mount.type.secrets?.readPaths(name) ?? []));

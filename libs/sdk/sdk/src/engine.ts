@@ -234,6 +234,11 @@ export interface EngineType<E = unknown> {
   readonly syncSource?: SyncSource;
   /** For `operator check`: the CAs in use that expire before a time. Ignored in an external plugin. */
   expiringIssuers?(view: ReadableView, beforeMs: number): Promise<readonly { path: string; endMs: number }[]>;
+  /**
+   * For the condition `issuer-revoked`: the CAs in use, each with the serial number of the revoked certificate in its
+   * chain. It runs every few seconds. Ignored in an external plugin.
+   */
+  revokedIssuers?(view: ReadableView): Promise<readonly { path: string; serial: string }[]>;
   /** For the condition `crl-overdue`. It runs every few seconds. Ignored in an external plugin. */
   overdueCrls?(engine: E): Promise<readonly OverdueCrl[]>;
   /** Types whose paths depend on a mount's options (KV's versions): the type that serves these. */

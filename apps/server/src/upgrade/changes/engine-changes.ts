@@ -1,6 +1,7 @@
 import type { JsonObject } from '@coffer/sdk';
 import { objectsWhere, textsOf } from './change.ts';
 import type { Change } from './change.ts';
+import { REVOKED_ISSUERS } from './revoked-issuers.ts';
 
 const PKI_ROLES = { mounts: 'engines', type: 'pki', path: 'roles/' } as const;
 const SSH_ROLES = { mounts: 'engines', type: 'ssh', path: 'roles/' } as const;
@@ -72,6 +73,7 @@ export const ENGINE_CHANGES: readonly Change[] = [
     remedy: 'For later dates, use a role without not_after',
     find: objectsWhere(PKI_ROLES, (role) => Boolean(role.not_after)),
   },
+  REVOKED_ISSUERS,
   {
     code: 'acme-default-directory',
     needsAction: true,

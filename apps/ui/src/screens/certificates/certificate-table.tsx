@@ -55,7 +55,7 @@ export function CertificateTable({ certificates }: { readonly certificates: read
             >
               {one.name}
             </button>{' '}
-            {authorities.has(key) && <small>CA</small>}
+            {one.isCa && <small>CA</small>}
           </th>
           <td className="wide">
             <code>{one.serial.slice(0, SERIAL_SHOWN)}…</code>

@@ -2,13 +2,17 @@ import type { ReactElement } from 'react';
 import { useQueryClient } from '@tanstack/react-query';
 import { ask } from '../../api/ask.ts';
 import type { Certificate } from '../../certificates/use-certificates.ts';
+import { Dependents } from '../../parts/dependents.tsx';
 import { Question } from '../../parts/question.tsx';
 import { say } from '../../parts/said.tsx';
 
-type RevokeProps = Pick<Certificate, 'mount' | 'serial' | 'name'> & { readonly close: () => void };
+type RevokeProps = Pick<Certificate, 'mount' | 'serial' | 'name'> & {
+  readonly isCa?: boolean;
+  readonly close: () => void;
+};
 
 /** Asks before a certificate is revoked. */
-export function RevokeCertificate({ mount, serial, name, close }: RevokeProps): ReactElement {
+export function RevokeCertificate({ mount, serial, name, isCa, close }: RevokeProps): ReactElement {
   const queries = useQueryClient();
   const revoke = async (): Promise<void> => {
     const response = await ask('POST {pki}/revoke', { pki: mount, serial_number: serial });
@@ -17,11 +21,24 @@ export function RevokeCertificate({ mount, serial, name, close }: RevokeProps): 
     await queries.invalidateQueries({ queryKey: ['certificates', mount] });
   };
   return (
-    <Question title={`Revoke the certificate of ${name}?`} action="Revoke" takesAway act={revoke} close={close}>
+    <Question
+      title={`Revoke the ${isCa ? 'CA' : 'certificate of'} ${name}?`}
+      action="Revoke"
+      takesAway
+      act={revoke}
+      close={close}
+    >
       <p>
         The certificate is added to the CRL, and OCSP reports it as revoked. Clients that check neither accept it until
         it expires. This cannot be undone.
       </p>
+      {isCa && (
+        <p className="warn">
+          Clients that check will reject every certificate that this CA has signed. Its serial number is{' '}
+          <code>{serial}</code>.
+        </p>
+      )}
+      {isCa !== false && <Dependents path={`${mount}revoke`} data={{ serial_number: serial }} />}
     </Question>
   );
 }

@@ -52,7 +52,10 @@ export class DependentsService implements Dependents {
             isOpen ??= await isNamespaceOpen(this.deps.namespaces, target.namespace);
             const group = groups.get(dependent.consequence) ?? new DependentGroup(dependent.consequence);
             groups.set(dependent.consequence, group);
-            group.add({ ...dependent, isVisible: isOpen && dependent.isVisible });
+            const isListed = dependent.namespace
+              ? await isNamespaceOpen(this.deps.namespaces, dependent.namespace)
+              : isOpen;
+            group.add({ ...dependent, isVisible: isListed && dependent.isVisible });
             if (dependent.unknown) unknown ||= `${MAY_BE_MORE}: ${dependent.unknown}.`;
             found += dependent.count ?? 1;
             await loopShare();

@@ -7,13 +7,14 @@ import { Nonces } from './acme/nonces.ts';
 import { calendarConfigPath, calendarPath } from './inventory/calendar.path.ts';
 import { publishingCounts } from './inventory/certificate-counts.ts';
 import { certPaths } from './inventory/certs.path.ts';
+import { ChainMonitor } from './revocation/chain-monitor.ts';
 import { crlConfigPath, crlPaths } from './revocation/crl.path.ts';
 import { renewingLists, signingLongLists } from './revocation/crl.ts';
 import { estConfigPath } from './est/config.path.ts';
 import { estPaths } from './est/est.path.ts';
 import { expiringPath } from './inventory/expiring.path.ts';
 import { importPath, tidiedCertificatePath } from './issuers/import.path.ts';
-import { expiringIssuers } from './issuers/expiring-issuers.ts';
+import { expiringIssuers, revokedIssuers } from './issuers/used-issuers.ts';
 import { importIssuerPaths } from './issuers/import-issuer.path.ts';
 import { intermediatePaths } from './issuers/intermediates.path.ts';
 import { certificateSecret, issuePaths } from './issuing/issue.path.ts';
@@ -85,6 +86,7 @@ export class PkiEngine implements EngineType<Pki> {
   ];
   readonly secretTypes = [certificateSecret];
   readonly expiringIssuers = expiringIssuers;
+  readonly revokedIssuers = revokedIssuers;
   readonly keyPrefixes = ['key/', 'issuer/'];
   readonly taskTypes = [
     renewingLists,
@@ -96,10 +98,12 @@ export class PkiEngine implements EngineType<Pki> {
     ...acmeTasks,
   ];
   protected readonly environment: Readonly<Record<string, string | undefined>> = process.env;
+  readonly #chains = new ChainMonitor();
 
   create(mount: MountContext): Pki {
-    return {
+    const pki: Pki = {
       mount,
+      chains: this.#chains,
       isPublicAcmeOff: isPublicAcmeOff(this.environment),
       nonces: new Nonces(mount),
       acmeLimits: new AcmeLimits(mount.clock),
@@ -108,6 +112,8 @@ export class PkiEngine implements EngineType<Pki> {
       loadedMs: mount.clock.nowMs(),
       startup: { tidyFromMs: 0 },
     };
+    pki.chains.add(pki);
+    return pki;
   }
 
   async start(pki: Pki): Promise<void> {
@@ -115,5 +121,15 @@ export class PkiEngine implements EngineType<Pki> {
     await beginOrdering(pki);
     await beginAcme(pki);
     await repairCrls(pki);
+    // An earlier release, or a leader that crashed, may have left a revocation unapplied.
+    pki.chains.updateSoon(pki);
+  }
+
+  invalidate(pki: Pki, key: string): void {
+    pki.chains.invalidate(pki, key);
+  }
+
+  invalidateAll(pki: Pki): void {
+    pki.chains.updateSoon(pki);
   }
 }

@@ -3,6 +3,7 @@ import type { KeyedLock, MountContext, Page } from '@coffer/sdk';
 import type { Certificate } from '@coffer/x509';
 import type { AcmeLimits } from './acme/limits.ts';
 import type { Nonces } from './acme/nonces.ts';
+import type { ChainMonitor } from './revocation/chain-monitor.ts';
 import type { OcspBudget } from './revocation/ocsp-budget.ts';
 
 /** One mount. */
@@ -13,6 +14,8 @@ export interface Pki {
   readonly nonces: Nonces;
   readonly acmeLimits: AcmeLimits;
   readonly ocspBudget: OcspBudget;
+  /** Shared by all mounts of the node. */
+  readonly chains: ChainMonitor;
   /** By issuer ID, for CRLs that are signed outside a transaction. */
   readonly crlSigning: KeyedLock;
   /** When this node loaded the mount, in wall-clock milliseconds. */

@@ -108,6 +108,9 @@ export const issuerResponse = returns.data({
   revocation_signature_algorithm: schema.string('Algorithm that signs its CRLs.'),
   revoked: schema.bool('Whether the issuer is revoked.'),
   ...schema.partial(revocationShape),
+  revoked_in_chain: schema
+    .string('Serial number of a revoked CA certificate, its own or one above it, that stops it from issuing.')
+    .optional(),
   ...schema.partial(urlsShape),
   enable_aia_url_templating: schema.bool('Whether its URLs are templates.'),
   disable_critical_extension_checks: schema
@@ -160,6 +163,7 @@ export const overviewShape = {
   not_before: schema.string('Start of validity (RFC 3339).'),
   not_after: schema.string('End of validity (RFC 3339).'),
   dns_names: schema.strings('The first DNS names.').nullable(),
+  is_ca: schema.bool('Whether it is the certificate of a CA.'),
 };
 
 export const overviewsResponse = returns.keyInfo(overviewShape);

@@ -15,6 +15,16 @@ export interface Removal {
   readonly blocksRevocation?: boolean;
   /** Paths, below the mount, of the roles that cannot work without it. */
   readonly roles?: readonly string[];
+  /** For the revocation of a CA certificate: the issuers that stop issuing, in any mount of the cluster. */
+  readonly issuers?: readonly StoppedIssuer[];
+}
+
+/** Its paths are below its own mount. */
+export interface StoppedIssuer {
+  readonly mountUuid: string;
+  readonly path: string;
+  /** Paths of the roles that use it. */
+  readonly roles: readonly string[];
 }
 
 /** See `OperationDeclaration.removes`. */

@@ -41,7 +41,7 @@ function shownKind(key: KeyObject): { readonly type: string; readonly bits: numb
 
 /** What a list says of a certificate. @param der in base64 */
 export function overview(der: string) {
-  const { publicKey, subject, notBeforeMs, notAfterMs } = readCertificate(Buffer.from(der, 'base64'));
+  const { publicKey, subject, notBeforeMs, notAfterMs, isCa } = readCertificate(Buffer.from(der, 'base64'));
   const { type, bits } = shownKind(publicKey);
   // Node says undefined of an issuer without a name, whatever its types say.
   const issuer: string | undefined = new X509Certificate(Buffer.from(der, 'base64')).issuer;
@@ -54,6 +54,7 @@ export function overview(der: string) {
     not_before: new Date(notBeforeMs).toISOString(),
     not_after: new Date(notAfterMs).toISOString(),
     dns_names: subject.dnsNames.length === 0 ? null : subject.dnsNames.slice(0, NAMES_SHOWN),
+    is_ca: isCa,
   };
 }
 

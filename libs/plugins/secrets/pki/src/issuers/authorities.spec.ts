@@ -197,6 +197,7 @@ describe('authorities of one mount', () => {
     const info = (await engine.ask('list', 'certs/detailed'))?.data?.key_info as Record<string, unknown>;
     expect(info[serial]).toEqual({
       common_name: 'a.example',
+      is_ca: false,
       issuer: 'CN=top',
       key_type: 'ec',
       key_bits: 256,

@@ -167,6 +167,7 @@ async function importBundle(
   await warnOfChangedIdentity(context, importedIssuers);
   await rebuildListsOf(pki, context, signing);
   await carryOverRevocations(pki, context, importedIssuers);
+  await pki.chains.updateWithin(pki, view);
   if (!hasUrls(await urlsOfMount(view))) warn(NO_URLS_WARNING);
   const orNull = (ids: readonly string[]) => (ids.length === 0 ? null : ids);
   return {

@@ -25,7 +25,7 @@ function isSignedBy(one: Certificate, by: Certificate): boolean {
   return isSigned;
 }
 
-const normalizedNames = onceForEach(({ issuerName, subjectName }: Certificate) => ({
+export const normalizedNames = onceForEach(({ issuerName, subjectName }: Certificate) => ({
   issuer: normalizedName(issuerName),
   subject: normalizedName(subjectName),
 }));
@@ -77,7 +77,7 @@ export const oneChainOf = (view: ReadableView, from: FoundIssuer): Promise<reado
 
 /** Clients get a revoked signer only where there is no other way to a root. */
 function leadingOn(certificate: Certificate, signers: readonly FoundIssuer[]): readonly FoundIssuer[] {
-  const good = signers.filter(({ issuer }) => issuer.revokedMs === 0);
+  const good = signers.filter(({ issuer }) => issuer.revokedMs === 0 && !issuer.revokedInChain);
   return good.length > 0 || isSelfSigned(certificate) ? good : signers;
 }
 

@@ -1,14 +1,4 @@
-import {
-  badRequest,
-  definePath,
-  field,
-  legacy200,
-  listResponse,
-  returns,
-  rolePaths,
-  samePaths,
-  unsetList,
-} from '@coffer/sdk';
+import { badRequest, definePath, field, legacy200, listResponse, returns, samePaths, unsetList } from '@coffer/sdk';
 import type { DataOf, IsLegacy, ReadableView, RequestContext, ResponseOf } from '@coffer/sdk';
 import { rawCertificate } from '../inventory/certs.path.ts';
 import { CHAIN_LENGTH_MAX, chainOf } from './issuer-chain.ts';
@@ -28,7 +18,6 @@ import type { FoundIssuer, Issuer } from './issuers.ts';
 import { checkedListAlgorithm } from '../revocation/list-algorithm.ts';
 import { revocationTimes, serialTextOf } from '../pki.ts';
 import type { Pki } from '../pki.ts';
-import { roles } from '../issuing/role.ts';
 import { NO_URLS, URL_LISTS, checkUrls, hasUrls, unfilledTemplates } from './urls.ts';
 import { urlFields } from './urls.path.ts';
 import { removeIssuer } from './authority.ts';
@@ -41,6 +30,7 @@ import {
   rawCertificateResponse,
 } from '../responses.ts';
 import { pathsOfIssuer } from './stored-paths.ts';
+import { rolesOf } from './used-issuers.ts';
 
 const CHECKS = [
   'disable_critical_extension_checks',
@@ -108,6 +98,7 @@ export async function describeIssuer(
       revocation_signature_algorithm: issuer.signatureAlgorithm,
       revoked: issuer.revokedMs > 0,
       ...(issuer.revokedMs > 0 ? revocationTimes(issuer.revokedMs) : {}),
+      ...(issuer.revokedInChain && { revoked_in_chain: issuer.revokedInChain.serial }),
       ...describeUrls(issuer, isLegacy),
       ...Object.fromEntries(CHECKS.map((name) => [name, disabledChecks.includes(name)])),
     },
@@ -233,13 +224,6 @@ function changedUrls({ urls }: Issuer, sent: Sent): Issuer['urls'] {
   return after;
 }
 
-/** How many roles name an issuer. */
-async function rolesOf(view: ReadableView, { id, issuer }: FoundIssuer): Promise<readonly string[]> {
-  const isDefault = (await issuersConfig.get(view))?.defaultId === id;
-  const names = [id, ...(issuer.name === '' ? [] : [issuer.name]), ...(isDefault ? ['default'] : [])];
-  return rolePaths(view, roles, 'roles/', (role) => names.includes(role.issuer_ref));
-}
-
 const issuerPath = definePath('issuer/:issuer_ref', {
   fields: { ...refField, ...settings },
   help: { synopsis: 'Reads, updates and deletes an issuer.' },
@@ -257,12 +241,13 @@ const issuerPath = definePath('issuer/:issuer_ref', {
     handler: async (pki: Pki, { issuer_ref: reference, ...sent }, context) => {
       const { view } = context;
       const found = await findIssuer(view, reference);
-      const { certificate, keyId, revokedMs } = found.issuer;
+      const { certificate, keyId, revokedMs, revokedInChain } = found.issuer;
       const plain: Issuer = {
         name: '',
         certificate,
         keyId,
         revokedMs,
+        revokedInChain,
         leafNotAfterBehavior: 'err',
         usages: usagesOf(found.certificate),
         manualChain: null,

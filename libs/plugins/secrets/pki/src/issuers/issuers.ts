@@ -27,8 +27,17 @@ export interface Issuer {
   readonly urls: Urls | null;
   /** In wall-clock milliseconds; 0: it is good. */
   readonly revokedMs: number;
+  /** Set while every chain from it to a root holds a revoked certificate. `ChainMonitor` maintains it. */
+  readonly revokedInChain?: RevokedInChain | undefined;
   /** Names of the `disable_…_checks` fields that are true. Left out until one of them is written. */
   readonly disabledChecks?: readonly string[];
+}
+
+/** A CA certificate that its signer has revoked, in any mount of the cluster. */
+export interface RevokedInChain {
+  readonly serial: string;
+  /** Whether it is the issuer's own certificate, and not one above it. */
+  readonly isOwn: boolean;
 }
 
 export interface FoundIssuer {
@@ -103,6 +112,15 @@ const notFound = (reference: string): string =>
     ? 'no default issuer currently configured'
     : `unable to find PKI issuer for reference: ${reference}`;
 
+function revokedInChainText({ serial, isOwn }: RevokedInChain): string {
+  const revoked = isOwn ? `its certificate ${serial}` : `the certificate ${serial} above it`;
+  const orRenewal = isOwn ? '' : ', or import a valid chain for this one';
+  return (
+    `the issuer cannot sign: ${revoked} was revoked by the CA that signed it. ` +
+    `Create a new issuer and select it in config/issuers and the role's issuer_ref${orRenewal}`
+  );
+}
+
 /** An issuer that may sign certificates, with its key. @throws RequestError */
 export async function signingIssuer(
   view: ReadableView,
@@ -113,6 +131,7 @@ export async function signingIssuer(
   if (!found.issuer.usages.includes('issuing-certificates'))
     throw badRequest(`the issuer is not allowed to sign certificates: its usage is ${found.issuer.usages.join(',')}`);
   if (found.issuer.revokedMs > 0) throw badRequest('the issuer was revoked and can no longer sign certificates');
+  if (found.issuer.revokedInChain) throw badRequest(revokedInChainText(found.issuer.revokedInChain));
   const key = await keys.get(view, found.issuer.keyId);
   if (!key) throw badRequest('the issuer cannot sign: its private key is not in this mount');
   return { ...found, key };

@@ -1,8 +1,9 @@
 import { definePath, field } from '@coffer/sdk';
 import { describeIssuer } from '../issuers/issuers.path.ts';
-import { findIssuer, isSelfSigned, issuersConfig } from '../issuers/issuers.ts';
+import { findIssuer, isSelfSigned, issuersConfig, lookUpIssuer } from '../issuers/issuers.ts';
 import type { Pki } from '../pki.ts';
 import { afterManagedCrls } from './crl.ts';
+import { afterIssuersStop, dependentIssuers } from './dependent-issuers.ts';
 import { listRevokedIssuer, markIssuerRevoked } from './revoke-issuer.ts';
 import { issuerResponse } from '../responses.ts';
 import { pathsOfIssuer } from '../issuers/stored-paths.ts';
@@ -14,11 +15,15 @@ export const revokeIssuerPath = definePath('issuer/:issuer_ref/revoke', {
   effect: 'revocation',
   update: {
     summary: 'Revoke an issuer',
+    removes: async (pki: Pki, { issuer_ref: reference }, { view }) => {
+      const found = await lookUpIssuer(view, reference);
+      return found && dependentIssuers(pki, found.issuer.certificate);
+    },
     response: issuerResponse,
     handler: async (pki: Pki, { issuer_ref: reference }, context) => {
       const { view, nowMs, warn } = context;
       const found = await findIssuer(view, reference);
-      if (found.issuer.revokedMs > 0) return describeIssuer(context, found);
+      if (found.issuer.revokedMs > 0) return afterIssuersStop(pki, await describeIssuer(context, found));
       const revoked = markIssuerRevoked(context, found, nowMs);
       const isListed = await listRevokedIssuer(pki, context, revoked);
       if (isSelfSigned(found.certificate))
@@ -29,7 +34,7 @@ export const revokeIssuerPath = definePath('issuer/:issuer_ref/revoke', {
         warn('No other issuer of this mount signed it, so it appears on no CRL here. Also revoke it at its parent CA.');
       if ((await issuersConfig.get(view))?.defaultId === found.id)
         warn('It is the default issuer: write config/issuers to choose another.');
-      return afterManagedCrls(pki, view, await describeIssuer(context, revoked));
+      return afterIssuersStop(pki, afterManagedCrls(pki, view, await describeIssuer(context, revoked)));
     },
   },
 });

@@ -1,10 +1,11 @@
 import { createPublicKey } from 'node:crypto';
 import { badRequest, definePath, field } from '@coffer/sdk';
-import type { ReadableView, RequestContext, ResponseOf } from '@coffer/sdk';
+import type { ReadableView, Removal, RemovalContext, RequestContext, ResponseOf } from '@coffer/sdk';
 import { isSameKey, pemBlocks, readCertificate } from '@coffer/x509';
 import { certificates, keepCertificate } from '../inventory/certificate-store.ts';
 import { afterManagedCrls, hasLists } from './crl.ts';
 import { failAfterCommit } from './crl-limit.ts';
+import { afterIssuersStop, dependentIssuers, isCaCertificate } from './dependent-issuers.ts';
 import { signerIn } from '../issuers/issuer-chain.ts';
 import { readSentCertificate } from '../issuers/issuers.ts';
 import { readKey } from '../issuers/keys.ts';
@@ -36,23 +37,35 @@ async function revokeOne(
     throw badRequest('Must provide either the certificate or the serial to revoke; not both.');
   const serial = sent.serial_number || (await knownSerial(view, sent.certificate ?? ''));
   if (privateKey !== undefined) await checkIsKeyOf(view, serial, privateKey);
-  const { revokedMs, issuerId, crlFailure } = await revoke(pki, view, offLoop, serial, nowMs);
+  const { certificate, revokedMs, issuerId, crlFailure } = await revoke(pki, view, offLoop, serial, nowMs);
   if (revokedMs === 0 && isLegacy?.('error-statuses')) throw badRequest(expiredText(serial));
   // No error: Terraform revokes on destroy, whatever has become of the certificate.
   if (revokedMs === 0) return { warnings: [expiredText(serial)] };
-  if (crlFailure) return failAfterCommit(`the certificate is revoked, but ${crlFailure}`);
-  if (!(await hasLists(view, issuerId)))
+  if (!crlFailure && !(await hasLists(view, issuerId)))
     warn(
       'The certificate is on no CRL: its issuer was deleted or cannot sign CRLs. It is added when the issuer next signs one.',
     );
-  return afterManagedCrls(pki, view, { data: { state: 'revoked', ...revocationTimes(revokedMs) } });
+  const response: ResponseOf<typeof revokedResponse> = crlFailure
+    ? failAfterCommit(`the certificate is revoked, but ${crlFailure}`)
+    : afterManagedCrls(pki, view, { data: { state: 'revoked', ...revocationTimes(revokedMs) } });
+  return isCaCertificate(certificate) ? afterIssuersStop(pki, response) : response;
+}
+
+/** The handler rejects a certificate that is missing, and so nothing depends on it. */
+async function removes(pki: Pki, sent: Sent, { view }: RemovalContext): Promise<Removal | undefined> {
+  const [der] = pemBlocks(sent.certificate ?? '', 'CERTIFICATE');
+  if (der)
+    return readSentCertificate(der).isCa ? dependentIssuers(pki, Buffer.from(der).toString('base64')) : undefined;
+  const key = serialKey(sent.serial_number ?? '');
+  const stored = key === undefined ? undefined : await certificates.get(view, key);
+  return stored && dependentIssuers(pki, stored.certificate);
 }
 
 export const revokePath = definePath('revoke', {
   fields,
   help: { synopsis: 'Revokes a certificate.' },
   effect: 'revocation',
-  update: { summary: 'Revoke a certificate', response: revokedResponse, handler: revokeOne },
+  update: { summary: 'Revoke a certificate', removes, response: revokedResponse, handler: revokeOne },
 });
 
 /** A path of its own, so that policies let those revoke who have the key, and nobody else's certificates. */
@@ -62,6 +75,7 @@ export const revokeWithKeyPath = definePath('revoke-with-key', {
   effect: 'revocation',
   update: {
     summary: 'Revoke a certificate by its key',
+    removes,
     response: revokedResponse,
     handler: (pki: Pki, sent, context) => {
       if (!sent.private_key) throw badRequest('Must have private key to revoke via the /revoke-with-key path.');
