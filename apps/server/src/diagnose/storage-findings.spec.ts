@@ -20,7 +20,8 @@ it.each([
     /^fail .*c\.hcl:2:\d+: auto_join: the provider "linode"/,
   ],
   ['"postgresql" {}', /^fail .*: expected connection_url/],
-  ['"postgresql" { connection_url = "postgres://u:canary@db/x" }', /^warn the connection to PostgreSQL has no TLS/],
+  ['"postgresql" { connection_url = "postgres://u:canary@db/x" }', /^fail .*connection_url has no sslmode/],
+  ['"postgresql" { connection_url = "postgres://u:canary@db/x?sslmode=disable" }', /^warn .*PostgreSQL has no TLS/],
   [
     '"postgresql" { connection_url = "postgres://u:canary@db/x?sslmode=verify-full&sslrootcert=/nowhere/ca.pem" }',
     /^fail .*c\.hcl:1:1: connection_url: sslrootcert: "\/nowhere\/ca\.pem" cannot be read: ENOENT/,

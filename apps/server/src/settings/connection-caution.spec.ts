@@ -31,7 +31,6 @@ it.each([
   [consul('http://consul.example:8500'), 'Consul has no TLS'],
   [consul('https://consul.example:8500', false), "Consul's certificate is not verified"],
   [dynamodb('http://dynamodb.example'), 'DynamoDB has no TLS'],
-  [postgresql('postgres://u:canary@db.example/x'), 'has no TLS'],
   [postgresql('postgres://u:canary@db.example/x?sslmode=disable'), 'has no TLS'],
   [postgresql('postgres://u:canary@db.example/x?sslmode=no-verify'), 'not verified (sslmode=no-verify)'],
   [

@@ -2,6 +2,7 @@ import { assertNever, isLocalHost, parseUrl } from '@coffer/kernel';
 import { readConnectionUrl } from '@coffer/storage-remote';
 import { parametersOf } from './remote-settings.ts';
 import type { DatabaseSettings, RemoteSettings } from './remote-settings.ts';
+import { lacksSslmode } from './unstated-tls.ts';
 
 const UNVERIFIED: ReadonlySet<string> = new Set(['no-verify', 'prefer', 'require']);
 
@@ -60,6 +61,8 @@ function cautionOfPostgresql(
   connectionUrl: string,
   env: Readonly<Record<string, string | undefined>>,
 ): string | undefined {
+  // `unstatedTlsNotes` reports it, as more than a caution.
+  if (lacksSslmode(connectionUrl, env)) return undefined;
   const parameters = parametersOf(readConnectionUrl(connectionUrl).connectionString);
   const host = parameters.get('host') ?? parseUrl(connectionUrl)?.hostname ?? '';
   if (host === '' || decodeURIComponent(host).startsWith('/') || isLocalHost(host)) return undefined;

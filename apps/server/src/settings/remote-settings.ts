@@ -60,7 +60,8 @@ function databaseSettings(config: DatabaseConfig, env: Environment): DatabaseSet
   }
 }
 
-function postgresqlSettings(config: PostgresqlConfig, env: Environment): PostgresqlSettings {
+/** The environment goes before the file. @throws ConfigError if neither has one */
+export function connectionUrlOf(config: PostgresqlConfig, env: Environment): string {
   const connectionUrl = env['COFFER_PG_CONNECTION_URL'] || env['VAULT_PG_CONNECTION_URL'] || config.connectionUrl;
   if (connectionUrl === undefined)
     throw new ConfigError(
@@ -68,6 +69,11 @@ function postgresqlSettings(config: PostgresqlConfig, env: Environment): Postgre
       config.at.position,
       'storage "postgresql": expected connection_url, or COFFER_PG_CONNECTION_URL in the environment',
     );
+  return connectionUrl;
+}
+
+function postgresqlSettings(config: PostgresqlConfig, env: Environment): PostgresqlSettings {
+  const connectionUrl = connectionUrlOf(config, env);
   checkFilesOf(connectionUrl, config);
   return {
     connectionUrl,

@@ -13,6 +13,10 @@ const ROLES: Kind = {
   durations: ['lease', 'max_ttl'],
 };
 
+/** An empty scheme means plaintext in Vault, and Coffer needs that to be stated. */
+const withScheme = (access: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> =>
+  access.scheme === '' ? { ...access, scheme: 'http' } : access;
+
 export const consul: MountTranslator = {
   table: 'mounts',
   types: ['consul'],
@@ -20,7 +24,7 @@ export const consul: MountTranslator = {
     const base = apiPath(mount);
     const access = await entries.json<Readonly<Record<string, unknown>>>('config/access');
     // Writing a configuration without a token bootstraps Consul's ACL system.
-    if (access?.token) yield { what: 'settings', path: `${base}config/access`, body: access };
+    if (access?.token) yield { what: 'settings', path: `${base}config/access`, body: withScheme(access) };
     else if (access)
       yield {
         left: 'the Consul connection',

@@ -1,4 +1,4 @@
-import { isUrl } from '@coffer/kernel';
+import { isUrl, needsVerifiedTls } from '@coffer/kernel';
 import { badRequest, defineIntent, definePath, field, legacy200, returns, warnOfLeases } from '@coffer/sdk';
 import { NOT_CONFIGURED, access, baseUrlOf } from './access.ts';
 import type { Access } from './access.ts';
@@ -10,7 +10,10 @@ export const bootstrapping = defineIntent('bootstrap', { undo: () => undefined }
 
 const fields = {
   address: field.string('Host and port of Consul, such as 127.0.0.1:8500.', { default: '' }),
-  scheme: field.string('URL scheme: http or https.', { default: 'http', allowedValues: ['http', 'https'] }),
+  scheme: field.string('URL scheme: http or https. Required for another host, unless address has one.', {
+    default: 'http',
+    allowedValues: ['http', 'https'],
+  }),
   token: field.string('Consul token with ACL write permission. If omitted, Coffer bootstraps the ACL system.', {
     secret: true,
   }),
@@ -36,23 +39,32 @@ export const accessPath = definePath('config/access', {
   update: {
     summary: 'Replace the configuration',
     response: returns.empty,
-    handler: async ({ mount }: Consul, sent, { view, outside, warn }): Promise<undefined> => {
+    handler: async ({ mount }: Consul, sent, { view, outside, warn, request }): Promise<undefined> => {
       const { address, scheme, token = '', ca_cert: caCert, client_cert: clientCert, client_key: clientKey } = sent;
       if (scheme !== '' && scheme !== 'http' && scheme !== 'https')
         throw badRequest(`scheme: expected http or https, got "${scheme}"`);
       const url = baseUrlOf({ address, scheme });
       if (!/^https?:\/\/[^/?#@\s]+$/.test(url) || !isUrl(url))
         throw badRequest('address: expected host and port of Consul, such as 127.0.0.1:8500');
+      const before = await access.get(view);
+      const statesScheme = Boolean(request.data['scheme']) || address.includes('://');
+      if (!statesScheme) rejectUnstatedPlaintext(url, before);
       if ((clientCert === '') !== (clientKey === ''))
         legacy200(warn)('client_cert and client_key have no effect without each other');
       const config: Access = { address, scheme, token, caCert, clientCert, clientKey };
       const first = token || (await outside(bootstrapping, (_begin, signal) => firstToken(config, signal)));
-      const before = await access.get(view);
       await warnOfLeases(mount, { view, warn }, { before: before && baseUrlOf(before), after: url });
       access.put(view, { ...config, token: first });
     },
   },
 });
+
+/** A stored configuration may be written again as it is. @throws RequestError */
+function rejectUnstatedPlaintext(url: string, before: Access | undefined): void {
+  const isStored = before !== undefined && baseUrlOf(before) === url;
+  if (isStored || !needsVerifiedTls(new URL(url).hostname)) return;
+  throw badRequest('the token would go to another host in plaintext: set scheme=https, or scheme=http to accept that');
+}
 
 async function firstToken(config: Access, signal: AbortSignal): Promise<string> {
   const api = new ConsulApi(config);

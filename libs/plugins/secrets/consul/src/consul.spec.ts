@@ -35,6 +35,21 @@ describe('the consul engine', () => {
     await engine.close();
   });
 
+  it('sends its token to another host in plaintext only if the configuration says so', async () => {
+    const engine = await openEngine(new ConsulEngine());
+    const unstated = { address: 'consul.test:8500', token: 'x' };
+    for (const fields of [unstated, { ...unstated, scheme: '' }, { address: unstated.address }])
+      await expect(engine.update('config/access', fields)).rejects.toThrow('set scheme=https, or scheme=http');
+    await engine.update('config/access', { ...unstated, scheme: 'https' });
+    await expect(engine.update('config/access', unstated)).rejects.toThrow('scheme=https');
+    await engine.update('config/access', { ...unstated, scheme: 'http' });
+    await engine.update('config/access', unstated);
+    await expect(engine.update('config/access', { ...unstated, address: 'b.test' })).rejects.toThrow('scheme=https');
+    await engine.update('config/access', { ...unstated, address: 'http://b.test' });
+    expect((await engine.read('config/access'))?.data).toEqual({ address: 'http://b.test', scheme: 'http' });
+    await engine.close();
+  });
+
   it('takes an address with a scheme, and warns of half a client certificate', async () => {
     const engine = await openEngine(new ConsulEngine());
     const sent = { address: 'http://127.0.0.1:1', scheme: '', token: 'x', client_cert: 'x' };

@@ -1,0 +1,68 @@
+/**
+ * Finds the stanzas that would send a password or token to another host in plaintext, although they do not say so.
+ * They count as protections without effect: a new node does not start, and an upgraded one raises a condition.
+ *
+ * They do not default to verified TLS instead. A node of a database learns that it was upgraded only by logging in, so
+ * it would have to fall back to plaintext, and then any attacker on the network could force that fallback.
+ */
+import type { ConfigNote, ConfigPlace, ConsulAccess, HaStorageConfig, StorageConfig } from '@coffer/config';
+import { needsVerifiedTls, parseUrl } from '@coffer/kernel';
+import { consulConnection } from './consul-settings.ts';
+import { connectionUrlOf, parametersOf } from './remote-settings.ts';
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+interface Stanzas {
+  readonly storage: StorageConfig;
+  readonly haStorage?: HaStorageConfig | undefined;
+  readonly registration?: ConsulAccess | undefined;
+}
+
+/** Each of these parameters of a PostgreSQL URL turns TLS on or off. */
+const TLS_PARAMETERS =
+  /^(?:(?:sslmode|ssl|sslrootcert)=.+|channel_binding=require|sslnegotiation=direct|requiressl=1)$/i;
+
+const POSTGRESQL_REMEDY =
+  'connection_url has no sslmode, so it reaches another host in plaintext: add sslmode=verify-full, with ' +
+  'sslrootcert for a private CA, or sslmode=disable';
+const CONSUL_REMEDY =
+  'Consul has no scheme, so the token goes to another host in plaintext: set scheme = "https", or scheme = "http"';
+
+/** @throws ConfigError for a stanza that cannot be used at all */
+export function unstatedTlsNotes({ storage, haStorage, registration }: Stanzas, env: Environment): ConfigNote[] {
+  const notes: ConfigNote[] = [];
+  const add = (at: ConfigPlace, reason: string): void =>
+    void notes.push({ ...at, key: 'verified TLS', kind: 'not-in-effect', reason, isProtection: true });
+  for (const stanza of [storage, haStorage]) {
+    if (stanza?.kind === 'postgresql' && lacksSslmode(connectionUrlOf(stanza, env), env))
+      add(stanza.at, POSTGRESQL_REMEDY);
+    if (stanza?.kind === 'consul' && lacksScheme(stanza, env)) add(stanza.at, CONSUL_REMEDY);
+  }
+  if (registration && lacksScheme(registration, env)) add(registration.at, CONSUL_REMEDY);
+  return notes;
+}
+
+/** Whether the URL leads to another host, and neither it nor the environment states a TLS mode. */
+export function lacksSslmode(connectionUrl: string, env: Environment): boolean {
+  const parameters = parametersOf(connectionUrl);
+  const sendsCertificate = Boolean(parameters.get('sslcert')) && parameters.get('sslcertmode') !== 'disable';
+  const hasParameter = [...parameters].some(([name, value]) => TLS_PARAMETERS.test(`${name}=${value}`));
+  if (hasParameter || sendsCertificate || env['PGSSLMODE']) return false;
+  return needsVerifiedTls(postgresqlHostOf(connectionUrl, env));
+}
+
+/** The host as the `pg` library finds it: the parameter goes before the address, and that before the environment. */
+function postgresqlHostOf(connectionUrl: string, env: Environment): string {
+  if (/^(\/|socket:)/.test(connectionUrl)) return '/';
+  const [, authority = ''] = /^\w+:\/\/([^/?]*)/.exec(connectionUrl) ?? [];
+  const hostAndPort = authority.slice(authority.lastIndexOf('@') + 1);
+  const ofAddress = hostAndPort.replace(/:\d*$/, '').replace(/^%2f/i, '/');
+  return parametersOf(connectionUrl).getAll('host').at(-1) || ofAddress || env['PGHOST'] || 'localhost';
+}
+
+function lacksScheme(config: ConsulAccess, env: Environment): boolean {
+  const address = config.address ?? env['CONSUL_HTTP_ADDR'] ?? '';
+  if (config.scheme !== undefined || env['CONSUL_HTTP_SSL'] || address.includes('://')) return false;
+  const { url, token } = consulConnection(config, env);
+  return token !== undefined && needsVerifiedTls(parseUrl(url)?.hostname ?? '');
+}
