@@ -46,7 +46,7 @@ describe('a real SQL Server', () => {
   const configure = (name, fields) =>
     coffer.write(`database/config/${name}`, {
       plugin_name: 'mssql-database-plugin',
-      connection_url: `sqlserver://{{username}}:{{password}}@${url.host}?database=${name === 'own' ? 'master' : database}`,
+      connection_url: `sqlserver://{{username}}:{{password}}@${url.host}?TrustServerCertificate=true&database=${name === 'own' ? 'master' : database}`,
       username_template: `${database}_{{random 8}}`,
       allowed_roles: '*',
       ...fields,

@@ -60,6 +60,15 @@ export const mountChecks: readonly NodeCondition[] = [
       })),
     ),
   }),
+  productionCheck('database-tls', 'namespace', 'certificates-and-rotation', {
+    title: 'Database connections to other hosts verify the server, or state another TLS mode',
+    effect: 'An attacker on the network can pose as the database, and obtain its passwords.',
+    remedy: "Write the connection with the database's CA, or with the TLS mode that you accept.",
+    detect: inEachMount(async ({ type, view }) => {
+      const found = (await type.unverifiedConnections?.(view)) ?? [];
+      return found.map(({ path, remedy }) => ({ path, message: `The server is not verified: ${remedy}.` }));
+    }),
+  }),
   productionCheck('rotations', 'namespace', 'certificates-and-rotation', {
     title: 'No scheduled rotation is more than an hour overdue',
     effect: 'A credential or key stays in use for longer than configured.',

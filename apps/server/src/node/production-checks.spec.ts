@@ -158,6 +158,16 @@ checkTest('root-rotation', async (fails) => {
   await write('team/auth/ldap/config', { ...ldap, rotation_period: '720h' });
 });
 
+checkTest('database-tls', async (fails) => {
+  const url = '{{username}}:{{password}}@tcp(db.invalid)/';
+  const connection = { plugin_name: 'mysql-database-plugin', connection_url: url, verify_connection: false };
+  await write('team/sys/mounts/sql', { type: 'database' });
+  await write('team/sql/config/new', connection);
+  await write('team/sql/import/config/old', connection);
+  await fails('team/sql/config/old');
+  await write('team/sql/config/old', { connection_url: `${url}?tls=true` });
+});
+
 it('needs sudo, and shows accessors only to a caller who may list them', async () => {
   const reader = await tokenWith({ 'sys/checks*': ['read', 'update'] });
   await expect(read('tls', '', reader)).rejects.toThrow('403');

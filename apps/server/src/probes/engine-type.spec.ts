@@ -242,6 +242,7 @@ const upgradeOnce = (): Promise<void> => (upgrading ??= upgrade());
 // `syncSource` takes a destination: the specs in ../sync probe it.
 // `expiringIssuers` takes a CA: production-checks.spec.ts probes it.
 // So does `revokedIssuers`: e2e/conditions/revoked-issuer.test.mjs.
+// `unverifiedConnections` takes a database connection: production-checks.spec.ts probes it.
 // `overdueCrls` takes a CA: e2e/conditions/crls.test.mjs probes it.
 // `retainedRoles` takes a cloud: e2e/vault/gcp-engine.test.mjs probes it.
 const TYPE_PROBES: Readonly<
@@ -253,6 +254,7 @@ const TYPE_PROBES: Readonly<
       | 'loginRole'
       | 'expiringIssuers'
       | 'revokedIssuers'
+      | 'unverifiedConnections'
       | 'overdueCrls'
       | 'retainedRoles'
       | 'keyPrefixes'

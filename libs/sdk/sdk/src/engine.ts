@@ -201,6 +201,14 @@ export interface MountContext {
   derivationVersion?(): number;
 }
 
+/** A connection that sends passwords to a server that it does not verify. */
+export interface UnverifiedConnection {
+  /** Relative to the mount. */
+  readonly path: string;
+  /** How to state a TLS mode, as a clause in the imperative. */
+  readonly remedy: string;
+}
+
 /**
  * A type of secrets engine or auth method: one provider for the process. `E` is a mount's instance, made from
  * replicated state after unsealing and dropped at sealing; caches in it are told of every applied key.
@@ -239,6 +247,11 @@ export interface EngineType<E = unknown> {
    * chain. It runs every few seconds. Ignored in an external plugin.
    */
   revokedIssuers?(view: ReadableView): Promise<readonly { path: string; serial: string }[]>;
+  /**
+   * For `operator check`: the stored connections to other hosts that state no TLS mode, and do not verify the server.
+   * Ignored in an external plugin.
+   */
+  unverifiedConnections?(view: ReadableView): Promise<readonly UnverifiedConnection[]>;
   /** For the condition `crl-overdue`. It runs every few seconds. Ignored in an external plugin. */
   overdueCrls?(engine: E): Promise<readonly OverdueCrl[]>;
   /** Types whose paths depend on a mount's options (KV's versions): the type that serves these. */

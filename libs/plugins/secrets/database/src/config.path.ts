@@ -1,5 +1,4 @@
 import { isDeepStrictEqual } from 'node:util';
-import { isLocalHost } from '@coffer/kernel';
 import { RetiredCredentials, describeRotation, nextRotationMs, rootRotationOf } from '@coffer/schedule';
 import {
   badRequest,
@@ -29,6 +28,7 @@ import { canTerminate } from './sessions.ts';
 import { statementsField } from './statements-field.ts';
 import { keepPasswordHere, keepRolePasswordsHere, keepUrlPasswordHere } from './stored-password.ts';
 import { tell } from './tell.ts';
+import { withTlsDefault } from './tls-default.ts';
 import { warnOfStatements } from './unused-statements.ts';
 import { newUserName } from './user-name.ts';
 import { connectionResponse } from './responses.ts';
@@ -45,7 +45,7 @@ const detailFields = {
   connection_url: field.string('Connection string of the database; {{username}} and {{password}} are substituted.'),
   host: field.string('Host name or IP address, instead of connection_url. Redis and InfluxDB only.'),
   port: field.int('Port of the server. Redis and InfluxDB only.'),
-  tls: field.bool('Connect with TLS. Redis and InfluxDB only.'),
+  tls: field.bool('Connect with TLS. Default: true for another host. Redis and InfluxDB only.'),
   insecure_tls: field.bool('Skip verification of the server certificate. Redis and InfluxDB only.'),
   ca_cert: field.string('CA certificate in PEM format to verify the server. Redis and InfluxDB only.'),
   pem_bundle: field.string(
@@ -266,15 +266,6 @@ function warningsOf(connection: Connection): readonly string[] {
   ];
 }
 
-function warnOfUnverifiedServer(connection: Connection, { warn }: RequestContext): void {
-  const { unverifiedByDefault: check } = driverTypeOf(connection);
-  if (!check || check.hostsOf(settingsOf(connection)).every(isLocalHost)) return;
-  warn(
-    "the database's certificate is not verified, so an attacker on the network can impersonate it and obtain " +
-      `passwords: send tls_ca, or set ${check.remedy} in connection_url`,
-  );
-}
-
 /** Before the driver connects, which would send the password without the protection. @throws RequestError */
 function rejectIgnoredProtections(connection: Connection, fields: Fields, sent: JsonObject): void {
   rejectUnknownProtections('request body', sent, connectionFields);
@@ -308,7 +299,8 @@ export async function writeConnection(
   const before = await connections.get(view, name);
   const { data, signal } = context.request;
   const external = await externalOf(database, fields, before);
-  const wanted = connectionOf(fields, data, before, external);
+  const written = connectionOf(fields, data, before, external);
+  const wanted = await withTlsDefault(database.mount, view, { before, after: written, isImported: isOffline });
   if (!external && !isOffline) rejectIgnoredProtections(wanted, fields, data);
   if (before && !before.external) keepUrlPasswordHere(before, wanted, fields.connection_url);
   const guard = await credentialGuard(context);
@@ -351,7 +343,6 @@ export async function writeConnection(
   else if (!isDeepStrictEqual(rotation, activeRotation(before)))
     await rootRotation.at(database.mount, view, name, nextRotationMs(rotation, nowMs));
   warnOfStatements(context.warn, connection, { stored: fields, sent: fields });
-  if (!external) warnOfUnverifiedServer(connection, context);
   const warnings = external ? [] : [...unusedByDrivers(fields, data), ...warningsOf(connection)];
   return warnings.length > 0 ? { warnings } : undefined;
 }

@@ -52,6 +52,11 @@ export interface Connection {
   readonly skipImportRotation: boolean;
   /** Whether sessions end with their user. If it is missing, they do, but an hour late after a plain expiry. */
   readonly terminatesSessions?: boolean | undefined;
+  /**
+   * Whether other hosts need verified TLS if `details` states no mode. Connections of earlier releases and imported
+   * ones lack it, and keep the unverified default of Vault's driver.
+   */
+  readonly verifiesTlsByDefault?: boolean;
   readonly details: ConnectionDetails;
   /** Is being set, or was when a node died: either password may be right. */
   readonly nextPassword?: string | undefined;
@@ -106,9 +111,9 @@ export function driverTypeOf({ pluginName }: Pick<Connection, 'pluginName'>): Dr
 
 /** @throws RequestError for values that cannot be used */
 export function settingsOf(connection: Connection): ConnectionSettings {
-  const { details, nextPassword } = connection;
+  const { details, nextPassword, verifiesTlsByDefault } = connection;
   const { username = '', password = '' } = details;
-  const connectionUrl = driverTypeOf(connection).urlOf(details);
+  const connectionUrl = driverTypeOf(connection).urlOf({ ...details, verifiesTlsByDefault });
   if (/\{\{(username|password)\}\}/.test(`${username} ${password}`))
     throw badRequest('error creating database object: username and password cannot contain the template variables');
   if (details.tls_min_version && !TLS_VERSIONS.includes(details.tls_min_version))
@@ -131,6 +136,7 @@ export function settingsOf(connection: Connection): ConnectionSettings {
     ...bundledTls(details),
     tlsServerName: details.tls_server_name ?? '',
     skipsTlsVerification: details.tls_skip_verify || (details.insecure_tls ?? false),
+    verifiesTlsByDefault,
     timeoutSeconds: secondsIn(details, 'connect_timeout'),
     needsTls13: details.tls_min_version === 'tls13',
     writeConcern: details.write_concern ?? '',

@@ -15,6 +15,7 @@ import { staticCredsPath } from './static-creds.path.ts';
 import { staticRolePath, staticRolesPath, takingOver } from './static-roles.path.ts';
 import { staticPassword, staticRotation } from './static-rotation.ts';
 import { syncSource } from './sync-source.ts';
+import { unverifiedConnections } from './tls-default.ts';
 import { warnOfUnusableConnections } from './unusable-connections.ts';
 import { makingUser, sharedUser, userSecret } from './user.ts';
 import { lostWrites } from './lost-writes.ts';
@@ -33,6 +34,7 @@ export class DatabaseEngine implements EngineType<Database> {
   readonly externalSessions = externalSessions;
   readonly syncSource = syncSource;
   readonly periodicWork = 'maintenance';
+  readonly unverifiedConnections = unverifiedConnections;
   readonly warningsKeepStatus = true;
   readonly paths = [
     connectionsPath,

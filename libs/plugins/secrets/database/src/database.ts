@@ -14,6 +14,7 @@ import { BegunUsers } from './begun-users.ts';
 import { connectionServers, formerRoles } from './former-connections.ts';
 import type { FormerRole } from './former-connections.ts';
 import { rootCredential } from './retired-password.ts';
+import { withTlsRemedy } from './tls-default.ts';
 
 /** Made once: its stack would tell nothing, and take its time for each user. */
 const LATE = new DatabaseFailure('unreachable', `no response within ${String(LATEST_MS / 1000)} s`);
@@ -23,6 +24,10 @@ interface OpenDatabase {
   readonly settings: string;
   readonly driver: Required<DatabaseDriver>;
 }
+
+/** A connection that was tested when it was written has already worked with its TLS mode. */
+const withRemedyIfUntested = (error: unknown, connection: Connection): unknown =>
+  connection.verifies ? error : withTlsRemedy(error, connection);
 
 /** One mount: its open connections, by name. */
 export class Database {
@@ -55,7 +60,11 @@ export class Database {
     signal: AbortSignal,
     work: (driver: Required<DatabaseDriver>, signal: AbortSignal) => Promise<T>,
   ): Promise<T> {
-    return this.#limited(signal, async (until) => work(await this.#driver(name, connection), until));
+    try {
+      return await this.#limited(signal, async (until) => work(await this.#driver(name, connection), until));
+    } catch (error) {
+      throw withRemedyIfUntested(error, connection);
+    }
   }
 
   /**
@@ -144,6 +153,8 @@ export class Database {
     const driver = await this.#make(connection);
     try {
       await this.#limited(signal, (until) => work(driver, until));
+    } catch (error) {
+      throw withTlsRemedy(error, connection);
     } finally {
       driver.close();
     }
@@ -178,6 +189,8 @@ export class Database {
     );
     try {
       await work((change) => this.#limited(signal, (until) => driver.changePassword(change, until)));
+    } catch (error) {
+      throw withRemedyIfUntested(error, connection);
     } finally {
       driver.close();
     }

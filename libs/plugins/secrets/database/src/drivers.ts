@@ -12,7 +12,7 @@ import * as mssqlString from './mssql/connection-string.ts';
 import * as mssql from './mssql/data-source.ts';
 import * as mysql from './mysql/data-source.ts';
 import { withoutPassword } from './postgresql/connection-string.ts';
-import { connectionTarget, tlsModeOf } from './postgresql/connection-target.ts';
+import { connectionTarget, hasTlsMode } from './postgresql/connection-target.ts';
 import { leadsElsewhere } from './postgresql/leads-elsewhere.ts';
 
 export interface Login {
@@ -51,11 +51,10 @@ export interface DriverType {
   readonly leadsElsewhere: (before: ConnectionSettings, after: ConnectionSettings) => boolean;
   /** About parameters of `connection_url` that have no effect. @throws DatabaseFailure `settings` */
   readonly warningsOf?: (settings: ConnectionSettings) => readonly string[];
-  /** The hosts whose certificates only a default leaves unverified. @throws DatabaseFailure `settings` */
-  readonly unverifiedByDefault?: {
-    readonly hostsOf: (settings: ConnectionSettings) => readonly string[];
-    readonly remedy: string;
-  };
+  /** The connection's hosts if it states no TLS mode and has no CA, or else none. @throws DatabaseFailure `settings` */
+  readonly hostsWithoutTlsMode: (settings: ConnectionSettings, details: DatabasePlace) => readonly string[];
+  /** How to state a TLS mode, for messages. */
+  readonly tlsRemedy: string;
   /** Whether the server must support something that earlier releases did not enforce. */
   readonly needsServerCheck?: (settings: ConnectionSettings) => boolean;
   /** What it takes to terminate the sessions of other users, if the driver can. */
@@ -107,6 +106,11 @@ const mysqlType = (pluginName: string, usernameTemplate: string, usernameBytesMa
     return { user, server: JSON.stringify([host, port, socket]) };
   },
   leadsElsewhere: mysql.leadsElsewhere,
+  hostsWithoutTlsMode: (settings) => {
+    const { host, statesTlsMode } = mysql.dataSource(settings);
+    return statesTlsMode || host === undefined ? [] : [host];
+  },
+  tlsRemedy: 'send tls_ca, or set tls=true, tls=skip-verify (unverified) or tls=false (plaintext) in connection_url',
   sessionRights: 'PROCESS, CONNECTION_ADMIN (MariaDB: CONNECTION ADMIN) and SELECT on mysql.user',
   unusedFields: [...HOST_FIELDS, ...INFLUXDB_FIELDS, ...DRIVER_FIELDS, 'password_authentication'],
   warningsOf: (settings) => mysql.dataSource(settings).warnings,
@@ -123,6 +127,8 @@ const BY_HOST = {
   withoutPassword: (url) => url && MASK,
   loginOf: ({ username, connectionUrl }) => ({ user: username, server: connectionUrl }),
   leadsElsewhere: byHost.leadsElsewhere,
+  hostsWithoutTlsMode: (_settings, place) => (place.tls !== undefined || bundledTls(place) ? [] : [place.host ?? '']),
+  tlsRemedy: 'set tls=true, with ca_cert or insecure_tls=true (unverified) if needed, or tls=false (plaintext)',
 } satisfies Partial<DriverType>;
 
 const INFLUXDB_PORT = 8086;
@@ -175,14 +181,13 @@ export const DRIVERS: readonly DriverType[] = [
       'insecure_tls',
     ],
     warningsOf: (settings) => connectionTarget(settings).client.warnings,
-    unverifiedByDefault: {
-      hostsOf: (settings) => {
-        const target = connectionTarget(settings);
-        const isChosen = target.tlsModeGiven || tlsModeOf(target, settings.tlsCa).startsWith('verify-');
-        return isChosen ? [] : target.hosts.map(({ host }) => host).filter((host) => !host.startsWith('/'));
-      },
-      remedy: 'sslmode=verify-full',
+    hostsWithoutTlsMode: (settings) => {
+      const target = connectionTarget(settings);
+      return hasTlsMode(target, settings.tlsCa) ? [] : target.hosts.map(({ host }) => host);
     },
+    tlsRemedy:
+      'send tls_ca, or set sslmode in connection_url: sslmode=verify-full, sslmode=require (unverified) or ' +
+      'sslmode=disable (plaintext)',
     needsServerCheck: (settings) => connectionTarget(settings).client.channelBinding === 'require',
     load: async () => {
       const { PostgresqlDriver } = await import('./postgresql/postgresql.driver.ts');
@@ -231,6 +236,12 @@ export const DRIVERS: readonly DriverType[] = [
       return { user, password: mechanism === mongodb.X509 ? '' : password };
     },
     leadsElsewhere: mongodb.leadsElsewhere,
+    hostsWithoutTlsMode: (settings) => {
+      const { seeds, statesTlsMode } = mongodb.deploymentOf(settings);
+      return statesTlsMode ? [] : seeds.map(mongodb.hostOf);
+    },
+    tlsRemedy:
+      'send tls_ca, or set tls=true, tls=true&tlsInsecure=true (unverified) or tls=false (plaintext) in connection_url',
     placeholders: [],
     checkStatements: checkMongodbStatements,
     unusedFields: [...HOST_FIELDS, 'tls_min_version', 'password_authentication', 'contained_db'],
@@ -267,13 +278,13 @@ export const DRIVERS: readonly DriverType[] = [
       ...['tls_certificate', 'private_key', 'tls_certificate_key'],
     ],
     warningsOf: (settings) => mssql.dataSource(settings).warnings,
-    unverifiedByDefault: {
-      hostsOf: (settings) => {
-        const { host, isUnverifiedByDefault } = mssql.dataSource(settings);
-        return isUnverifiedByDefault ? [host] : [];
-      },
-      remedy: 'encrypt=true',
+    hostsWithoutTlsMode: (settings) => {
+      const { host, statesTlsMode } = mssql.dataSource(settings);
+      return statesTlsMode ? [] : [host];
     },
+    tlsRemedy:
+      'send tls_ca, or set encrypt=true, TrustServerCertificate=true (unverified) or encrypt=disable (plaintext) ' +
+      'in connection_url',
     statementsMax: { renew_statements: 0 },
     load: async () => {
       const { MssqlDriver } = await import('./mssql/mssql.driver.ts');

@@ -1,4 +1,3 @@
-import { rootCertificates } from 'node:tls';
 import { openEngine } from '@coffer/testing';
 import type { OpenEngine } from '@coffer/testing';
 import { DatabaseEngine } from './database.engine.ts';
@@ -42,7 +41,7 @@ it.each([
   ['mongodb', { revocation_statements: '{"database":"a"}' }, /^revocation_statements: unknown key "database"/],
   ['mongodb', { creation_statements: '{"roles":["read"]}', revocation_statements: '{"db":"a"}' }, /^$/],
   ['mssql', { creation_statements: "CREATE LOGIN [{{name}}] WITH PASSWORD = '{{pasword}}'" }, /pasword}} is not/],
-  ['mssql', { revocation_statements: 'DROP LOGIN [{{user}}]' }, /^revocation_statements: {{user}} is not/],
+  ['mssql', { revocation_statements: 'DROP LOGIN [{{name}}_{{user}}]' }, /^revocation_statements: {{user}} is not/],
   ['mssql', { creation_statements: "CREATE LOGIN [{{name}}] WITH PASSWORD = '{{password}}'" }, /^$/],
 ])('writing a %s role with %j warns of %s', async (type, statements, expected) => {
   await connect(type, type === 'mssql' ? 'sqlserver://127.0.0.1:1' : 'mongodb://127.0.0.1:1');
@@ -59,20 +58,26 @@ describe.each([
   const place = url ? {} : { host: '127.0.0.1' };
 
   it.each([
-    [{ creation_statements: "CREATE USER a PASSWORD '{{ password }}'" }, /{{ password }} is not .* are not run/],
+    [{ creation_statements: "CREATE USER a IDENTIFIED BY '{{ password }}'" }, /{{ password }} is not .* are not run/],
     [{ creation_statements: "CALL add_user('{{.Password}}')" }, /are not run/],
     [{ creation_statements: "SELECT format('CREATE USER a PASSWORD %L', '{{x}}')" }, /are not run/],
-    [{ creation_statements: "SELECT '{{password}}', '{{password_reset}}'" }, /is not substituted: expected/],
-    [{ creation_statements: "-- [OPS-1] was {{db_password}}\nCREATE USER a PASSWORD '{{password}}'" }, /^$/],
+    [
+      { creation_statements: "SELECT '{{name}}', '{{password}}', '{{password_reset}}'" },
+      /is not substituted: expected/,
+    ],
+    [{ creation_statements: "-- [OPS-1] was {{db_password}}\nCREATE USER a IDENTIFIED BY '{{password}}'" }, /^$/],
     [{ renew_statements: "DO $$ BEGIN -- no {{password}}\n-- PASSWORD '{{password}}'\nEND $$" }, /^$/],
-    [{ creation_statements: btoa("CREATE USER a PASSWORD '{{x}}'") }, /are not run/],
-    [{ creation_statements: 'CREATE USER a -- {{password}}' }, /do not use {{password}}/],
-    [{ creation_statements: 'CREATE USER a', credential_type: 'rsa_private_key' }, /^$/],
+    [{ creation_statements: btoa("CREATE USER a IDENTIFIED BY '{{x}}'") }, /are not run/],
+    [{ creation_statements: 'CREATE USER a IDENTIFIED VIA pam -- {{password}}' }, /do not use {{password}}/],
+    [{ creation_statements: 'CREATE USER a REQUIRE X509', credential_type: 'rsa_private_key' }, /^$/],
     [{ creation_statements: "SELECT '{{password}}', '{{1,2}}', '{{a,password}}' /* {{ password }} */" }, /^$/],
     [{ renew_statements: "ALTER USER a PASSWORD '{{password}}'" }, /^renew_statements: .* skip the clause/],
     [{ renew_statements: "CREATE OR REPLACE USER a IDENTIFIED BY '{{password}}'" }, /default statements/],
     [{ rollback_statements: "SET PASSWORD FOR a = '{{x}}'" }, /^rollback_statements: .* random password/],
-    [{ revocation_statements: 'DROP USER "{{user}}"' }, /^revocation_statements: {{user}} is not substituted: /],
+    [
+      { revocation_statements: 'DROP USER "{{name}}_{{user}}"' },
+      /^revocation_statements: {{user}} is not substituted: /,
+    ],
   ])('in a role with %j cause the warning %s', async (statements, expected) => {
     await connect(type, url, place);
     for (const fields of [{ db_name: 'db', ...statements }, { max_ttl: '1h' }, { db_name: 'later' }])
@@ -88,22 +93,4 @@ describe.each([
     expect(response).toBeUndefined();
     expect(engine.warnings.join()).toMatch(/^rotation_statements: .* are not run/);
   });
-});
-
-it.each([
-  ['mssql', 'db.test', {}, true],
-  ['mssql', 'db.test?encrypt=true', {}, false],
-  ['mssql', 'db.test?TrustServerCertificate=true', {}, false],
-  ['mssql', 'db.test', { tls_skip_verify: true }, false],
-  ['mssql', 'localhost', {}, false],
-  ['postgresql', 'db.test/a', {}, true],
-  ['postgresql', '127.0.0.1,db.test/a?ssl=true', {}, true],
-  ['postgresql', 'db.test/a?sslmode=require', {}, false],
-  ['postgresql', 'db.test/a', { tls_ca: rootCertificates[0] }, false],
-  ['postgresql', '[::1]/a', {}, false],
-])('warns of a %s certificate that a default leaves unverified: %s (%#)', async (type, place, more, warns) => {
-  const url = `${type === 'mssql' ? 'sqlserver' : type}://{{username}}:{{password}}@${place}`;
-  await connect(type, url, more);
-  // The engine's other channel would turn the 204 into a 200.
-  expect(engine.warnings).toEqual(warns ? [expect.stringContaining('certificate is not verified')] : []);
 });

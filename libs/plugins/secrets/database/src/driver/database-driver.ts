@@ -1,3 +1,4 @@
+import { needsVerifiedTls } from '@coffer/kernel';
 import type { PluginUser, PluginUserChange } from '@coffer/sdk';
 import type { ServerSessions } from './server-sessions.ts';
 
@@ -24,6 +25,8 @@ export interface ConnectionSettings {
   /** The name that the server's certificate must have, if not that of the host. */
   readonly tlsServerName: string;
   readonly skipsTlsVerification: boolean;
+  /** See `Connection.verifiesTlsByDefault`. Drivers ask `verifiesByDefault`. */
+  readonly verifiesTlsByDefault?: boolean | undefined;
   /** `connect_timeout`; 0: the driver's default. */
   readonly timeoutSeconds?: number;
   /** InfluxDB and SQL Server read it. */
@@ -42,6 +45,10 @@ export interface ConnectionSettings {
   /** Skips the URL parameters that earlier releases ignored and that are invalid now. Only for removing users. */
   readonly skipsLegacyParameters?: boolean;
 }
+
+/** Whether a connection that states no TLS mode uses verified TLS with this host. */
+export const verifiesByDefault = (settings: Pick<ConnectionSettings, 'verifiesTlsByDefault'>, host: string): boolean =>
+  settings.verifiesTlsByDefault === true && needsVerifiedTls(host);
 
 /** @throws DatabaseFailure `settings` where a way that leads to a Unix socket is not to */
 export function refuseSocket({ refusesSockets = false }: Pick<ConnectionSettings, 'refusesSockets'>): void {

@@ -17,7 +17,8 @@ describe('a MongoDB URI', () => {
         { host: '::1', port: 2 },
       ],
       database: 'shop',
-      tls: 'verified',
+      hasTls: true,
+      verification: 'verified',
     });
   });
 

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { LATEST_MS, refuseSocket } from '../driver/database-driver.ts';
+import { LATEST_MS, refuseSocket, verifiesByDefault } from '../driver/database-driver.ts';
 import type { ConnectionSettings } from '../driver/database-driver.ts';
 import { hostAndPortOf, invalidUrl, percentDecoded, urlParts, withCredentials } from '../driver/url-credentials.ts';
 import { DEFAULT_DATABASE } from './statements.ts';
@@ -31,7 +31,12 @@ export interface Deployment {
   readonly authSource: string | undefined;
   /** Of the URL's path. The users of static roles are there. */
   readonly database: string;
-  readonly tls: 'off' | 'unverified' | 'verified';
+  /** The mode wherever TLS is on. `tlsAt` gives that of a server. */
+  readonly verification: 'unverified' | 'verified';
+  /** Whether the settings turn TLS on for all servers. */
+  readonly hasTls: boolean;
+  /** Whether they turn it on or off. */
+  readonly statesTlsMode: boolean;
   readonly appName: string;
   readonly connectTimeoutMs: number;
   readonly serverSelectionTimeoutMs: number;
@@ -73,10 +78,10 @@ export function deploymentOf(settings: ConnectionSettings): Deployment {
     isLoadBalanced,
     user: withCredentials(percentDecoded(parts.user), settings),
     password,
-    mechanism: mechanismOf(options, settings.tlsCertificate !== '', parts.password !== '', tls),
+    mechanism: mechanismOf(options, settings.tlsCertificate !== '', parts.password !== '', tls.hasTls),
     authSource: options.text('authSource'),
     database: percentDecoded(parts.path) || DEFAULT_DATABASE,
-    tls,
+    ...tls,
     appName: options.text('appName') ?? 'Coffer',
     connectTimeoutMs: Math.min((settings.timeoutSeconds ?? 0) * 1000 || ofUrl, LATEST_MS),
     serverSelectionTimeoutMs: options.milliseconds('serverSelectionTimeoutMS') ?? TIMEOUT_MS,
@@ -96,20 +101,37 @@ function addressOf(text: string, settings: ConnectionSettings): Address {
   return address;
 }
 
-function tlsOf(options: UriOptions, settings: ConnectionSettings, isSrv: boolean): Deployment['tls'] {
+function tlsOf(
+  options: UriOptions,
+  settings: ConnectionSettings,
+  isSrv: boolean,
+): Pick<Deployment, 'verification' | 'hasTls' | 'statesTlsMode'> {
   const said = [options.flag('tls'), options.flag('ssl')];
   const skips = ['tlsInsecure', 'sslInsecure', 'tlsAllowInvalidCertificates'].map((name) => options.flag(name));
   // Certificates turn TLS on, whatever the URL says.
   const isOn = said.includes(true) || settings.tlsCa !== '' || settings.tlsCertificate !== '';
-  if (!isOn && (!isSrv || said.includes(false))) return 'off';
-  return skips.includes(true) || settings.skipsTlsVerification ? 'unverified' : 'verified';
+  const hasTls = isOn || (isSrv && !said.includes(false));
+  const verification = skips.includes(true) || settings.skipsTlsVerification ? 'unverified' : 'verified';
+  return { verification, hasTls, statesTlsMode: hasTls || said.includes(false) };
+}
+
+export const hostOf = (address: Address): string => ('host' in address ? address.host : address.path);
+
+/** The TLS mode for one server. It need not be a seed: a local seed may name a primary on another host. */
+export function tlsAt(
+  deployment: Deployment,
+  settings: ConnectionSettings,
+  address: Address,
+): 'off' | 'unverified' | 'verified' {
+  const hasTls = deployment.statesTlsMode ? deployment.hasTls : verifiesByDefault(settings, hostOf(address));
+  return hasTls ? deployment.verification : 'off';
 }
 
 function mechanismOf(
   options: UriOptions,
   hasCertificate: boolean,
   hasPassword: boolean,
-  tls: Deployment['tls'],
+  hasTls: boolean,
 ): Deployment['mechanism'] {
   const name = options.text('authMechanism')?.toUpperCase();
   if (name === undefined || name === 'DEFAULT') return hasCertificate && !hasPassword ? X509 : undefined;
@@ -117,7 +139,7 @@ function mechanismOf(
   // The others log in with the node's cloud or Kerberos identity.
   if (mechanism === undefined) throw invalidUrl(`authMechanism: expected one of ${MECHANISMS.join(', ')}`);
   if (mechanism === X509 && !hasCertificate) throw invalidUrl(`authMechanism=${X509} needs tls_certificate_key`);
-  if (mechanism === 'PLAIN' && tls === 'off') throw invalidUrl('authMechanism=PLAIN needs tls=true');
+  if (mechanism === 'PLAIN' && !hasTls) throw invalidUrl('authMechanism=PLAIN needs tls=true');
   return mechanism;
 }
 
@@ -135,9 +157,11 @@ export function leadsElsewhere(before: ConnectionSettings, after: ConnectionSett
   const former = deploymentOf(before);
   const place = ({ seeds, srvServiceName, user, mechanism }: Deployment) => [seeds, srvServiceName, user, mechanism];
   const trust = ({ tlsCa, tlsServerName }: ConnectionSettings) => [tlsCa, tlsServerName];
-  return (
-    !isDeepStrictEqual(place(former), place(next)) ||
-    (former.tls !== 'off' && next.tls === 'off') ||
-    (former.tls === 'verified' && (next.tls !== 'verified' || !isDeepStrictEqual(trust(before), trust(after))))
-  );
+  const isVerifiedLess = (seed: Address): boolean => {
+    const formerTls = tlsAt(former, before, seed);
+    const nextTls = tlsAt(next, after, seed);
+    if (formerTls === 'verified') return nextTls !== 'verified' || !isDeepStrictEqual(trust(before), trust(after));
+    return formerTls !== 'off' && nextTls === 'off';
+  };
+  return !isDeepStrictEqual(place(former), place(next)) || next.seeds.some(isVerifiedLess);
 }

@@ -12,7 +12,7 @@ import type { LibraryConnection } from 'mongodb/lib/cmap/connect.js';
 import { MongoClientAuthProviders } from 'mongodb/lib/mongo_client_auth_providers.js';
 import { ns } from 'mongodb/lib/utils.js';
 import type { ConnectionSettings } from '../driver/database-driver.ts';
-import { X509 } from './deployment.ts';
+import { X509, tlsAt } from './deployment.ts';
 import type { Address, Deployment } from './deployment.ts';
 import { limitIterations, limitMessages } from './response-limits.ts';
 
@@ -108,10 +108,11 @@ async function openSocket(address: Address, { deployment, settings }: Route, sig
   let socket = connectOutside({ ...address, noDelay: true });
   try {
     await once(socket, 'connect', { signal });
-    if (deployment.tls === 'off') return socket;
+    const tls = tlsAt(deployment, settings, address);
+    if (tls === 'off') return socket;
     const { tlsCa: caPem, tlsCertificate: certPem, privateKey: keyPem, tlsServerName: serverName } = settings;
     const host = 'host' in address ? address.host : 'localhost';
-    const skipVerify = deployment.tls === 'unverified';
+    const skipVerify = tls === 'unverified';
     socket = connectToOutside({
       ...tlsClientOptions({ host, serverName, caPem, certPem, keyPem, skipVerify }),
       socket,

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { LATEST_MS } from '../driver/database-driver.ts';
+import { LATEST_MS, verifiesByDefault } from '../driver/database-driver.ts';
 import type { ConnectionSettings } from '../driver/database-driver.ts';
 import { hostAndPortOf, invalidUrl, withCredentials } from '../driver/url-credentials.ts';
 import { parametersOf } from './connection-string.ts';
@@ -18,8 +18,8 @@ export interface DataSource {
   readonly workstationId: string;
   /** `strict` is TDS 8. */
   readonly tls: (typeof TLS_MODES)[number];
-  /** Nothing in the settings asks for `unverified`. */
-  readonly isUnverifiedByDefault: boolean;
+  /** Whether a parameter, `tls_ca` or `tls_skip_verify` chooses the mode. */
+  readonly statesTlsMode: boolean;
   readonly serverName: string;
   readonly needsTls13: boolean;
   readonly connectTimeoutMs: number;
@@ -64,9 +64,10 @@ export function dataSource(settings: ConnectionSettings): DataSource {
   for (const key of ['protocol', 'authenticator', 'applicationintent']) take(key);
   const timeouts = ['connection timeout', 'dial timeout'].map((key) => secondsOf(key, take(key)) * 1000 || LATEST_MS);
   const user = withCredentials(take('user id'), settings);
+  const place = placeOf(take);
   return {
-    ...placeOf(take),
-    ...tlsOf(take, settings),
+    ...place,
+    ...tlsOf(take, settings, place.host),
     user,
     password: withCredentials(take('password'), settings),
     database: take('database'),
@@ -96,7 +97,8 @@ function placeOf(take: Take): Pick<DataSource, 'host' | 'port' | 'instance'> {
 function tlsOf(
   take: Take,
   settings: ConnectionSettings,
-): Pick<DataSource, 'tls' | 'isUnverifiedByDefault' | 'serverName' | 'needsTls13'> {
+  host: string,
+): Pick<DataSource, 'tls' | 'statesTlsMode' | 'serverName' | 'needsTls13'> {
   const [encrypt = '', trust = ''] = ['encrypt', 'trustservercertificate'].map((key) => take(key).toLowerCase());
   if (!['', 'disable', 'strict', 'mandatory', 'optional', ...YES, ...NO].includes(encrypt))
     throw invalidUrl('encrypt: expected true, false, strict or disable');
@@ -108,12 +110,11 @@ function tlsOf(
   const serverName = take('hostnameincertificate') || settings.tlsServerName;
   if (encrypt === 'disable' && settings.tlsCa !== '') throw invalidUrl('encrypt=disable cannot be used with tls_ca');
   if (encrypt === 'disable' || encrypt === 'strict')
-    return { tls: encrypt === 'strict' ? 'strict' : 'off', isUnverifiedByDefault: false, serverName, needsTls13 };
-  // As in Go's driver, any certificate is accepted where nothing is said about TLS.
-  const skips = trust === '' ? encrypt === '' && settings.tlsCa === '' : YES.includes(trust);
-  const tls = skips || settings.skipsTlsVerification ? 'unverified' : 'verified';
-  const isUnverifiedByDefault = skips && trust === '' && !settings.skipsTlsVerification;
-  return { tls, isUnverifiedByDefault, serverName, needsTls13 };
+    return { tls: encrypt === 'strict' ? 'strict' : 'off', statesTlsMode: true, serverName, needsTls13 };
+  const isSkipped = YES.includes(trust) || settings.skipsTlsVerification;
+  const statesTlsMode = isSkipped || trust !== '' || encrypt !== '' || settings.tlsCa !== '';
+  const isVerified = statesTlsMode ? !isSkipped : verifiesByDefault(settings, host);
+  return { tls: isVerified ? 'verified' : 'unverified', statesTlsMode, serverName, needsTls13 };
 }
 
 /** Whether a password that was meant for one server could get to somebody else by the new settings. */

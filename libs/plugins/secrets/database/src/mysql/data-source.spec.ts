@@ -19,6 +19,7 @@ describe('connection strings of MySQL', () => {
         password: 'p@ss/w:rd',
         database: 'app',
         tlsMode: 'skip-verify',
+        statesTlsMode: true,
         allowsPlaintext: false,
         allowsCleartextPassword: false,
         connectTimeoutMs: 5000,

@@ -1,4 +1,4 @@
-import { DatabaseFailure, refuseSocket } from '../driver/database-driver.ts';
+import { DatabaseFailure, refuseSocket, verifiesByDefault } from '../driver/database-driver.ts';
 import type { ConnectionSettings } from '../driver/database-driver.ts';
 import { TLS_MODES, readParameters, wrong } from './dsn-parameters.ts';
 import type { DsnParameters } from './dsn-parameters.ts';
@@ -24,6 +24,7 @@ type Source = Pick<
   | 'tlsCa'
   | 'tlsCertificate'
   | 'skipsTlsVerification'
+  | 'verifiesTlsByDefault'
   | 'refusesSockets'
   | 'skipsLegacyParameters'
 >;
@@ -53,12 +54,13 @@ export function dataSource(settings: Source): DataSource {
     for (const name of ['allowNativePasswords', 'serverPubKey']) parameters.delete(name);
   const place = placeOf(fill(way));
   if (place.socket !== undefined) refuseSocket(settings);
+  const hasTlsByDefault = place.host !== undefined && verifiesByDefault(settings, place.host);
   return {
     ...place,
     user: fill(colon === -1 ? credentials : credentials.slice(0, colon)),
     password: colon === -1 ? '' : fill(credentials.slice(colon + 1)),
     database: fill(question === -1 ? rest : rest.slice(0, question)),
-    ...readParameters(parameters, settings),
+    ...readParameters(parameters, settings, hasTlsByDefault),
   };
 }
 

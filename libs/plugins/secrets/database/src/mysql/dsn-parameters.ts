@@ -9,6 +9,8 @@ export type TlsMode = (typeof TLS_MODES)[number];
 /** Of https://github.com/go-sql-driver/mysql#parameters. */
 export interface DsnParameters {
   readonly tlsMode: TlsMode;
+  /** Whether `tls` or a certificate chooses the mode. */
+  readonly statesTlsMode: boolean;
   /** Whether a server without TLS is used without it. */
   readonly allowsPlaintext: boolean;
   /** For `mysql_clear_password`, which accounts of PAM and LDAP need. */
@@ -63,6 +65,7 @@ export const wrong = (text: string): DatabaseFailure => new DatabaseFailure('set
 export function readParameters(
   query: URLSearchParams,
   settings: Pick<ConnectionSettings, 'tlsCa' | 'tlsCertificate' | 'skipsTlsVerification'>,
+  hasTlsByDefault: boolean,
 ): DsnParameters {
   const parameters = new Map(query);
   const flag = (name: string): boolean => {
@@ -74,14 +77,15 @@ export function readParameters(
   // A CA or a client certificate turns TLS on.
   const hasCertificates = settings.tlsCa !== '' || settings.tlsCertificate !== '';
   const strictest = settings.skipsTlsVerification ? 'skip-verify' : 'true';
-  const tlsMode = hasCertificates ? strictest : written;
+  const statesTlsMode = hasCertificates || parameters.has('tls');
+  const tlsMode = hasCertificates || (!statesTlsMode && hasTlsByDefault) ? strictest : written;
   const allowsPlaintext = flag('allowFallbackToPlaintext') || tlsMode === 'false' || tlsMode === 'preferred';
   const allowsCleartextPassword = flag('allowCleartextPasswords');
   if (allowsCleartextPassword && allowsPlaintext)
     throw wrong('allowCleartextPasswords: needs tls=true or tls=skip-verify, without a fallback to plaintext');
   const connectTimeoutMs = timeoutMsOf(parameters.get('timeout') ?? '0');
   const others = [...parameters].filter(([name]) => !APPLIED.includes(name));
-  return { tlsMode, allowsPlaintext, allowsCleartextPassword, connectTimeoutMs, ...variablesOf(others) };
+  return { tlsMode, statesTlsMode, allowsPlaintext, allowsCleartextPassword, connectTimeoutMs, ...variablesOf(others) };
 }
 
 function tlsModeOf(value: string): TlsMode {

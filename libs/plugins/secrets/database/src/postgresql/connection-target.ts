@@ -1,6 +1,6 @@
 import { ParameterError, takeClientParameters } from '@coffer/postgresql-client';
 import type { ClientParameters } from '@coffer/postgresql-client';
-import { refuseSocket } from '../driver/database-driver.ts';
+import { refuseSocket, verifiesByDefault } from '../driver/database-driver.ts';
 import type { ConnectionSettings } from '../driver/database-driver.ts';
 import { readConnectionString, wrongUrl } from './connection-string.ts';
 import type { Parameters } from './connection-string.ts';
@@ -91,8 +91,18 @@ function removeLegacyParameters(parameters: Parameters): void {
     parameters.delete('channel_binding');
 }
 
-/** How the server is judged, an authority of the connection's own included. */
-export function tlsModeOf(target: ConnectionTarget, tlsCa: string): TlsMode {
+/** Whether the connection chooses its TLS mode, by `sslmode` or by the CAs to verify the server with. */
+export const hasTlsMode = ({ tlsModeGiven, tlsFiles }: ConnectionTarget, tlsCa: string): boolean =>
+  tlsModeGiven || tlsCa !== '' || tlsFiles.sslrootcert === 'system';
+
+/** How one of the servers is judged, an authority of the connection's own included. */
+export function tlsModeOf(
+  target: ConnectionTarget,
+  settings: Pick<ConnectionSettings, 'tlsCa' | 'verifiesTlsByDefault'>,
+  { host }: Host,
+): TlsMode {
+  const { tlsCa } = settings;
+  if (!hasTlsMode(target, tlsCa) && verifiesByDefault(settings, host)) return 'verify-full';
   const { tlsModeGiven, tlsFiles, client } = target;
   const tlsMode = client.requiresTls && ['allow', 'prefer'].includes(target.tlsMode) ? 'require' : target.tlsMode;
   if (tlsFiles.sslrootcert === 'system') return 'verify-full';
@@ -115,7 +125,7 @@ function targetOf(parameters: Parameters): ConnectionTarget {
     return found;
   };
   const user = take('user');
-  const tlsModeGiven = parameters.has('sslmode');
+  const tlsModeGiven = Boolean(parameters.get('sslmode'));
   refuseFiles(parameters);
   const client = clientParametersOf(parameters);
   // As in JDBC, which libpq accepts too.

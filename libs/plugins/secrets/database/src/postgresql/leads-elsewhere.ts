@@ -1,7 +1,7 @@
 import { DatabaseFailure } from '../driver/database-driver.ts';
 import type { ConnectionSettings } from '../driver/database-driver.ts';
 import { TLS_MODES, connectionTarget, tlsModeOf } from './connection-target.ts';
-import type { ConnectionTarget } from './connection-target.ts';
+import type { ConnectionTarget, Host } from './connection-target.ts';
 
 /**
  * Whether a password that was meant for one server could get to somebody else by the new settings: by another host or
@@ -13,16 +13,19 @@ export function leadsElsewhere(before: ConnectionSettings, after: ConnectionSett
   const next = connectionTarget(after);
   const former = formerTarget(before);
   if (!former) return true;
-  const formerMode = TLS_MODES.indexOf(tlsModeOf(former, before.tlsCa));
+  const hasOtherCa = before.tlsCa !== after.tlsCa || former.tlsFiles.sslrootcert !== next.tlsFiles.sslrootcert;
+  const isVerifiedLess = (host: Host): boolean => {
+    const formerMode = TLS_MODES.indexOf(tlsModeOf(former, before, host));
+    const nextMode = TLS_MODES.indexOf(tlsModeOf(next, after, host));
+    return nextMode < formerMode || (formerMode >= TLS_MODES.indexOf('verify-ca') && hasOtherCa);
+  };
   return (
     JSON.stringify(former.hosts) !== JSON.stringify(next.hosts) ||
     former.user !== next.user ||
     (former.client.channelBinding === 'require' && next.client.channelBinding !== 'require') ||
     next.client.authMethods.some((method) => !former.client.authMethods.includes(method)) ||
     before.disableEscaping !== after.disableEscaping ||
-    TLS_MODES.indexOf(tlsModeOf(next, after.tlsCa)) < formerMode ||
-    (formerMode >= TLS_MODES.indexOf('verify-ca') &&
-      (before.tlsCa !== after.tlsCa || former.tlsFiles.sslrootcert !== next.tlsFiles.sslrootcert))
+    next.hosts.some(isVerifiedLess)
   );
 }
 

@@ -74,7 +74,7 @@ async function openAny(target: ConnectionTarget, stored: ConnectionSettings, sig
   const { sessions } = target.client;
   const kinds = sessions === 'prefer-standby' ? (['standby', 'any'] as const) : [sessions];
   for (const { host, kind } of kinds.flatMap((one) => target.hosts.map((each) => ({ host: each, kind: one })))) {
-    for (const tls of tlsChoices(target, tlsModeOf(target, stored.tlsCa), settings, host)) {
+    for (const tls of tlsChoices(target, tlsModeOf(target, stored, host), settings, host)) {
       signal.throwIfAborted();
       const client = clientFor(target, host, tls);
       try {
