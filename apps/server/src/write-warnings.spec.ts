@@ -112,7 +112,7 @@ describe('the status of a write with a warning', () => {
   it.each<[string, Data, number]>([
     ['database/roles/a', { db_name: 'postgresql', creation_statements: 'CREATE USER "{{name}}"' }, 204],
     ['database/roles/b', { db_name: 'postgresql', revocation_statements: "ALTER USER a PASSWORD '{{password}}'" }, 204],
-    ['database/roles/c', { db_name: 'mssql', creation_statements: 'CREATE LOGIN [{{nmae}}]' }, 200],
+    ['database/roles/c', { db_name: 'mssql', creation_statements: 'CREATE LOGIN [{{name}}_{{nmae}}]' }, 200],
     ['database/roles/d', { db_name: 'mssql', renew_statements: 'SELECT 1' }, 200],
     ['database/roles/d', { max_ttl: 60 }, 204],
     ['auth/approle/role/r', { token_max_ttl: '100000h' }, 200],

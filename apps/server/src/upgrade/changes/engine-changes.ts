@@ -2,6 +2,7 @@ import type { JsonObject } from '@coffer/sdk';
 import { objectsWhere, textsOf } from './change.ts';
 import type { Change } from './change.ts';
 import { REVOKED_ISSUERS } from './revoked-issuers.ts';
+import { faultyDatabaseRoles } from './database-roles.ts';
 
 const PKI_ROLES = { mounts: 'engines', type: 'pki', path: 'roles/' } as const;
 const SSH_ROLES = { mounts: 'engines', type: 'ssh', path: 'roles/' } as const;
@@ -48,6 +49,13 @@ export const ENGINE_CHANGES: readonly Change[] = [
       (connection) =>
         PLUGINS_WITH_SESSIONS.test(String(connection.plugin_name)) && !('terminate_sessions' in connection),
     ),
+  },
+  {
+    code: 'database-statements',
+    needsAction: true,
+    change: 'A role issues or rotates nothing if its statements do not set the name and credential that Coffer returns',
+    remedy: 'Correct the statements. Then revoke the leases of the role, or rotate it, and check the existing users',
+    find: faultyDatabaseRoles,
   },
   {
     code: 'pki-not-after',

@@ -3,6 +3,7 @@ import type { RequestContext, ResponseOf } from '@coffer/sdk';
 import { passwordStatements, removalStatements } from './checked-statements.ts';
 import { connectionForRole, driverTypeOf } from './connection.ts';
 import type { Connection } from './connection.ts';
+import { rejectCredentialFault } from './credential-faults.ts';
 import { toldToClient } from './database.ts';
 import type { Database } from './database.ts';
 import { makeExternalUser } from './external/external-user.ts';
@@ -30,6 +31,7 @@ export const credsPath = definePath('creds/:name', {
       if (!role) throw badRequest(`unknown role: ${name}`);
       // Also for who only joins in what another token of the entity got.
       const connection = await connectionForRole(context.view, role.dbName, name);
+      rejectCredentialFault(connection, role);
       const sharing = { name, role, isShared: role.isSharedPerEntity };
       return sharedUser.answer(database, sharing, context, (own) => makeCreds(database, connection, name, role, own));
     },

@@ -11,6 +11,7 @@ import { checkStatements as checkMongodbStatements, creationOf } from './mongodb
 import * as mssqlString from './mssql/connection-string.ts';
 import * as mssql from './mssql/data-source.ts';
 import * as mysql from './mysql/data-source.ts';
+import { openAccountFault } from './mysql/open-accounts.ts';
 import { withoutPassword } from './postgresql/connection-string.ts';
 import { connectionTarget, hasTlsMode } from './postgresql/connection-target.ts';
 import { leadsElsewhere } from './postgresql/leads-elsewhere.ts';
@@ -67,6 +68,8 @@ export interface DriverType {
   readonly statementsMax?: Readonly<Record<string, 0 | 1>>;
   /** Finds what is wrong with the statements of a field before they run. @throws DatabaseFailure `settings` */
   readonly checkStatements?: (field: string, statements: readonly string[]) => void;
+  /** Describes how creation statements would let anybody log in as the new user, if they would. */
+  readonly openAccountFault?: (statements: readonly string[]) => string | undefined;
   /** Where users belong to a database: the one that creation statements name. @throws DatabaseFailure `settings` */
   readonly databaseOf?: (statements: readonly string[]) => string;
   /** Client libraries are loaded when the first connection of their kind is used. */
@@ -111,6 +114,7 @@ const mysqlType = (pluginName: string, usernameTemplate: string, usernameBytesMa
     return statesTlsMode || host === undefined ? [] : [host];
   },
   tlsRemedy: 'send tls_ca, or set tls=true, tls=skip-verify (unverified) or tls=false (plaintext) in connection_url',
+  openAccountFault,
   sessionRights: 'PROCESS, CONNECTION_ADMIN (MariaDB: CONNECTION ADMIN) and SELECT on mysql.user',
   unusedFields: [...HOST_FIELDS, ...INFLUXDB_FIELDS, ...DRIVER_FIELDS, 'password_authentication'],
   warningsOf: (settings) => mysql.dataSource(settings).warnings,
@@ -145,6 +149,8 @@ const redisType = (pluginName: string): DriverType => ({
   usernameBytesMax: 255,
   creationStatements: ['~*', '+@read'],
   placeholders: [],
+  openAccountFault: (rules) =>
+    rules.some((rule) => rule.toLowerCase() === 'nopass') ? 'nopass would accept any password: remove it' : undefined,
   ...BY_HOST,
   urlOf: (place) => hostUrl('redis', place),
   unusedFields: [...SQL_FIELDS, ...INFLUXDB_FIELDS, 'tls_certificate', 'private_key', 'tls_certificate_key'],

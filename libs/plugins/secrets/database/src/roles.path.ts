@@ -1,6 +1,7 @@
 import { badRequest, definePath, field, listPath, returns, sharingFields } from '@coffer/sdk';
 import type { DataOf } from '@coffer/sdk';
 import { connections } from './connection.ts';
+import { rejectCredentialFault } from './credential-faults.ts';
 import { credentialConfigOf, credentialFields, describeCredential } from './credential.ts';
 import type { Database } from './database.ts';
 import { keepRole } from './former-connections.ts';
@@ -74,10 +75,11 @@ export const rolePath = definePath('roles/:name', {
         credential: credentialConfigOf(fields, before?.credential),
         isSharedPerEntity: fields.share_per_entity ?? before?.isSharedPerEntity ?? false,
       };
+      const connection = await connections.get(view, dbName);
+      rejectCredentialFault(connection, role);
       if (before && before.dbName !== dbName) await keepRole(database, context, name, before);
       roles.put(view, name, role);
       await tell(database, view, before ? 'role-update' : 'role-create', 'roles', name);
-      const connection = await connections.get(view, dbName);
       warnOfStatements(warn, connection, { stored: describe(role), sent: fields }, role.credential);
     },
   },

@@ -12,6 +12,7 @@ import {
 import type { DataOf, RequestContext } from '@coffer/sdk';
 import { passwordFault } from './checked-statements.ts';
 import { connectionForRole, connectionNamed, connections } from './connection.ts';
+import { rejectCredentialFault } from './credential-faults.ts';
 import { credentialConfigOf, describeCredential } from './credential.ts';
 import { isNotLetIn } from './database.ts';
 import type { Database } from './database.ts';
@@ -144,6 +145,7 @@ export const staticRolePath = definePath('static-roles/:name', {
         nextPassword: sentPassword === undefined ? before?.nextPassword : undefined,
         nextChangeMs: before ? nextChangeOf(before, nowMs, rotation) : nextRotationMs(rotation, nowMs),
       };
+      rejectCredentialFault(connection, after);
       const stored = before
         ? withChangedType(before, after, context.warn)
         : await takeOver(database, name, after, fields.skip_import_rotation, context);

@@ -4,6 +4,7 @@ import { changePassword } from './change-password.ts';
 import { passwordStatements } from './checked-statements.ts';
 import { connectionForRole, connectionNamed } from './connection.ts';
 import type { Connection } from './connection.ts';
+import { rejectCredentialFault } from './credential-faults.ts';
 import { newPassword } from './credential.ts';
 import type { Database } from './database.ts';
 import type { PasswordChange } from './driver/database-driver.ts';
@@ -46,6 +47,7 @@ export async function setPassword(
   if (isPrivateKey(password) !== (role.credential.type === 'rsa_private_key'))
     throw badRequest('credential_type has changed during the rotation: rotate again');
   if (isPrivateKey(password)) return setPublicKey(database, connection, role, password, signal);
+  rejectCredentialFault(connection, role);
   const { dbName, username, rotationStatements, password: former } = role;
   const change = {
     name: username,

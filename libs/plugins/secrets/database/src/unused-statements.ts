@@ -16,7 +16,7 @@ type Statements = Partial<Record<StatementsField, readonly string[] | undefined>
 
 /**
  * Warns of statements that the connection's driver does not run, or cannot. They are no errors, since a role may be
- * written before its connection, and an import keeps what the source has.
+ * written before its connection, and an import keeps what the source has. `rejectCredentialFault` has those that do harm.
  *
  * @param sent those that this request has set; the driver's warnings about them return 200
  */
@@ -67,9 +67,9 @@ function placeholderWarnings(
   const code = statements.map(withoutComments).join('\n');
   const needsPassword = filled.includes('password') && (credential?.type ?? 'password') === 'password';
   const hasPassword = code.includes('{{password}}') || unfilled.some(({ isPassword }) => isPassword);
-  const isForLogin = field === 'creation_statements' ? CREATES_LOGIN.test(code) : type !== undefined;
-  if (needsPassword && isForLogin && !hasPassword)
-    warnings.push(`${field} do not use {{password}}, so the generated password is never set`);
+  const createsLogin = field === 'creation_statements' && CREATES_LOGIN.test(code);
+  if (needsPassword && createsLogin && !hasPassword)
+    warnings.push(`${field} do not use {{password}}, so the user must authenticate in another way`);
   return [...new Set(warnings)];
 }
 
