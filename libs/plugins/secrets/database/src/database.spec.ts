@@ -201,6 +201,11 @@ describe('the database engine', () => {
     await engine.clock.advance(1_800_000);
     await engine.update('static-roles/quiet', { password: 'quiet-pw' });
     expect((await engine.read('static-creds/quiet'))?.data).toMatchObject({ password: 'quiet-pw', ttl: 1800 });
+    for (const skip_import_rotation of [false, true]) {
+      await engine.update('static-roles/quiet', { skip_import_rotation });
+      expect((await engine.read('static-roles/quiet'))?.data).toMatchObject({ skip_import_rotation });
+    }
+    expect(await world.letsIn('quiet', 'quiet-pw')).toBe(true);
   });
 
   it('has users change their own passwords where it has no user of its own', async () => {

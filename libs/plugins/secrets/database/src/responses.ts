@@ -61,7 +61,7 @@ export const staticRoleResponse = returns.data({
   db_name: schema.string('Name of the connection.'),
   username,
   rotation_statements: schema.strings('Statements that rotate the password.'),
-  skip_import_rotation: schema.bool('Whether the user kept its password when the role was created.'),
+  skip_import_rotation: schema.bool('As last written. Only the creation of the role acts on it.'),
   ...rotationShape,
   ...credentialShape,
   last_vault_rotation: schema.string('When the password was last rotated (RFC 3339).').optional(),

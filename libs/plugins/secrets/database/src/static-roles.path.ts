@@ -140,6 +140,8 @@ export const staticRolePath = definePath('static-roles/:name', {
         rotation,
         rotationStatements: fields.rotation_statements ?? before?.rotationStatements ?? [],
         credential,
+        // Only the creation acts on it, but Terraform expects to read back what it has sent.
+        skippedImportRotation: fields.skip_import_rotation ?? before?.skippedImportRotation ?? false,
         password: sentPassword ?? before?.password ?? '',
         // A password that is sent ends a change that hung.
         nextPassword: sentPassword === undefined ? before?.nextPassword : undefined,
