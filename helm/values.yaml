@@ -13,7 +13,9 @@ global:
     tag: 0.7.0
     keepShortName: true # a release that runs `coffer`, the default before 0.4.0, keeps it instead of localhost/coffer
   imagePullSecrets: [] # names, or `name: …`
-  tlsDisable: true
+  # Coffer: a new installation must set false, with server.tls.secretName, or true for plain HTTP. The default is a
+  # string, by which the chart sees that you have not chosen. Dev mode and upgrades treat it as true.
+  tlsDisable: 'true'
   externalVaultAddr: '' # address of an external server; if set, no server is deployed
   openshift: false
   psp: # no effect: PodSecurityPolicies were removed in Kubernetes 1.25
@@ -358,7 +360,7 @@ injector:
     successThreshold: 1
     timeoutSeconds: 5
   webhook:
-    failurePolicy: Ignore
+    failurePolicy: '' # for pods that ask for an agent. Coffer: Fail, or Ignore before Kubernetes 1.28
     matchPolicy: Exact
     timeoutSeconds: 30
     namespaceSelector: {}
@@ -368,7 +370,7 @@ injector:
           operator: NotIn
           values: [{{ include "vault.name" . }}-agent-injector]
     annotations: {}
-  failurePolicy: Ignore # these four are legacy forms of the `webhook` values
+  failurePolicy: '' # these four are legacy forms of the `webhook` values
   namespaceSelector: {}
   objectSelector: {}
   webhookAnnotations: {}

@@ -17,6 +17,7 @@ const HARDENED = {
 /** Emulation is too slow for the chart's probes. */
 const PROBE = { timeoutSeconds: 60, periodSeconds: 15, failureThreshold: 60 };
 const VALUES = {
+  global: { tlsDisable: true },
   server: {
     statefulSet: { securityContext: { container: HARDENED } },
     resources: { limits: { memory: '256Mi' } },
@@ -24,7 +25,7 @@ const VALUES = {
   },
   injector: {
     securityContext: { container: HARDENED },
-    webhook: { failurePolicy: 'Fail', namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': 'shop' } } },
+    webhook: { namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': 'shop' } } },
     ...{ startupProbe: PROBE, readinessProbe: PROBE, livenessProbe: PROBE },
   },
 };

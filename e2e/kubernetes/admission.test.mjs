@@ -1,10 +1,10 @@
 /**
- * Every pod that the real API server admits has its agent, with the chart's role and its `failurePolicy: Ignore`, which
- * hides failed reviews. No pod runs. The long form has 1,000 pods and real idle periods, and times the repairs.
+ * Every pod that the real API server admits has its agent, with the chart's role and webhooks, and none is rejected
+ * while an injector is up. No pod runs. The long form has 1,000 pods and real idle periods, and times the repairs.
  * The operator's pod template is checked here too, since that needs only an API server.
  */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -102,12 +102,12 @@ describe('admission of pods', { skip: !kubernetesPrograms() && 'Kubernetes needs
     const parts = ['serviceaccount', 'clusterrole', 'clusterrolebinding', 'mutating-webhook'];
     const only = parts.flatMap((name) => ['-s', `templates/injector-${name}.yaml`]);
     const env = { HOME: folder, KUBECONFIG: control.kubeconfig };
-    const text = execFileSync(join(control.programs, 'helm'), ['template', 'vault', join(root, 'helm'), ...only], {
-      env,
-    });
+    const words = ['template', 'vault', join(root, 'helm'), '--set=global.tlsDisable=true', ...only];
+    const text = execFileSync(join(control.programs, 'helm'), words, { env });
     const chart = Object.fromEntries(parseAllDocuments(String(text)).map((one) => [one.get('kind'), one.toJS()]));
     ({ ClusterRole: role, MutatingWebhookConfiguration: configuration } = chart);
-    configuration.webhooks[0].clientConfig = { url: `https://${HOST}:${service.address().port}/mutate` };
+    for (const webhook of configuration.webhooks)
+      webhook.clientConfig = { url: `https://${HOST}:${service.address().port}/mutate` };
     const accounts = `${NAMESPACE}/serviceaccounts`;
     await eventually('the namespace exists', () => must('POST', accounts, { metadata: { name: 'default' } }));
     await must('POST', accounts, chart.ServiceAccount);
@@ -169,6 +169,27 @@ describe('admission of pods', { skip: !kubernetesPrograms() && 'Kubernetes needs
   it('repairs it by polling with a role that does not allow a watch', async (t) => {
     await assertRepairs(t);
     assert.equal(injectors[1].log.match(/cannot watch/g)?.length, 1);
+  });
+
+  it('warns a pod whose annotations ask for no agent', () => {
+    const metadata = { name: 'misspelt', annotations: { 'vault.hashicorp.com/agent-injekt': 'true' } };
+    const { stderr } = spawnSync(join(control.programs, 'kubectl'), ['create', '--dry-run=server', '-f', '-'], {
+      env: { HOME: folder, KUBECONFIG: control.kubeconfig },
+      input: JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata, spec: pod.spec }),
+    });
+    assert.match(String(stderr), /agent-injekt has no effect on this pod/);
+  });
+
+  it('rejects only the pods that ask for an agent while no injector runs', async () => {
+    for (const injector of injectors) await injector.end();
+    const statusWith = async (annotations) => {
+      const body = { ...pod, metadata: { ...pod.metadata, annotations } };
+      return (await control.ask('POST', `${NAMESPACE}/pods?dryRun=All`, { body })).status;
+    };
+    const INJECT = 'vault.hashicorp.com/agent-inject';
+    for (const value of ['true', '1', 'yes']) assert.equal(await statusWith({ [INJECT]: value }), 500, value);
+    for (const others of [undefined, { team: 'a' }, { [INJECT]: 'false' }, { 'vault.hashicorp.com/role': 'app' }])
+      assert.equal(await statusWith(others), 201, JSON.stringify(others));
   });
 
   it("accepts a VaultService's pod settings, which all reach its StatefulSet", async (t) => {

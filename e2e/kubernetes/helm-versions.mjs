@@ -4,7 +4,7 @@ import { cpSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { before, describe, it } from 'node:test';
 import { condaPrograms } from '../../libs/testing/dist/databases/conda-programs.js';
-import { CHART } from './release.mjs';
+import { CHART, PLAIN_HTTP } from './release.mjs';
 
 const RAFT = 'server.ha.enabled=true,server.ha.raft.enabled=true';
 const UNSCHEDULED = [
@@ -21,7 +21,7 @@ export function describeHelm(major, clusterOf) {
   const run = (name, args, input) => clusterOf().run(name, ['-n', namespace, ...args], input);
   const output = ({ code, stdout, stderr }) => (code === 0 ? stdout : assert.fail(stderr));
   const helm = (verb, name, values, ...flags) =>
-    run(program, [verb, `${name}${major}`, chart, '--set', UNSCHEDULED, '--set', values, ...flags]);
+    run(program, [verb, `${name}${major}`, chart, PLAIN_HTTP, '--set', UNSCHEDULED, '--set', values, ...flags]);
   const apply = async (name, values) =>
     run('kubectl', ['apply', '-f', '-'], output(await helm('template', name, values, '--skip-tests')));
   const secret = (name) =>
@@ -72,7 +72,7 @@ export function describeHelm(major, clusterOf) {
           (await servers(name)).template.spec.containers[0].env.filter((variable) => variable.name === 'VAULT_ADDR');
         for (const verb of ['install', 'upgrade']) output(await helm(verb, 'env', values));
         assert.deepEqual(await addresses('env'), [{ name: 'VAULT_ADDR', value: 'http://own:8200' }]);
-        output(await run('helm', ['install', 'former4', chart, '--set', `${UNSCHEDULED},${values}`]));
+        output(await run('helm', ['install', 'former4', chart, PLAIN_HTTP, '--set', `${UNSCHEDULED},${values}`]));
         output(await helm('upgrade', 'former', values));
         assert.equal((await addresses('former')).at(-1)?.value, 'http://own:8200');
       });

@@ -10,7 +10,7 @@ import { eventually } from '../harness/program.mjs';
 import { commandsUnder, runInCluster } from './guide.mjs';
 import { describeHelm } from './helm-versions.mjs';
 import { Kubernetes, whyNoKubernetes } from './kubernetes.mjs';
-import { CHART, Release, isReady, urlOf } from './release.mjs';
+import { CHART, PLAIN_HTTP, Release, isReady, urlOf } from './release.mjs';
 
 const NODES = ['vault-0', 'vault-1', 'vault-2'];
 /** Those of containers, and the one that the injector gives to agents. */
@@ -145,7 +145,7 @@ describe('the chart', { skip: whyNoKubernetes() }, () => {
     it(`makes what the API server takes: ${mode}, alone and with all other values of the documentation`, async () => {
       for (const more of [[], EXTRAS]) {
         const flags = ['-n', 'default', '--set', [...values, ...more].join(',')];
-        const rendered = await cluster.run('helm', ['template', 'dry', CHART, ...flags]);
+        const rendered = await cluster.run('helm', ['template', 'dry', CHART, PLAIN_HTTP, ...flags]);
         assert.equal(rendered.code, 0, rendered.stderr);
         // The pod of `helm test` needs it.
         await eventually('the account', () =>
@@ -163,7 +163,7 @@ describe('the chart', { skip: whyNoKubernetes() }, () => {
     await eventually('the account', () => cluster.must('GET', '/api/v1/namespaces/strict/serviceaccounts/default'));
     const plugin = `server.plugins[0].name=a,server.plugins[0].url=https://a.test/a,server.plugins[0].sha256=${'a'.repeat(64)}`;
     const flags = ['-n', 'strict', '--set', `csi.enabled=true,${plugin}`];
-    const rendered = await cluster.run('helm', ['template', 'dry', CHART, ...flags]);
+    const rendered = await cluster.run('helm', ['template', 'dry', CHART, PLAIN_HTTP, ...flags]);
     assert.match(rendered.stdout, /^kind: Job$/m, rendered.stderr);
     const { stderr } = await cluster.run('kubectl', ['apply', '--dry-run=server', '-f', '-'], rendered.stdout);
     // Only the CSI provider is left, with what its job needs.

@@ -76,7 +76,15 @@ describe('the injector', { skip: whyNoKubernetes() }, () => {
         ],
       },
     });
-    const rights = await cluster.run('helm', ['template', 'vault', CHART, '-n', 'shop', ...RIGHTS]);
+    const rights = await cluster.run('helm', [
+      'template',
+      'vault',
+      CHART,
+      '-n',
+      'shop',
+      '--set=global.tlsDisable=true',
+      ...RIGHTS,
+    ]);
     assert.equal(rights.code, 0, rights.stderr);
     await cluster.apply(rights.stdout);
     injector = new ServerProcess(

@@ -5,6 +5,8 @@ import { call } from '../harness/cluster.mjs';
 import { eventually, root } from '../harness/program.mjs';
 
 export const CHART = join(root, 'helm');
+/** A new installation must choose. A later `--set` overrides it. */
+export const PLAIN_HTTP = '--set=global.tlsDisable=true';
 const WAIT_MS_MAX = 280_000;
 /** Each list of pods costs the API server CPU time. */
 const POLL_MS = 500;
@@ -25,9 +27,10 @@ export class Release {
     this.#cluster = cluster;
   }
 
-  /** Runs Helm. @returns {Promise<{code: number, stdout: string, stderr: string}>} */
-  helm(...args) {
-    return this.#cluster.run('helm', ['-n', 'vault', ...args]);
+  /** Runs Helm. An installation gets plain HTTP, unless it sets TLS. @returns {Promise<{code: number, stdout: string, stderr: string}>} */
+  helm(verb, ...args) {
+    const choice = ['install', 'template'].includes(verb) ? [PLAIN_HTTP] : [];
+    return this.#cluster.run('helm', ['-n', 'vault', verb, ...choice, ...args]);
   }
 
   /** The same where it has to succeed. @returns {Promise<string>} what it says */

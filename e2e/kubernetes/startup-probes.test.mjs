@@ -14,7 +14,13 @@ const skip = programs === undefined && 'Helm is installed by micromamba, which i
 const render = (values) =>
   execFileSync(
     join(programs, 'helm'),
-    ['template', 'vault', join(root, 'helm'), '--set', `server.livenessProbe.enabled=true,${values}`],
+    [
+      'template',
+      'vault',
+      join(root, 'helm'),
+      '--set',
+      `global.tlsDisable=true,server.livenessProbe.enabled=true,${values}`,
+    ],
     { encoding: 'utf8' },
   );
 const containersOf = (manifests) =>

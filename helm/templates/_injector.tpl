@@ -39,6 +39,45 @@ AGENT_INJECT_{{ $name }}: {{ $value | quote }}
 AGENT_INJECT_TEMPLATE_CONFIG_EXIT_ON_RETRY_FAILURE: {{ $defaults.templateConfig.exitOnRetryFailure }}
 {{- end -}}
 
+{{/* "true" if the API server can select pods by their annotations. */}}
+{{- define "vault.hasMatchConditions" -}}
+{{- if semverCompare ">= 1.28-0" .Capabilities.KubeVersion.Version }}true{{ end -}}
+{{- end -}}
+
+{{/* Without match conditions, Fail would stop every pod of the cluster while the injector is down. */}}
+{{- define "vault.failurePolicy" -}}
+{{- $injector := .Values.injector -}}
+{{- $default := include "vault.hasMatchConditions" . | empty | ternary "Ignore" "Fail" -}}
+{{- ($injector.webhook).failurePolicy | default $injector.failurePolicy | default $default -}}
+{{- end -}}
+
+{{/* The fields that all webhooks of the injector share. The values outside `webhook` are those of older charts. */}}
+{{- define "vault.webhookFields" -}}
+{{- $injector := .Values.injector -}}
+{{- $webhook := $injector.webhook | default dict -}}
+matchPolicy: {{ $webhook.matchPolicy | default "Exact" }}
+sideEffects: None
+timeoutSeconds: {{ $webhook.timeoutSeconds | default 30 }}
+admissionReviewVersions: [v1, v1beta1]
+clientConfig:
+  service:
+    name: {{ include "vault.fullname" . }}-agent-injector-svc
+    namespace: {{ include "vault.namespace" . }}
+    path: /mutate
+  {{- /* Omitted when empty, so that GitOps tools do not reset the CA bundle that the injector wrote. */}}
+  {{- with $injector.certs.caBundle }}
+  caBundle: {{ . | quote }}
+  {{- end }}
+rules:
+  - operations: [CREATE]
+    apiGroups: [""]
+    apiVersions: [v1]
+    resources: [pods]
+    scope: Namespaced
+{{- include "vault.field" (list . "namespaceSelector" ($webhook.namespaceSelector | default $injector.namespaceSelector)) }}
+{{- include "vault.field" (list . "objectSelector" ($webhook.objectSelector | default $injector.objectSelector)) }}
+{{- end -}}
+
 {{/* "true" if the values specify a custom image. It may be a copy of vault-k8s, which needs more permissions. */}}
 {{- define "vault.injectorIsOther" -}}
 {{- with .Values.injector.image.repository }}{{ if not (include "vault.isVaults" .) }}true{{ end }}{{ end -}}

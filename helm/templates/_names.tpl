@@ -21,7 +21,7 @@
 {{- end -}}
 
 {{- define "vault.scheme" -}}
-{{- ternary "http" "https" (.Values.global.tlsDisable | default false) -}}
+{{- ternary "https" "http" (not .Values.global.tlsDisable) -}}
 {{- end -}}
 
 {{/* URL under which pods of this cluster find the server. */}}

@@ -2,13 +2,7 @@
 
 {{/* The configuration file: the template in the values for this mode, rendered. */}}
 {{- define "vault.config" -}}
-{{- $server := .Values.server -}}
-{{- $text := (get $server (include "vault.mode" .)).config -}}
-{{- if include "vault.onRaft" . -}}{{- $text = $server.ha.raft.config -}}{{- end -}}
-{{- if not (kindIs "string" $text) -}}
-{{- fail "structured server config is not supported, value must be a string" -}}
-{{- end -}}
-{{- $config := tpl $text . -}}
+{{- $config := tpl (include "vault.configTemplate" .) . -}}
 {{- $json := fromJson $config -}}
 {{- /* For input that is not JSON, the result is empty or has an "Error" key. */ -}}
 {{- if or (not $json) (and (hasKey $json "Error") (eq (len $json) 1)) -}}
@@ -20,6 +14,17 @@ disable_mlock = true
 {{- if not (hasKey $json "disable_mlock") -}}{{- $_ := set $json "disable_mlock" true -}}{{- end -}}
 {{- mustToJson $json -}}
 {{- end -}}
+{{- end -}}
+
+{{/* The configuration as the values have it, before it is rendered. */}}
+{{- define "vault.configTemplate" -}}
+{{- $server := .Values.server -}}
+{{- $text := (get $server (include "vault.mode" .)).config -}}
+{{- if include "vault.onRaft" . -}}{{- $text = $server.ha.raft.config -}}{{- end -}}
+{{- if not (kindIs "string" $text) -}}
+{{- fail "structured server config is not supported, value must be a string" -}}
+{{- end -}}
+{{- $text -}}
 {{- end -}}
 
 {{/* The configuration file without lines that are comments. Takes its text. */}}

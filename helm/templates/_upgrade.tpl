@@ -15,7 +15,6 @@ would initialize a new, empty cluster, and clients would reach it.
 {{- if ne $had $has -}}
 {{- fail (printf "the nodes of %s store their data %s volumes, and these values would change that. %s" $name (ternary "in" "outside of" $had) $hint) -}}
 {{- end -}}
-{{- with include "vault.certificateMissing" $ }}{{ fail . }}{{ end -}}
 {{- $wanted := int (include "vault.replicas" $) -}}
 {{- $isDemoted := and (eq (add1 $wanted) (int64 .replicas)) (eq (toString $.Values.server.ha.raft.demotedNode) (printf "%s-%d" $name $wanted)) -}}
 {{- if and $has $wanted (lt $wanted (int .replicas)) (not $isDemoted) -}}
@@ -43,14 +42,6 @@ would initialize a new, empty cluster, and clients would reach it.
 {{- if and $isWanted (lookup "v1" "PersistentVolumeClaim" (include "vault.namespace" .) $claim) -}}
 {{- $secret := include "vault.setUpSecret" . -}}
 {{- fail (printf "there is no Secret %s, whose seal-key decrypts the data in the volume %s. Restore it from your backup or from a running node (`printenv COFFER_SEAL_KEY`), set server.setUp.existingSecret, or delete the volumes" $secret $claim) -}}
-{{- end -}}
-{{- end -}}
-
-{{/* The error to show if the configuration reads a certificate that no volume provides. */}}
-{{- define "vault.certificateMissing" -}}
-{{- $isRead := and (has (include "vault.mode" .) (list "standalone" "ha")) (contains "/vault/tls/tls.crt" (include "vault.config" .)) -}}
-{{- if and $isRead (not (contains "/vault/tls" (include "vault.mounts" .))) -}}
-server.tls.secretName: expected a Secret with tls.crt, tls.key and ca.crt, since the configuration reads /vault/tls/tls.crt
 {{- end -}}
 {{- end -}}
 

@@ -11,26 +11,24 @@ metadata:
   {{- include "vault.field" (list . "annotations" ($webhook.annotations | default $injector.webhookAnnotations)) | nindent 2 }}
 webhooks:
   - name: vault.hashicorp.com
-    failurePolicy: {{ $webhook.failurePolicy | default $injector.failurePolicy }}
-    matchPolicy: {{ $webhook.matchPolicy | default "Exact" }}
-    sideEffects: None
-    timeoutSeconds: {{ $webhook.timeoutSeconds | default 30 }}
-    admissionReviewVersions: [v1, v1beta1]
-    clientConfig:
-      service:
-        name: {{ include "vault.fullname" . }}-agent-injector-svc
-        namespace: {{ include "vault.namespace" . }}
-        path: /mutate
-      {{- /* Omitted when empty, so that GitOps tools do not reset the CA bundle that the injector wrote. */}}
-      {{- with $injector.certs.caBundle }}
-      caBundle: {{ . | quote }}
-      {{- end }}
-    rules:
-      - operations: [CREATE]
-        apiGroups: [""]
-        apiVersions: [v1]
-        resources: [pods]
-        scope: Namespaced
-    {{- include "vault.field" (list . "namespaceSelector" ($webhook.namespaceSelector | default $injector.namespaceSelector)) | nindent 4 }}
-    {{- include "vault.field" (list . "objectSelector" ($webhook.objectSelector | default $injector.objectSelector)) | nindent 4 }}
+    failurePolicy: {{ include "vault.failurePolicy" . }}
+    {{- include "vault.webhookFields" . | nindent 4 }}
+  {{- if include "vault.hasMatchConditions" . }}
+    matchConditions:
+      - name: asks-for-an-agent
+        expression: >-
+          has(object.metadata.annotations) &&
+          'vault.hashicorp.com/agent-inject' in object.metadata.annotations &&
+          !(object.metadata.annotations['vault.hashicorp.com/agent-inject'] in ['', '0', 'f', 'F', 'false', 'FALSE', 'False'])
+  # The injector only warns these pods that their annotations have no effect, so they start without it.
+  - name: warnings.vault.hashicorp.com
+    failurePolicy: Ignore
+    {{- include "vault.webhookFields" . | nindent 4 }}
+    matchConditions:
+      - name: lacks-agent-inject
+        expression: >-
+          has(object.metadata.annotations) &&
+          !('vault.hashicorp.com/agent-inject' in object.metadata.annotations) &&
+          object.metadata.annotations.exists(name, name.startsWith('vault.hashicorp.com/'))
+  {{- end }}
 {{- end }}

@@ -2,6 +2,7 @@
 {{- $server := .Values.server -}}
 {{- if not (has $mode (list "external" "")) -}}
 {{- include "vault.checkUpgrade" . -}}
+{{- include "vault.checkTls" . -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:

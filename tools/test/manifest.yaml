@@ -695,6 +695,7 @@ tasks:
   kit/writing-an-engine: { tier: rotating, seconds: 72 }
 
   kubernetes/admission: { tier: rotating, seconds: 23, needs: [kubernetes] }
+  kubernetes/chart-defaults: { tier: rotating, seconds: 20, needs: [history, kubernetes] }
   kubernetes/container: { tier: rotating, seconds: 4 }
   kubernetes/csi: { tier: rotating, seconds: 29, needs: [go, image, kubernetes, redis] }
   kubernetes/csi-provider: { tier: rotating, seconds: 4, needs: [go] }
