@@ -108,7 +108,7 @@ describe('harnesses', () => {
 
   it('can ask for a version with three dot-separated parts', async () => {
     for (const path of ['sys/health', 'sys/seal-status'])
-      assert.match((await call(server.url, 'GET', path)).body.version, /^\d+\.\d+\.\d+\+coffer-\d+-\d+-\d+$/);
+      assert.match((await call(server.url, 'GET', path)).body.version, /^\d+\.\d+\.\d+\+coffer-\d+-\d+-\d+-ent$/);
   });
 
   it('find mount_type in the JSON of the CLI, unless it is empty', () => {

@@ -27,6 +27,9 @@ async function fill(cluster) {
   return (await cluster.must('POST', 'auth/token/create', { policies: ['reader'] })).auth.client_token;
 }
 
+/** A cluster reports the edition that it was initialized with: `ent` from data format 8 on. */
+const editionOf = (release) => (release.format >= 8 ? '.ent' : '');
+
 async function assertServes(cluster, token, expectedVersion) {
   await cluster.ready();
   for (const node of cluster.nodes) {
@@ -42,12 +45,12 @@ export async function rolling(t, release) {
   const cluster = await Cluster.start(await optionsFor(release));
   t.after(() => cluster.stop());
   const token = await fill(cluster);
-  await assertServes(cluster, token, release.version);
+  await assertServes(cluster, token, release.version + editionOf(release));
   await underLoad(t, cluster, async (load) => {
     await rollingUpgrade(cluster, load);
     await formatReached(cluster, format);
   });
-  await assertServes(cluster, token, version);
+  await assertServes(cluster, token, version + editionOf(release));
   await verifyStorage(cluster);
 }
 
@@ -75,7 +78,7 @@ export async function automated(t, release) {
   });
   cluster.nodes = cluster.nodes.slice(oldNodes.length);
   assert.deepEqual(Object.keys((await autopilotState(cluster)).servers).sort(), newIds);
-  await assertServes(cluster, token, version);
+  await assertServes(cluster, token, version + editionOf(release));
   await verifyStorage(cluster);
 }
 
@@ -107,7 +110,7 @@ export async function oneSite(t, release, role) {
     await assertEqualCopy(to);
     await switchOver(from, to);
     for (const each of [token, auth.client_token])
-      await assertServes(to.cluster, each, to === sites[role] ? version : release.version);
+      await assertServes(to.cluster, each, (to === sites[role] ? version : release.version) + editionOf(release));
     assert.deepEqual((await to.must('GET', 'kv/upgrade-0')).data, data);
   }
   await verifyStorage(sites[role].cluster);

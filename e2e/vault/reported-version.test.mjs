@@ -15,8 +15,8 @@ resource "vault_aws_secret_backend" "aws" {
 }`;
 
 for (const [settings, period] of [
-  ['', 0],
-  ['reported_version = "1.21.0+ent"\n', 86_400],
+  ['', 86_400],
+  ['reported_version = "1.21.0"\n', 0],
 ])
   it(`stores a rotation period of ${period}`, { skip: skipWithout(terraform, providerMirror) }, async (t) => {
     const cluster = await Cluster.start({ nodes: 1, settings });

@@ -296,6 +296,10 @@ export class CofferNode implements NodeOperations, NodeStatus {
     return this.sealServices.known.status();
   }
 
+  get reportedVersion(): string {
+    return this.#life.edition.version;
+  }
+
   clusterIdentity(): ClusterInfo | undefined {
     return this.#life.info;
   }

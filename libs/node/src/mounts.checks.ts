@@ -86,7 +86,7 @@ export const mountChecks: readonly NodeCondition[] = [
     effect: 'Whoever has seen the credential can use it until someone rotates it.',
     remedy:
       'Make sure that only Coffer uses the credential. Then set rotation_period or rotation_schedule, and unset ' +
-      'disable_automated_rotation. Terraform drops these settings unless reported_version ends in +ent.',
+      'disable_automated_rotation. Terraform drops these settings unless the cluster reports +ent.',
     detect: inEachMount(async ({ type: { taskTypes = [] }, view }) => {
       const paths = await Promise.all(taskTypes.map(async (task) => (await task.unscheduled?.(view)) ?? []));
       return paths.flat().map((path) => ({ path, message: 'The root credential has no active rotation schedule.' }));

@@ -11,6 +11,7 @@ import { ClockHold } from './clock/clock-hold.ts';
 import type { NodeSnapshots } from './snapshots/cluster-snapshots.ts';
 import { readClusterInfo } from './cluster/cluster-info.ts';
 import type { ClusterInfo } from './cluster/cluster-info.ts';
+import { ReportedEdition } from './cluster/reported-edition.ts';
 import { Compatibility } from './compatibility.ts';
 import { FormatKeeper } from './format-keeper.ts';
 import { DecryptionCheck } from './integrity/decryption-check.ts';
@@ -43,6 +44,7 @@ export interface ServiceLifecycleDeps {
 export class ServiceLifecycle {
   readonly formats: FormatKeeper;
   readonly compatibility: Compatibility;
+  readonly edition: ReportedEdition;
   readonly clockHold: ClockHold;
   readonly replication: NodeReplication | undefined;
   /** Only with Raft storage. */
@@ -67,6 +69,7 @@ export class ServiceLifecycle {
     this.replication = replication;
     this.#servicesHa = replication ? { self: ha.self, state: () => replication.restricted(ha.state()) } : ha;
     this.#calls = new PartCalls(this.#servicesHa, forward, cluster, clock, replication);
+    this.edition = new ReportedEdition(deps.parts);
     this.clockHold = new ClockHold({ ...deps.parts, barrier });
     this.decryptionCheck =
       replication &&
@@ -248,6 +251,7 @@ export class ServiceLifecycle {
       await this.revocations?.start();
       await this.clockHold.start();
       await this.compatibility.start();
+      await this.edition.start();
       await services.sequence.start();
       this.#info = await readClusterInfo(barrier);
     } catch (error) {
@@ -272,6 +276,7 @@ export class ServiceLifecycle {
     this.#deps.snapshots()?.schedules.stop();
     this.formats.stop();
     this.compatibility.stop();
+    this.edition.stop();
     this.revocations?.stop?.();
     // It would keep the services, and so their keys, in the memory of a sealed node.
     this.revocations = undefined;

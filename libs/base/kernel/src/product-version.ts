@@ -7,6 +7,9 @@ export const API_VERSION = '1.21.0';
 /** As `sys/health` reports it, with Coffer's version as build metadata. Released nodes and clients parse this form. */
 export const REPORTED_VERSION = `${API_VERSION}+coffer.${COFFER_VERSION}`;
 
+/** As a new cluster reports it. Terraform's provider finds `ent` anywhere in the metadata. */
+export const ENTERPRISE_VERSION = `${REPORTED_VERSION}.ent`;
+
 /** Defined by the bundler. */
 declare const COFFER_BUILD_DATE: string | undefined;
 

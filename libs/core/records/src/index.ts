@@ -18,3 +18,4 @@ export * from './row-form.ts';
 export * from './storage-layout.ts';
 export * from './tenant-cache.ts';
 export * from './entry-revision.ts';
+export { ENTERPRISE_EDITION_RECORD } from './reported-edition.ts';

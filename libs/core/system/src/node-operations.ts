@@ -75,6 +75,8 @@ export interface SealBackends {
 /** The node that the system engine speaks for: `CofferNode` of `libs/node`. */
 export interface NodeOperations {
   readonly version: string;
+  /** `version` as the status routes show it to clients: a new cluster adds `ent`. */
+  readonly reportedVersion: string;
   readonly buildDate: string;
   /** As in `storage_type`. */
   readonly storageType: string;

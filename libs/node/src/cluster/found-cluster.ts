@@ -3,6 +3,7 @@ import type { AesGcmBarrier, InitRequest, InitResult, SealManager } from '@coffe
 import { setSudoMovesCredentials } from '@coffer/core-records';
 import { isInDoubt } from '@coffer/storage';
 import { writeClusterInfo } from './cluster-info.ts';
+import { writeEnterpriseEdition } from './reported-edition.ts';
 import type { NodeParts } from '../node-parts.ts';
 import { writeSeedProgress } from '../seed-progress.ts';
 import type { ServiceLifecycle } from '../service-lifecycle.ts';
@@ -62,6 +63,7 @@ async function writeFirstRecords(
   const name = clusterName ?? `vault-cluster-${Buffer.from(random.bytes(4)).toString('hex')}`;
   await writeClusterInfo({ ha, barrier }, { id, name });
   await life.formats.initialize();
+  await writeEnterpriseEdition({ ha, barrier });
   await cluster?.createTls(barrier);
   await life.start();
   const services = life.unsealed();

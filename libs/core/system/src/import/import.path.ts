@@ -1,5 +1,5 @@
 import { coreContext } from '@coffer/core-authorizer';
-import { IMPORT_PENDING, encodeJson, parseFrozen } from '@coffer/core-records';
+import { ENTERPRISE_EDITION_RECORD, IMPORT_PENDING, encodeJson, parseFrozen } from '@coffer/core-records';
 import { IDS_MAX, badRequest, definePath, field, returns } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { checkSource, importLogPaths, logStatus } from './import-log.path.ts';
@@ -35,6 +35,12 @@ export const importPaths: readonly PathDeclaration<unknown>[] = [
       part: field.string('Name of a component that was imported. Later imports do not retry what was rejected of it.', {
         default: '',
       }),
+      community: field.bool(
+        'Instead of part: the source is not Vault Enterprise, so the cluster stops reporting +ent.',
+        {
+          sinceFormat: 8,
+        },
+      ),
       pending: field.strings(
         'Digests of the objects of the component that were rejected. Later imports retry only these.',
         {
@@ -55,16 +61,19 @@ export const importPaths: readonly PathDeclaration<unknown>[] = [
           new Date(timeMs).toISOString(),
         ]);
         const [parts, pending] = [Object.fromEntries(times) as unknown, await pendingOf(source, context)];
-        return { data: { parts, pending, ...(await logStatus(source, context)) } };
+        const isEnterprise = (await coreContext(context).transaction.get(ENTERPRISE_EDITION_RECORD)) !== undefined;
+        return { data: { parts, pending, reports_enterprise: isEnterprise, ...(await logStatus(source, context)) } };
       },
     },
     update: {
       summary: 'Record a component as imported',
       response: returns.empty,
-      handler: async (_: unknown, { source, part, pending }, context): Promise<undefined> => {
+      handler: async (_: unknown, { source, part, pending, community }, context): Promise<undefined> => {
         checkSource(source);
-        if (part === '') throw badRequest('missing part');
         const { transaction } = coreContext(context);
+        if (community) transaction.delete(ENTERPRISE_EDITION_RECORD);
+        if (community && part === '') return;
+        if (part === '') throw badRequest('missing part');
         const pendingKey = `${IMPORT_PENDING}${source}/${part}`;
         if (pending.length > 0) {
           transaction.put(pendingKey, encodeJson(pending));

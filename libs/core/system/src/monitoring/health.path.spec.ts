@@ -13,6 +13,7 @@ interface State {
 function world({ sealed = false, initialized = true, standby = false, haEnabled = true, starting = false }: State) {
   const node = {
     version: '1.0.0',
+    reportedVersion: '1.0.0',
     sealStatus: () => ({ sealed, initialized }),
     leader: () => ({ haEnabled, isSelf: !standby, leaderAddress: 'a', leaderClusterAddress: 'c' }),
     removedFromCluster: () => undefined,

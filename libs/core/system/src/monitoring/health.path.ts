@@ -201,7 +201,7 @@ function healthData(
     replication_dr_mode: status.sealed ? 'unknown' : drMode(node),
     ...(node.isUnconfirmed?.() && { replication_dr_unconfirmed: true }),
     server_time_utc: Math.floor(nowMs / 1000),
-    version: node.version,
+    version: node.reportedVersion,
     enterprise: false,
     ...(identity ? { cluster_name: identity.name, cluster_id: identity.id } : {}),
     ...(trouble ? { storage_status: trouble.status, storage_error: trouble.text } : {}),

@@ -34,7 +34,7 @@ export function sealStatusData(node: NodeOperations, status: SealStatus): DataOf
     n: status.lacksRecoveryKey ? 0 : status.shares,
     progress: status.progress,
     nonce: status.nonce,
-    version: node.version,
+    version: node.reportedVersion,
     build_date: node.buildDate,
     commit_date: node.buildDate,
     migration: status.migration,

@@ -1,3 +1,4 @@
+import type { ReportedVersions } from '../response/reported-version.ts';
 import { decodeNamespaceHeader, isNowhere, namespacePathOf } from '@coffer/core-router';
 import type { Located, Namespaces } from '@coffer/core-api';
 import { whenReady } from '@coffer/kernel';
@@ -14,7 +15,7 @@ export interface ListenerRules {
   readonly chrootNamespace?: string;
   readonly tokenBytesMax?: number;
   /** Replaces the version in status responses. */
-  readonly reportedVersion?: string;
+  readonly reportedVersion?: ReportedVersions;
   readonly hidesReplicationStatus?: boolean;
 }
 
