@@ -128,6 +128,7 @@ const asked = (told) => ({
   'GET sys/import-check': () => ({}),
   'GET sys/import-hold': () => ({}),
   'POST sys/import-cut-over': () => ({}),
+  'POST sys/import-left-behind/{source}': () => ({ source: 'vault', items: [] }),
   'LIST sys/leases/lookup/{prefix}': () => ({ prefix: ANN.path }),
   'POST sys/leases/lookup': () => ({ lease_id: leaseOf(told) }),
   'POST auth/token/revoke-accessor': () => ({ accessor: accessorOf(told) }),

@@ -177,8 +177,9 @@ describe('moving in by the web interface', () => {
     assert.equal((await read('sys/import-hold')).held, true);
     await button('Cut over…').click();
     await page.getByText(/Stays behind in strange.*coffer plugin install/).waitFor();
-    assert.ok(await button('Cut over').isDisabled());
     await page.getByLabel('The source server is stopped or sealed').check();
+    assert.ok(await button('Cut over').isDisabled());
+    await page.getByLabel(/Accept what stays behind in: .*strange/).check();
     await button('Cut over').click();
     await page.getByText('Cut over from the source').waitFor();
     assert.equal((await read('sys/import-hold')).held, false);

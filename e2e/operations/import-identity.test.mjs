@@ -124,7 +124,7 @@ describe('operator import of identity and step-up MFA', () => {
     await once(mock.listen(0, '127.0.0.1'), 'listening');
     address = `http://127.0.0.1:${mock.address().port}`;
     [target, twin] = await Promise.all([startDevServer(), startDevServer()]);
-    [report] = await Promise.all([target, twin].map((server) => run(server, '-yes', '-hold', address)));
+    [report] = await Promise.all([target, twin].map((server) => run(server, '-yes', '-force', address)));
   });
   after(async () => {
     mock.close().closeAllConnections();
@@ -174,7 +174,10 @@ describe('operator import of identity and step-up MFA', () => {
     for (const [key, value] of Object.entries({ ...storage, ...changes })) snapshot.put(key, value);
     await snapshot.save(join(folder, 'snap'));
     writeFileSync(join(folder, 'keys'), snapshot.shares.map((share) => Buffer.from(share).toString('hex')).join('\n'));
-    assert.match(await exits(0, '-yes', '-overwrite', '-keys-file=keys', 'snap'), /"ping" +1 .*running server/);
+    assert.match(
+      await exits(0, '-yes', '-force', '-overwrite', '-keys-file=keys', 'snap'),
+      /"ping" +1 .*running server/,
+    );
     assert.equal((await read(`identity/entity/id/${ANN}/access`)).enrolled_mfa_method_ids.length, 1);
     assert.equal(await read('red/identity/entity/name/eve'), undefined);
     const { auth } = (await send('POST', 'red/auth/users/login/bob', { password: 'p' })).body;

@@ -91,7 +91,8 @@ describe('operator import', () => {
 
   it('takes over everything at once', async () => {
     const { status, stdout, stderr } = run('-yes', `-keys-file=${keys}`, snapshot);
-    assert.equal(status, 0, stdout + stderr);
+    assert.equal(status, 2, stdout + stderr);
+    assert.match(stderr, /incomplete, because objects stay behind in: .*guests\/: own\//);
     const { body } = await ask('GET', 'first/folder/app');
     assert.equal(body.data.user, 'ann');
     const mounts = await read('sys/mounts');
@@ -231,6 +232,17 @@ describe('operator import', () => {
       (await ask('POST', 'sys/auth/other', { type: 'userpass', accessor: 'auth_mine_00000000' })).body.errors[0],
       /already in use/,
     );
+  });
+
+  it("cuts over only when a child namespace's leases, and all else that stays behind, are accepted", async () => {
+    const items = (await read('sys/import-hold')).left_behind;
+    const { source, component: leases } = items.find(({ what }) => what === 'leases of own/app/');
+    const accept = (component) => ask('POST', `sys/import-left-behind/${source}`, { accept: component });
+    for (const { component } of items) if (component !== leases) await accept(component);
+    const { status, stderr } = run('cut-over', '-yes');
+    assert.deepEqual([status, stderr.includes(`in: ${leases}.`)], [2, true], stderr);
+    await accept(leases);
+    assert.match(run('cut-over', '-yes').stdout, /^Success! Cut over/);
   });
 
   it('brings nothing back that was deleted since', async () => {

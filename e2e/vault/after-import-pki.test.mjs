@@ -42,7 +42,7 @@ describe('PKI after an import or an upgrade', { skip: skipWithout(vaultProgram) 
     const [keys, snapshot] = ['keys', 'vault.snap'].map((name) => join(vault.cluster.folder, name));
     writeFileSync(keys, vault.cluster.keys.join('\n'));
     await cli(vaultProgram, vault, 'operator', 'raft', 'snapshot', 'save', snapshot);
-    await cli(program, imported, 'operator', 'import', '-yes', `-keys-file=${keys}`, snapshot);
+    await cli(program, imported, 'operator', 'import', '-yes', '-cut-over', `-keys-file=${keys}`, snapshot);
     await cli(release, upgraded, 'operator', 'import', '-yes', `-keys-file=${keys}`, snapshot);
 
     for (const origin of Object.keys(ORIGINS))

@@ -52,7 +52,9 @@ async function importSnapshot({ server: source, folder, onStop }) {
     return { code, output: stdout + stderr };
   }
   succeeded(await operator(vault, source, 'raft', 'snapshot', 'save', snapshot));
-  const importReport = succeeded(await operator(coffer, target, 'import', '-yes', `-keys-file=${keys}`, snapshot));
+  const importReport = succeeded(
+    await operator(coffer, target, 'import', '-yes', '-cut-over', `-keys-file=${keys}`, snapshot),
+  );
   const verification = await operator(coffer, target, 'import', 'verify', source.url);
   await source.cluster.stop();
   return { server: target, program: coffer, importReport, verification };

@@ -115,7 +115,7 @@ describe('a live cut-over from Vault', { skip: skipWithout(vault, terraform, pro
     await must(source, 'PUT', 'sys/leases/renew', { lease_id: renewed.lease_id, increment: 10 });
     const snapshot = await source.snapshot();
     await must(source, 'PUT', 'sys/leases/renew', { lease_id: renewed.lease_id, increment: 3600 });
-    assert.match(await importFrom(snapshot, '-hold'), /operator import cut-over/);
+    assert.match(await importFrom(snapshot), /operator import cut-over/);
 
     const former = await cluster.active();
     await cluster.kill(former);

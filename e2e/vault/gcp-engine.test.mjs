@@ -51,7 +51,7 @@ describe('the gcp secrets engine', { skip: skipWithout(vault) }, () => {
   }
   async function importSnapshot() {
     const file = await snapshot(theirs, 'vault.snap');
-    const { result, requests } = await recording(clouds, () => importFrom(theirs, file, ours, '-yes', '-hold'));
+    const { result, requests } = await recording(clouds, () => importFrom(theirs, file, ours, '-yes', '-force'));
     assert.equal(result.status, 0, result.output);
     assert.deepEqual(requests, []);
   }
@@ -137,7 +137,7 @@ describe('the gcp secrets engine', { skip: skipWithout(vault) }, () => {
     await importCommand('verify', theirs.url);
     await theirs.stop();
     assert.notDeepEqual(state(), inUse);
-    await importCommand('cut-over', '-yes');
+    await importCommand('cut-over', '-yes', '-force');
     await eventually('the rollbacks are done', () => isDeepStrictEqual(state(), inUse), 20_000);
 
     await must(ours, 'POST', 'old/config', { credentials });

@@ -98,7 +98,7 @@ describe('operator import of auth methods, tokens and settings', { skip: skipWit
   it('imports from the running server too, and reports the settings that it cannot read', async () => {
     const server = { ...(await startDevServer()), token: 'root' };
     try {
-      const { status, output } = await run(coffer, server, 'operator', 'import', '-yes', source.url);
+      const { status, output } = await run(coffer, server, 'operator', 'import', '-yes', '-force', source.url);
       assert.equal(status, 0, output);
       assert.match(output, /key rotation +settings +1 +sys\/raw does not return them/);
       assert.match(output, /autopilot .*Coffer does not use Raft storage/);

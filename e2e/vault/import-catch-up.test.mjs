@@ -527,7 +527,7 @@ describe('catch-ups that fail or overlap', { skip: skipWithout(vault) }, () => {
       await write?.();
       write = undefined;
     });
-    await ends(0, start(relay.url), /The copy is incomplete, .*: kv\/ \(kv\)\. /);
+    await ends(2, start(relay.url), /The copy is incomplete, .*: kv\/ \(kv\)\. /);
     assert.deepEqual((await read(target, 'kv2/data/a')).data, { n: 2 });
     await assertUnfinished();
 

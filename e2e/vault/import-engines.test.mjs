@@ -221,7 +221,7 @@ function testImport(storage) {
   });
 
   it('imports for a rehearsal, and reports as not imported only what is lost', async () => {
-    const result = await operatorImport('-yes', '-hold', ...(storage === 'raft' ? await snapshot() : [vault.url]));
+    const result = await operatorImport('-yes', '-force', ...(storage === 'raft' ? await snapshot() : [vault.url]));
     assert.deepEqual(notImported(result), NOT_IMPORTED);
     assert.doesNotMatch(result.stderr, /WARNING|unrecognized parameters/);
     assert.match(result.stdout, /^empty\/ \(ldap\) +mount/m);
@@ -254,7 +254,7 @@ function testImport(storage) {
       const address = await addressWith(/sys\/token\/salt/, () =>
         eventually('a write', () => vault.write('kv2/data/during', { data: { n: 1 } })),
       );
-      const { stderr } = await operatorImport('-yes', address);
+      const { stderr } = await operatorImport('-yes', '-force', address).catch((error) => error);
       for (const { cluster } of [vault, coffer])
         await eventually('no quota', () => cluster.must('DELETE', quota).then(() => true));
       assert.match(stderr, /The copy is incomplete, .*: kv2\/ \(kv\)\. /);
@@ -264,7 +264,7 @@ function testImport(storage) {
     await Promise.all(Object.entries(CHANGES).map(([type, change]) => change(vault, held[type])));
     await vault.write('sys/audit/file', { type: 'file', options: { file_path: inFolder('audit.log') } });
     const address = await addressWith(/sys\/raw\/logical\/.*list=true/, () => vault.write('sys/step-down'));
-    const result = await operatorImport('-yes', '-cut-over', address);
+    const result = await operatorImport('-yes', '-force', '-cut-over', address);
     assert.deepEqual(notImported(result), NOT_IMPORTED);
     assert.match(result.stderr, /Reading the storage[^]*Checking whether the source changed[^]*Success! Cut over/);
     assert.match(vault.cluster.nodes[0].process.log, /stepping down/);

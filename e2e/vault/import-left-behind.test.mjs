@@ -39,6 +39,8 @@ async function sh({ url, token, program = coffer }, line, expected = 0) {
 }
 const importTo = (target, words, expected) =>
   sh(target, `coffer operator import -keys-file=source.keys -yes ${words}`, expected);
+/** Succeeds although the mounts whose plugins are not registered stay behind. */
+const importSome = (target, words) => importTo(target, `-force ${words}`);
 
 async function start(program, name, env) {
   const server = await startNode(program, name, folder, `plugin_directory = "${directory}"`, env);
@@ -117,11 +119,13 @@ describe('what stays behind', { skip }, () => {
   const left = async () => (await read(target, 'sys/import-hold')).left_behind ?? [];
   before(async () => void (target = await start(coffer, 'target')));
 
-  it('is named by the status, the cut-over and the check', async () => {
-    await importTo(target, '-hold final.snap');
+  it('fails the import and the cut-over, and is named by the status, a forced cut-over and the check', async () => {
+    assert.match((await importTo(target, 'final.snap', 2)).stderr, /import is incomplete.* terraform\//);
+    const { stderr } = await sh(target, 'coffer operator import cut-over -yes', 2);
+    assert.match(stderr, /would stay behind .*terraform\/.* audit devices/);
     const outputs = [
       (await sh(target, 'coffer operator import status')).stdout,
-      (await sh(target, 'coffer operator import cut-over -yes')).stderr,
+      (await sh(target, 'coffer operator import cut-over -yes -force')).stderr,
       (await sh(target, 'coffer operator check -conditions-only', 2)).stdout,
     ];
     const names = [
@@ -138,19 +142,24 @@ describe('what stays behind', { skip }, () => {
     assert.equal(await device(), undefined);
   });
 
-  it('cannot be cut over half imported', async () => {
+  it('brings leases into a mount that is not staged only with -cut-over', async () => {
     await register(target, directory, 'secret', 'app', 'secrets');
     await register(target, directory, 'database', SNOWFLAKE, 'database');
+    assert.match((await importTo(target, '-force final.snap', 2)).stderr, /not staged: database\/ .* with -cut-over/);
+    assert.equal(await lookUp(target, leases.database), 400);
+  });
+
+  it('cannot be cut over half imported', async () => {
     const relay = await startRelay(target, (request, response) => {
       if (request === 'POST database/roles/reader') response.writeHead(501).end('{"errors":["interrupted"]}');
     });
     servers.push(relay);
-    await importTo(relay, '-hold final.snap', 2);
+    await importTo(relay, '-cut-over final.snap', 2);
     assert.match((await sh(target, 'coffer operator import cut-over -yes', 2)).stderr, /was interrupted/);
   });
 
   it('follows with its leases, and changes nothing else', async () => {
-    await importTo(target, '-cut-over -overwrite final.snap');
+    await importSome(target, '-cut-over -overwrite final.snap');
     assert.deepEqual(await read(target, 'app/items/kept'), { value: 1 });
     await eventually('the lease of the revoked token ends', () => read(target, 'app/items/revoked-bob'));
     await post(target, 'sys/leases/renew', { lease_id: leases.live });
@@ -162,7 +171,7 @@ describe('what stays behind', { skip }, () => {
 
   it('follows only once', async () => {
     for (const path of ['app/items/deleted', 'database/roles/reader']) await must(target, 'DELETE', path);
-    await importTo(target, 'final.snap');
+    await importSome(target, 'final.snap');
     await importTo(target, '-overwrite final.snap', 2);
     for (const path of ['app/items/deleted', 'database/roles/reader'])
       assert.equal((await ask(target, 'GET', path)).status, 404);
@@ -181,7 +190,7 @@ describe('what stays behind', { skip }, () => {
 
   it('brings an auth method with its aliases and MFA', async () => {
     await post(target, `sys/import/${(await left())[0].source}`, { part: 'identity/ (identity)' });
-    await importTo(target, '-cut-over final.snap');
+    await importSome(target, '-cut-over final.snap');
     assert.equal((await logIn(target, 'ann')).body.auth.entity_id, logins.ann.entity_id);
     assert.deepEqual((await read(target, `identity/entity/id/${logins.ann.entity_id}`)).metadata, { team: 'new' });
     assert.equal((await read(target, 'identity/group/name/staff')).alias.name, 'staff');
@@ -199,7 +208,8 @@ describe('what stays behind', { skip }, () => {
     const { remedy } = (await left()).find(({ component }) => component.startsWith('terraform/'));
     await sh(target, /"(coffer .*) FILE"/.exec(remedy)[1] + ` ${directory}/secrets`);
     for (const run of ['first', 'second'])
-      assert.match((await importTo(target, 'newer.snap')).stdout, /kv\/ \(kv\) +changes since the cut-over/, run);
+      assert.match((await importSome(target, 'newer.snap')).stdout, /kv\/ \(kv\) +changes since the cut-over/, run);
+    await sh(target, 'coffer operator import cut-over -yes -force');
     await post(target, 'terraform/items/a', { value: 1 });
     assert.equal((await read(target, 'sys/mounts'))['newer/'], undefined);
     assert.equal(await lookUp(target, leases.live), 200);
@@ -227,7 +237,7 @@ describe('the plugins of an import', { skip }, () => {
     await register(target, directory, 'secret', 'app', 'secrets', { sha256: 'a'.repeat(64) });
     await register(target, directory, 'database', SNOWFLAKE, 'database');
     for (const flag of ['-dry-run', '']) {
-      const { stderr } = await importTo(target, `${flag} -hold final.snap`);
+      const { stderr } = await importSome(target, `${flag} -hold final.snap`);
       assert.match(stderr, /secret plugin "app" does not start on checked: .*checksum/);
       assert.match(stderr, /database plugin "snowflake-database-plugin" lacks .*SSL_CERT_DIR/);
     }
@@ -240,12 +250,14 @@ describe('the plugins of an import', { skip }, () => {
 
   it('keep their mounts in a catch-up, also in place of a built-in type', async () => {
     await must(target, 'DELETE', 'sys/plugins/catalog/secret/gcp?version=v1.0.0');
-    assert.match((await importTo(target, 'final.snap')).stdout, /nothing left to import/);
+    assert.match((await importSome(target, 'final.snap')).stdout, /nothing left to import/);
     assert.equal((await read(target, 'sys/mounts/gcp')).running_plugin_version, 'v1.0.0');
   });
 
-  it('are checked again by the cut-over, which succeeds', async () => {
-    const warnings = (await post(target, 'sys/import-cut-over')).warnings.join('\n');
+  it('are checked again by the cut-over, which needs force', async () => {
+    const { status, body } = await ask(target, 'POST', 'sys/import-cut-over', {});
+    assert.match(`${status} ${body.errors}`, /^400 .*"app" does not start.* or use force/);
+    const warnings = (await post(target, 'sys/import-cut-over', { force: true })).warnings.join('\n');
     for (const text of [/"app" does not start/, /"gcp" .*not found/, /"snowflake.* lacks/, /terraform\//])
       assert.match(warnings, text);
   });
@@ -260,8 +272,8 @@ it('follows a cut-over that release 0.5.0 has made', { skip }, async () => {
   assert.match((await sh(target, 'coffer operator import status')).stdout, /It is unknown what stayed behind/);
   await register(target, directory, 'secret', 'app', 'secrets');
   await register(target, directory, 'database', SNOWFLAKE, 'database');
-  assert.match((await importTo(target, 'final.snap')).stderr, /The imported mounts are staged/);
-  for (let run = 0; run < 2; run++) await importTo(target, '-cut-over final.snap');
+  assert.match((await importTo(target, 'final.snap', 2)).stderr, /these mounts are not staged: database/);
+  for (let run = 0; run < 2; run++) await importSome(target, '-cut-over final.snap');
   for (const id of [leases.live, leases.database]) await post(target, 'sys/leases/renew', { lease_id: id });
   await assertChangesKept(target);
   assert.match((await sh(target, 'coffer operator import status')).stdout, /terraform\//);
@@ -273,38 +285,45 @@ it('keeps a lease whose token was renewed only in Vault', { skip }, async () => 
   const token = (await post(source, 'auth/token/create', { ttl: '20s' })).auth.client_token;
   await snapshot(source, 'short.snap');
   await post(source, 'auth/token/renew', { token, increment: '1h' });
-  await importTo(target, '-cut-over short.snap');
+  await importSome(target, '-cut-over short.snap');
   const { lease_id } = await post({ url: source.url, token }, 'app/pass', { holder: 'cat' });
   await post(source, 'sys/leases/renew', { lease_id, increment: '1h' });
   await snapshot(source, 'renewed.snap');
   await register(target, directory, 'secret', 'app', 'secrets');
   const hasExpired = async () => (await ask(target, 'POST', 'auth/token/lookup', { token })).status === 403;
   await eventually("Coffer's copy of the token expires", hasExpired);
-  const { stdout, stderr } = await importTo(target, '-cut-over renewed.snap');
+  const { stdout, stderr } = await importSome(target, '-cut-over renewed.snap');
   assert.match(stdout + stderr, /keeps its own expiry/);
   assert.ok((await post(target, 'sys/leases/lookup', { lease_id })).data.ttl > 0);
 });
 
 for (const flag of ['-cut-over', ''])
-  it(`follows in place of the empty mount that "import ${flag}" of 0.5.0 has created`, { skip }, async () => {
-    const target = await start(coffer, `older-cli${flag}`);
-    await importTo(target, `${flag && '-hold'} no-cloud.snap`);
-    await importTo({ ...target, program: await programOf(releaseOf('b65a16bd')) }, `${flag} final.snap`);
-    await importTo(target, 'final.snap');
-    assert.equal((await ask(target, 'GET', 'gcp/config')).status, 404);
-    assert.match((await sh(target, 'coffer operator import status')).stdout, /gcp\/ \(gcp\).* without its data/);
-    await must(target, 'DELETE', 'sys/mounts/gcp');
-    assert.match((await importTo(target, 'final.snap')).stderr, /The imported mounts are staged/);
-    await importTo(target, '-cut-over final.snap');
-    assert.equal((await read(target, 'gcp/config')).ttl, 1234);
-  });
+  it(
+    `follows in place of the empty mount that 0.5.0 has created, ${flag ? 'after' : 'before'} the cut-over`,
+    { skip },
+    async () => {
+      const target = await start(coffer, `older-cli${flag}`);
+      await importSome(target, 'no-cloud.snap');
+      // That release cannot force its own cut-over.
+      const older = { ...target, program: await programOf(releaseOf('b65a16bd')) };
+      await importTo(older, 'final.snap');
+      if (flag) await post(target, 'sys/import-cut-over', { force: true });
+      await importSome(target, 'final.snap');
+      assert.equal((await ask(target, 'GET', 'gcp/config')).status, 404);
+      assert.match((await sh(target, 'coffer operator import status')).stdout, /gcp\/ \(gcp\).* without its data/);
+      await must(target, 'DELETE', 'sys/mounts/gcp');
+      assert.match((await importSome(target, 'final.snap')).stderr, /The imported mounts are staged/);
+      await importSome(target, '-cut-over final.snap');
+      assert.equal((await read(target, 'gcp/config')).ttl, 1234);
+    },
+  );
 
-it('holds a cloud mount that a repeated import -yes adds after an upgrade', { skip }, async () => {
+it('stages a mount that a repeated import adds to those that 0.5.0 did not stage', { skip }, async () => {
   const program = await programOf(releaseOf('b65a16bd'));
   const target = await start(program, 'repeated');
   await importTo({ ...target, program }, 'final.snap');
   await target.upgrade();
-  await importTo(target, 'final.snap');
+  await importSome(target, 'final.snap');
   assert.deepEqual(
     (await read(target, 'sys/import-hold')).mounts.map(({ path }) => path),
     ['gcp/'],
@@ -313,7 +332,7 @@ it('holds a cloud mount that a repeated import -yes adds after an upgrade', { sk
 
 it('rejects the CLI of 0.5.0, which would delete the data of an imported cloud mount', { skip }, async () => {
   const target = await start(coffer, 'mixed-clis');
-  await importTo(target, '-hold final.snap');
+  await importSome(target, '-hold final.snap');
   const older = { ...target, program: await programOf(releaseOf('b65a16bd')) };
   assert.match((await importTo(older, '-cut-over final.snap', 2)).stderr, /upgrade the CLI/);
   assert.equal((await read(target, 'gcp/config')).ttl, 1234);
@@ -327,6 +346,6 @@ it('catches up with a plugin named azure whose mount was empty for 0.5.0', { ski
   await importTo({ ...target, program: await programOf(releaseOf('b65a16bd')) }, '-hold empty.snap');
   await post(source, 'azure/items/new', { value: 1 });
   await snapshot(source, 'filled.snap');
-  for (const flag of ['-hold', '-cut-over']) await importTo(target, `${flag} filled.snap`);
+  for (const flag of ['-hold', '-cut-over']) await importSome(target, `${flag} filled.snap`);
   assert.deepEqual(await read(target, 'azure/items/new'), await read(source, 'azure/items/new'));
 });

@@ -112,7 +112,7 @@ describe('the nomad engine on a real Nomad', { skip }, () => {
     const lease = await must(reference, 'GET', 'nomad/creds/app');
     await run(vault, reference, 'operator', 'raft', 'snapshot', 'save', 'vault.snap');
     writeFileSync(join(folder, 'keys'), reference.key);
-    await run(coffer, subject, 'operator', 'import', '-yes', '-keys-file=keys', 'vault.snap');
+    await run(coffer, subject, 'operator', 'import', '-yes', '-cut-over', '-keys-file=keys', 'vault.snap');
     for (const path of ['config/access', 'config/lease', 'role/app', 'role/all']) {
       const readBy = async (server) => (await must(server, 'GET', `nomad/${path}`)).data;
       assert.deepEqual(await readBy(subject), await readBy(reference));

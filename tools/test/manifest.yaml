@@ -923,6 +923,7 @@ tasks:
   vault/cut-over: { tier: rotating, seconds: 54, needs: [hvac, netns, postgresql, vault] }
   vault/database-drivers: { tier: rotating, seconds: 26, needs: [mongodb, netns, vault] }
   vault/import-auth: { tier: rotating, seconds: 72, needs: [freeradius, netns, openssl, slapd, vault] }
+  vault/import-beside-source: { tier: rotating, seconds: 35, needs: [mariadb, netns, postgresql, vault] }
   vault/import-catch-up: { tier: rotating, seconds: 150, needs: [netns, vault] }
   vault/import-engines:
     tier: rotating

@@ -262,7 +262,24 @@ describe('what stays behind', () => {
     for (const body of [{ items: [LEASES] }, { accept: 'db/' }, { items: [LEASES] }]) await post(PATH, body);
     expect(await problems()).toEqual({ problems: [] });
     await post(PATH, { items: [{ ...LEASES, count: 3 }] });
-    expect((await post('sys/import-cut-over')).text).toContain('Stays behind in db/: leases (3): no plugin');
+    const { text } = await post('sys/import-cut-over', { force: true });
+    expect(text).toContain('Stays behind in db/: leases (3): no plugin');
+  });
+
+  it('blocks the cut-over until it is known, and resolved or accepted', async () => {
+    const refusal = async () => {
+      const { status, text } = await post('sys/import-cut-over');
+      expect([status, (await server.ask('GET', 'sys/import-hold')).data]).toMatchObject([400, { held: true }]);
+      return text;
+    };
+    await post('sys/import/vault-1/log/0', { events: '[]', writer: 'a', finished: true });
+    expect(await refusal()).toContain('it is unknown what stays behind');
+    await post(PATH, { items: [LEASES, { ...LEASES, component: 'audit devices', what: 'audit device file/' }] });
+    expect(await refusal()).toContain('in: db/, audit devices.');
+    await post(PATH, { accept: 'db/' });
+    expect(await refusal()).toContain('in: audit devices.');
+    await post('sys/audit/file', { type: 'memory' });
+    expect((await post('sys/import-cut-over')).status).toBe(200);
   });
 
   it('needs valid input, and a root token for changes, checks and audit options', async () => {

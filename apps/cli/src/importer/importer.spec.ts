@@ -57,7 +57,7 @@ describe('Importer', () => {
     const ended = Promise.withResolvers<void>();
     const importer = new Importer(Readable.from([]), async (news) => {
       told.push(news);
-      if (news.kind === 'ready') importer.take({ kind: 'run', hold: false, dryRun: false });
+      if (news.kind === 'ready') importer.take({ kind: 'run', hold: true, dryRun: false });
       if (news.kind === 'done' || news.kind === 'failed') ended.resolve();
       await Promise.resolve();
     });

@@ -64,11 +64,11 @@ export class Importer {
       const report = await this.#verify(origin, client);
       if (report) return await this.#tell({ kind: 'verified', verification: boundedVerification(report) });
       const opened = await openImport(await this.#open(origin), client, { reading: this.#reading });
-      await this.#goThrough(opened);
-      const { changedParts } = opened;
-      await this.#tell(
-        changedParts.length > 0 ? { kind: 'failed', error: incomplete(changedParts) } : { kind: 'done' },
-      );
+      const { hold } = await this.#goThrough(opened);
+      const { changedParts, sourceId } = opened;
+      if (changedParts.length > 0) return await this.#tell({ kind: 'failed', error: incomplete(changedParts) });
+      if (!hold) await client.send({ method: 'POST', path: 'sys/import-cut-over', body: { source: sourceId } });
+      await this.#tell({ kind: 'done' });
     } catch (error) {
       await this.#tell({ kind: 'failed', ...explainFault(error) });
     }
@@ -135,16 +135,21 @@ export class Importer {
     }
   }
 
-  async #goThrough(opened: Import): Promise<void> {
+  /** @returns the order that started the import, after any dry runs */
+  async #goThrough(opened: Import): Promise<RunOrder> {
     await this.#tell({ kind: 'surveying' });
     for await (const part of opened.survey()) await this.#tell({ kind: 'part', part: boundedReport(part) });
     this.#isSurveyed = true;
     for (;;) {
       await this.#tell({ kind: 'ready' });
-      const { hold, dryRun } = await this.#mayRun.promise;
-      if (!dryRun) return this.#tellResults(opened.run(this.#progress, { hold }));
+      const order = await this.#mayRun.promise;
+      const options = { cutsOver: !order.hold };
+      if (!order.dryRun) {
+        await this.#tellResults(opened.run(this.#progress, options));
+        return order;
+      }
       this.#mayRun = Promise.withResolvers();
-      await withScratchServer((scratch) => this.#tellResults(opened.dryRun(scratch, this.#progress, { hold })));
+      await withScratchServer((scratch) => this.#tellResults(opened.dryRun(scratch, this.#progress, options)));
     }
   }
 

@@ -421,6 +421,12 @@ export interface Requests {
   'POST sys/import-job/snapshot': Record<string, never>;
   'POST sys/import-job/verify': { address: string; token: string; ca_cert?: string };
   'POST sys/import-job/verify-audit-log': Record<string, never>;
+  'POST sys/import-left-behind/{source}': {
+    source: string;
+    accept?: string;
+    items?: readonly unknown[];
+    plugins?: readonly string[];
+  };
   'POST sys/incidents/report': {
     token?: string;
     accessor?: string;

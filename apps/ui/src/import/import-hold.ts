@@ -23,5 +23,9 @@ export const useImportCheck = (source: string): UseQueryResult<Data<'GET sys/imp
     gcTime: 0,
   });
 
+/** Lets the objects of a component stay behind at the cut-over. @throws ApiError */
+export const acceptLeftBehind = (source: string, accept: string): Promise<unknown> =>
+  ask('POST sys/import-left-behind/{source}', { source, accept });
+
 /** @throws ApiError */
 export const cutOver = (source: string): Promise<unknown> => ask('POST sys/import-cut-over', { source });

@@ -58,8 +58,8 @@ export async function giveKeys(keys: readonly string[]): Promise<void> {
 }
 
 /** @throws ApiError */
-export async function takeOver(hold: boolean): Promise<void> {
-  await ask('POST sys/import-job/run', { hold });
+export async function takeOver(): Promise<void> {
+  await ask('POST sys/import-job/run', { hold: true });
 }
 
 /** @throws ApiError */

@@ -182,6 +182,7 @@ export interface Responses {
   'POST sys/import-job/snapshot': EmptyResult | undefined;
   'POST sys/import-job/verify': EmptyResult | undefined;
   'POST sys/import-job/verify-audit-log': EmptyResult | undefined;
+  'POST sys/import-left-behind/{source}': EmptyResult | undefined;
   'POST sys/incidents/report': SysWriteIncidentsReportResult;
   'POST sys/incidents/respond': SysWriteIncidentsReportResult;
   'POST sys/init': SysWriteInitResult;

@@ -1,5 +1,4 @@
 export { PatientClient } from './client/patient-client.ts';
-export { addsCloudMount } from './run/cloud-parts.ts';
 export { openImport } from './run/open-import.ts';
 export { ImportError } from './run/import-error.ts';
 export type { Import, ImportOptions, RunOptions } from './run/open-import.ts';

@@ -83,6 +83,8 @@ export interface NodePluginCheck {
   readonly status: 'ok' | 'failed' | 'unknown';
   /** Empty if the plugin started. */
   readonly error: string;
+  /** With `failed`: its process started, and only the setup without a mount failed. */
+  readonly hasStarted?: boolean;
   /** Names of the node's proxy, CA and cloud variables that the registration lacks. */
   readonly missingEnv: readonly string[];
 }

@@ -79,7 +79,7 @@ export const importHoldPaths: readonly PathDeclaration<MountService>[] = [
       source: field.string('ID of the source to cut over from. Default: all sources with staged mounts.', {
         protection: 'safety-option',
       }),
-      force: field.bool('Cut over even if the last import did not reach its end, or rejected objects.', {
+      force: field.bool('Cut over although the last import is incomplete, objects stay behind, or a plugin fails.', {
         default: false,
       }),
     },
@@ -96,9 +96,9 @@ export const importHoldPaths: readonly PathDeclaration<MountService>[] = [
       response: cutOverResponse,
       handler: async ({ hold }: MountService, { source, force }, context) => {
         needRootToken(context, 'cut over');
-        const released = await hold.cutOver(source === undefined ? undefined : checkSourceId('source', source), force);
-        const warnings = await hold.warnings(source, released);
-        return { data: { mounts: released.map(shown) }, ...(warnings.length > 0 && { warnings }) };
+        if (source !== undefined) checkSourceId('source', source);
+        const { mounts, warnings } = await hold.cutOver(source, force);
+        return { data: { mounts: mounts.map(shown) }, ...(warnings.length > 0 && { warnings }) };
       },
     },
   }),
@@ -116,7 +116,10 @@ export const importHoldPaths: readonly PathDeclaration<MountService>[] = [
       response: returns.data({ problems: schema.strings('What stays behind, and the faults of plugins.') }),
       handler: async ({ hold }: MountService, { source, plugins }, context) => {
         needRootToken(context, 'check an import');
-        if (plugins?.length) return { data: { problems: await hold.checkPlugins(plugins) } };
+        if (plugins?.length) {
+          const problems = await hold.checkPlugins(plugins);
+          return { data: { problems: problems.map(({ message }) => message) } };
+        }
         const held = await hold.mounts(source);
         if (source !== undefined && held.length === 0 && !(await hold.cutOvers()).has(source))
           throw badRequest('source: expected the ID of a source that has staged mounts, or was cut over');
@@ -127,7 +130,7 @@ export const importHoldPaths: readonly PathDeclaration<MountService>[] = [
   definePath('import-left-behind/:source', {
     fields: {
       source: field.name('ID of the source.'),
-      accept: field.string('A component whose objects are no longer to be reported. They can still be imported.'),
+      accept: field.string('A component whose objects may stay behind at the cut-over. They can still be imported.'),
       items: field.slice('What stays behind. Written by "operator import".'),
       plugins: field.strings('With items: the external plugins that the imported objects need.', { default: [] }),
     },

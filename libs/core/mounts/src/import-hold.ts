@@ -15,8 +15,8 @@ import type { Clock, Log } from '@coffer/kernel';
 import type { Transaction, Transactor } from '@coffer/storage';
 import { LEFT_BEHIND, describeItem, leftBehindOf } from './import-left-behind.ts';
 import type { LeftBehindRecord, LeftItem } from './import-left-behind.ts';
-import { pluginWarnings } from './import-plugins.ts';
-import type { PluginCheckDeps } from './import-plugins.ts';
+import { pluginProblems } from './import-plugins.ts';
+import type { PluginCheckDeps, PluginProblem } from './import-plugins.ts';
 
 /** An index of the held mounts by UUID, so that finding them loads no namespace. `MountEntry.heldFor` decides. */
 const HELD = 'core/import-held/';
@@ -75,6 +75,32 @@ function refuseIncomplete(source: string, head: ImportHead | undefined, rejected
     );
 }
 
+/** @returns the path of the audit device that the item stands for, if it is one */
+const auditDeviceOf = ({ what }: LeftItem): string | undefined => /^audit device (.+)$/s.exec(what)?.[1];
+
+/**
+ * @param items those that are neither resolved nor accepted; undefined if no import has recorded them
+ * @throws RequestError `bad-request` if Coffer would not serve all that the source does
+ */
+function refuseLeftBehind(source: string, items: readonly LeftItem[] | undefined): void {
+  if (items === undefined)
+    throw badRequest(`it is unknown what stays behind in ${source}. Run the import again to record it, or use force`);
+  if (items.length === 0) return;
+  const components = [...new Set(items.map(({ component }) => component))].join(', ');
+  throw badRequest(
+    `objects would stay behind in ${source}, in: ${components}. Follow the remedies that "coffer operator import ` +
+      `status" shows, accept each component with "coffer write sys/import-left-behind/${source} accept=COMPONENT", ` +
+      'or use force',
+  );
+}
+
+/** @throws RequestError `bad-request` if a plugin of the staged mounts does not start */
+function refuseFailedPlugins(problems: readonly PluginProblem[]): void {
+  const failures = problems.filter(({ isFailure }) => isFailure).map(({ message }) => message);
+  if (failures.length > 0)
+    throw badRequest(`${failures.join(' ')} Repair the plugins before the cut-over, or use force`);
+}
+
 /** The mounts that imports hold, and the cut-over that releases them. */
 export class ImportHold {
   readonly #deps: ImportHoldDeps;
@@ -107,14 +133,22 @@ export class ImportHold {
 
   /** @param isRoot only then do the remedies show the options of audit devices */
   async leftBehind(isRoot: boolean): Promise<readonly (LeftItem & { readonly source: string })[]> {
-    return [...(await this.#below<LeftBehindRecord>(LEFT_BEHIND))].flatMap(([source, { items }]) =>
-      items.flatMap(({ isAccepted, ...item }) => {
-        const [, device] = /^audit device (.+)$/s.exec(item.what) ?? [];
-        if (isAccepted || (device && this.#deps.hasAuditDevice(device))) return [];
-        const hidden = 'run the command that "coffer operator import status" shows to a root token';
-        return [{ source, ...item, ...(device && !isRoot && { remedy: hidden }) }];
-      }),
+    const hidden = 'run the command that "coffer operator import status" shows to a root token';
+    return [...(await this.#below<LeftBehindRecord>(LEFT_BEHIND))].flatMap(([source, record]) =>
+      this.#unresolved(record).map((item) => ({
+        source,
+        ...item,
+        ...(auditDeviceOf(item) !== undefined && !isRoot && { remedy: hidden }),
+      })),
     );
+  }
+
+  /** Leaves out what the operator has accepted, and the audit devices that were enabled since. */
+  #unresolved({ items }: LeftBehindRecord): readonly LeftItem[] {
+    return items.flatMap(({ isAccepted, ...item }) => {
+      const device = auditDeviceOf(item);
+      return isAccepted || (device !== undefined && this.#deps.hasAuditDevice(device)) ? [] : [item];
+    });
   }
 
   /** The sources of which no import has recorded what stays behind. */
@@ -124,12 +158,16 @@ export class ImportHold {
   }
 
   /** @param plugins each as `type/name@version@namespace` */
-  async checkPlugins(plugins: readonly string[]): Promise<readonly string[]> {
-    return (await Promise.all([...new Set(plugins)].map((plugin) => pluginWarnings(this.#deps, plugin)))).flat();
+  async checkPlugins(plugins: readonly string[]): Promise<readonly PluginProblem[]> {
+    return (await Promise.all([...new Set(plugins)].map((plugin) => pluginProblems(this.#deps, plugin)))).flat();
   }
 
   /** What Coffer does not serve once these mounts are cut over. @param source undefined for all */
   async warnings(source: string | undefined, held: readonly HeldMount[]): Promise<readonly string[]> {
+    return this.#warnings(source, await this.#checkPluginsOf(held));
+  }
+
+  async #checkPluginsOf(held: readonly HeldMount[]): Promise<readonly PluginProblem[]> {
     const plugins: string[] = [];
     for (const mount of held) {
       const entry = await this.#deps.entryOf(mount);
@@ -139,6 +177,10 @@ export class ImportHold {
       const recorded = (await leftBehindOf(this.#deps.barrier, id))?.plugins ?? [];
       plugins.push(...recorded.filter((plugin) => plugin.startsWith('database/')));
     }
+    return this.checkPlugins(plugins);
+  }
+
+  async #warnings(source: string | undefined, problems: readonly PluginProblem[]): Promise<readonly string[]> {
     const unknown = (await this.unrecorded()).filter((id) => id === (source ?? id));
     const items = (await this.leftBehind(true)).filter((item) => item.source === (source ?? item.source));
     return [
@@ -146,7 +188,7 @@ export class ImportHold {
         (id) => `It is unknown what stayed behind in ${id}. Another import records it: try -dry-run first.`,
       ),
       ...items.map((item) => `Stays behind in ${item.component}: ${describeItem(item)}`),
-      ...(await this.checkPlugins(plugins)),
+      ...problems.map(({ message }) => message),
     ];
   }
 
@@ -176,14 +218,18 @@ export class ImportHold {
    * Releases the mounts. If it is interrupted, the rest stay held and it can be repeated.
    *
    * @param source undefined for all sources that have held mounts
-   * @param force also if the last import is unfinished, or has rejected objects
-   * @returns the released mounts
+   * @param force also if the last import is unfinished or has rejected objects, objects stay behind, or a plugin fails
+   * @returns the released mounts, and what `warnings` returns for them
    * @throws RequestError `bad-request`
    */
-  async cutOver(source: string | undefined, force = false): Promise<readonly HeldMount[]> {
+  async cutOver(
+    source: string | undefined,
+    force = false,
+  ): Promise<{ readonly mounts: readonly HeldMount[]; readonly warnings: readonly string[] }> {
     const { transactor, clock, log, release } = this.#deps;
     const held = await this.mounts(source);
     const sources = source === undefined ? [...new Set(held.map((mount) => mount.source))] : [source];
+    const problems = await this.#checkPluginsOf(held);
     // First, so that no catch-up starts once a mount is live.
     await transactor.run(async (tx) => {
       for (const id of sources) {
@@ -191,7 +237,13 @@ export class ImportHold {
         const head = await importHeadOf(tx, id);
         // Mounts that have followed since the last cut-over need another.
         if (!isFirst && (held.length === 0 || head?.writer === '')) continue;
-        if (!force) refuseIncomplete(id, head, await rejectedParts(tx, id));
+        if (!force) {
+          refuseIncomplete(id, head, await rejectedParts(tx, id));
+          refuseFailedPlugins(problems);
+          const record = await leftBehindOf(tx, id);
+          // Without a log, the mounts were staged by hand, and no import could have recorded anything.
+          if (record || head) refuseLeftBehind(id, record && this.#unresolved(record));
+        }
         // Stops any run that is under way, or has planned its changes already.
         putImportPage(tx, id, '[]', { pages: (head?.pages ?? 0) + 1, writer: '', finished: head?.finished ?? true });
         if (isFirst) tx.put(CUT_OVERS + id, encodeJson(clock.nowMs()));
@@ -199,6 +251,6 @@ export class ImportHold {
     });
     for (const mount of held) await release(mount);
     if (sources.length > 0) log.info('cut over from the source of an import', { sources, mounts: held.length });
-    return held;
+    return { mounts: held, warnings: await this.#warnings(source, problems) };
   }
 }

@@ -22,8 +22,18 @@ export function parsePlugin(text: string): PluginRef {
   return [kind as PluginRef[0], name, version, namespace];
 }
 
-/** Starts a plugin once on every node. @returns a warning for each fault */
-export async function pluginWarnings({ plugins, externalPlugins }: PluginCheckDeps, text: string): Promise<string[]> {
+/** What the check of a plugin has found. */
+export interface PluginProblem {
+  readonly message: string;
+  /** The plugin is known not to start, so its mounts would serve nothing and revoke no leases. */
+  readonly isFailure: boolean;
+}
+
+/** Starts a plugin once on every node. */
+export async function pluginProblems(
+  { plugins, externalPlugins }: PluginCheckDeps,
+  text: string,
+): Promise<readonly PluginProblem[]> {
   const [kind, name, wanted, path] = parsePlugin(text);
   // A dry run has not created the namespace, and a plugin is allowed by its path.
   const namespace = path ? { id: path, path } : ROOT_NAMESPACE;
@@ -32,18 +42,23 @@ export async function pluginWarnings({ plugins, externalPlugins }: PluginCheckDe
     const version = wanted || (await externalPlugins?.select(kind, name, '', namespace));
     if (version === undefined && plugins.list('secret').some(({ databases }) => databases?.includes(name))) return [];
     const { nodes = [] } = (await externalPlugins?.check(kind, name, version ?? '', namespace)) ?? {};
-    const warnings = nodes
+    const problems = nodes
       .filter(({ status }) => status !== 'ok')
-      .map(({ status, nodeId, error }) =>
-        status === 'failed'
-          ? `${subject} does not start on ${nodeId}: ${error}. Fix its file there, or register it again.`
-          : `${subject} was not checked on ${nodeId}: ${error}.`,
-      );
+      .map(({ status, nodeId, error, hasStarted }) => ({
+        message:
+          status === 'failed'
+            ? `${subject} does not start on ${nodeId}: ${error}. Fix its file there, or register it again.`
+            : `${subject} was not checked on ${nodeId}: ${error}.`,
+        isFailure: status === 'failed' && !hasStarted,
+      }));
     const missing = [...new Set(nodes.flatMap(({ missingEnv }) => missingEnv))].join(', ');
+    if (missing === '') return problems;
     const remedy = 'A plugin inherits none: if it needs them, register it again with -env NAME=VALUE.';
-    return missing ? [...warnings, `${subject} lacks the server's variables ${missing}. ${remedy}`] : warnings;
+    return [
+      ...problems,
+      { message: `${subject} lacks the server's variables ${missing}. ${remedy}`, isFailure: false },
+    ];
   } catch (error) {
-    // The cut-over has happened by now, and must not look as if it had failed.
-    return [`${subject} was not started: ${messageOf(error)}.`];
+    return [{ message: `${subject} was not started: ${messageOf(error)}.`, isFailure: true }];
   }
 }

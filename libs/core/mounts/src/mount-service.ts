@@ -281,7 +281,7 @@ export class MountService implements Mounts {
       throw badRequest(`plugin not found in the catalog: ${request.type}${hint ? `. To get it, ${hint}` : ''}`);
     }
     if (request.backendUuid !== undefined && (version === undefined || request.heldFor === undefined))
-      throw badRequest('backend_uuid: expected an external plugin, and a staged mount: run the import with -hold');
+      throw badRequest('backend_uuid: expected an external plugin, and a mount that import_hold stages');
     const tuning = changedTuning(NO_TUNING, request.tuning ?? {});
     checkTuning(tuning, this.#deps.systemTtl.maxSeconds, true);
     refuseOverlap(this.list(table, namespace), path);

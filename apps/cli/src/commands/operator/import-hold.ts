@@ -1,6 +1,5 @@
 import { ApiError } from '@coffer/api-client';
-import type { PartReport } from '@coffer/import';
-import { visibleLine, wasExternalType } from '@coffer/kernel';
+import { visibleLine } from '@coffer/kernel';
 import type { Command, CommandContext } from '../../command.ts';
 import { CommandError, withErrorPrefix } from '../../command-error.ts';
 import { UsageError } from '../../flags.ts';
@@ -9,20 +8,24 @@ import { NEVER_HELD } from '../../held-requests.ts';
 import { titledTable } from '../../output/table.ts';
 import { confirm } from './import-confirm.ts';
 import type { Data } from '@coffer/api-types';
-import { effectLines, showWarnings, warnIfUnaudited } from './import-warnings.ts';
+import { showWarnings } from './import-warnings.ts';
 
 type HeldMount = HoldStatus['mounts'][number];
 
 type HoldStatus = Data<'GET sys/import-hold'>;
 
-/** The flags of `operator import` that choose whether the copy is held. */
+/** The component of the import report. */
+const AUDIT_DEVICES = 'audit devices';
+
+/** The flags of `operator import` that decide how it ends. */
 export const holdFlags: readonly FlagSpec[] = [
   {
     name: 'hold',
     kind: 'bool',
-    help: 'Stage the imported mounts: they revoke no leases and rotate no credentials until "operator import cut-over". The default, except for a first import with -yes.',
+    help: 'Leave the imported mounts staged: they revoke no leases and rotate no credentials until "operator import cut-over". This is the default, and -hold=false is the same as -cut-over.',
   },
-  { name: 'cut-over', kind: 'bool', help: 'Stage the mounts, then cut over if nothing was rejected.' },
+  { name: 'cut-over', kind: 'bool', help: 'Cut over if the import is complete. Stop the source first.' },
+  { name: 'force', kind: 'bool', help: 'Succeed, and with -cut-over cut over, although objects stay behind.' },
 ];
 
 /** @returns undefined for a server that predates the hold */
@@ -38,37 +41,10 @@ async function readStatus({ client }: CommandContext): Promise<HoldStatus | unde
 const unsupported = (): CommandError =>
   new CommandError('The server cannot stage an import: upgrade all its nodes to this version first.');
 
-/**
- * Whether the mounts of this import are to be held. Scripts written before the hold existed pass `-yes` and never cut
- * over, so that flag alone imports without a hold, unless an earlier import of the source is on hold.
- *
- * @throws CommandError if the server cannot stage an import
- */
-export async function wantsHold(
-  context: CommandContext,
-  sourceId: string,
-  reports: readonly PartReport[] = [],
-): Promise<boolean> {
-  const { flags, print } = context;
+/** @throws UsageError */
+export function wantsCutOver({ flags }: CommandContext): boolean {
   if (flags.bool('hold') && flags.bool('cut-over')) throw new UsageError('-hold and -cut-over exclude each other');
-  const status = await readStatus(context);
-  if (status && Object.hasOwn(status.cut_overs, sourceId) && flags.bool('hold'))
-    print.error(
-      'WARNING! After the cut-over, -hold applies to new mounts only. Objects in others take effect at once.',
-    );
-  if (status?.mounts.some(({ source }) => source === sourceId)) return true;
-  if (status && Object.hasOwn(status.cut_overs, sourceId)) return flags.bool('hold') || !flags.bool('yes');
-  const isChosen = flags.bool('hold') || flags.bool('cut-over');
-  if (isChosen && !status) throw unsupported();
-  const { addsCloudMount } = await import('@coffer/import');
-  if (isChosen || (status && (!flags.bool('yes') || addsCloudMount(reports)))) return true;
-  if (flags.bool('dry-run')) return false;
-  print.error(
-    'WARNING! This import takes effect at once: Coffer will revoke the imported leases when they expire, and ' +
-      'rotate the imported passwords. Use -hold for a rehearsal, or -cut-over for the final import.',
-  );
-  for (const line of effectLines(reports)) print.error(line);
-  return false;
+  return flags.bool('cut-over') || (flags.has('hold') && !flags.bool('hold'));
 }
 
 /** Prints and returns the warnings that a cut-over would give. */
@@ -110,27 +86,44 @@ async function cutOver(
 const cutOverText = ({ length }: readonly HeldMount[]): string =>
   `Success! Cut over: Coffer now manages the leases and credentials of ${String(length)} imported mounts.`;
 
-/** Cuts over if `-cut-over` asks for it, or says what is left to do. Writes to standard error only. */
-export async function afterImport(
-  context: CommandContext,
-  sourceId: string,
-  { hold, rejected }: { readonly hold: boolean; readonly rejected: boolean },
-): Promise<void> {
+/**
+ * Cuts over if that was asked for, or says what is left to do. Writes to standard error only.
+ *
+ * @returns false if something is missing in Coffer
+ * @throws CommandError if the server rejects the cut-over
+ */
+export async function afterImport(context: CommandContext, sourceId: string, rejected: boolean): Promise<boolean> {
   const { flags, print, program } = context;
-  if (!hold || flags.bool('cut-over')) await warnIfUnaudited(context);
-  const status = await readStatus(context);
-  // Mounts that follow after the cut-over are always imported on hold.
-  const isLate = status !== undefined && Object.hasOwn(status.cut_overs, sourceId);
-  if (isLate ? !status.mounts.some(({ source }) => source === sourceId) : !hold) return;
-  const hasNewType = status?.mounts.some(({ source, type }) => source === sourceId && wasExternalType('secret', type));
-  const cutsOver = flags.bool('cut-over') || (!hold && !hasNewType);
-  if (cutsOver && !rejected) return print.error(`\n${cutOverText(await cutOver(context, sourceId))}`);
-  print.error(
-    `\n${cutsOver ? 'Did not cut over, because objects were rejected. ' : ''}The imported mounts are ` +
-      'staged: they revoke no leases, rotate no passwords and issue no dynamic credentials. Once the source ' +
-      `server is stopped, run: ${program} operator import cut-over`,
+  const status = await requireStatus(context);
+  const isStaged = status.mounts.some(({ source }) => source === sourceId);
+  const awaitsCutOver = isStaged || !Object.hasOwn(status.cut_overs, sourceId);
+  const cutsOver = wantsCutOver(context) && awaitsCutOver;
+  if (cutsOver && !rejected) {
+    print.error(`\n${cutOverText(await cutOver(context, sourceId, flags.bool('force')))}`);
+    return true;
+  }
+  if (isStaged)
+    print.error(
+      `\n${cutsOver ? 'Did not cut over, because objects were rejected. ' : ''}The imported mounts are ` +
+        'staged: they revoke no leases, rotate no passwords and issue no dynamic credentials. Once the source ' +
+        `server is stopped, run: ${program} operator import cut-over`,
+    );
+  if (rejected) return false;
+  // Audit devices are enabled between the import and the cut-over, which insists on them.
+  const missing = (status.left_behind ?? []).filter(
+    ({ source, component }) => source === sourceId && !(isStaged && component === AUDIT_DEVICES),
   );
+  if (missing.length === 0 || flags.bool('force')) return true;
+  const components = [...new Set(missing.map(({ component }) => component))].join(', ');
+  print.error(
+    `\nThe import is incomplete, because objects stay behind in: ${visibleLine(components)}. Follow the remedies in ` +
+      `the report and run it again, or accept each component: ${acceptCommand(program, sourceId)}`,
+  );
+  return false;
 }
+
+const acceptCommand = (program: string, source: string): string =>
+  `${program} write sys/import-left-behind/${source} accept="COMPONENT"`;
 
 async function requireStatus(context: CommandContext): Promise<HoldStatus> {
   const status = await withErrorPrefix('Error reading the status of the import', readStatus(context));
@@ -153,7 +146,7 @@ function showLeftBehind({ print, program }: CommandContext, status: HoldStatus):
       print.line(visibleLine(`  ${component}: ${what} (${String(count)}): ${why}`));
       if (remedy) print.line(visibleLine(`    Remedy: ${remedy}`));
     }
-    print.line(`\nTo stop reporting one: ${program} write sys/import-left-behind/${source} accept="COMPONENT"`);
+    print.line(`\nTo accept one: ${acceptCommand(program, source)}`);
   }
 }
 
@@ -191,7 +184,7 @@ const cutOverCommand: Command = {
   name: 'operator import cut-over',
   synopsis: 'Makes Coffer take over the staged mounts of an import',
   usage: '[options] [SOURCE_ID]',
-  help: 'Makes Coffer responsible for the imported leases and credentials: it revokes expired leases, rotates passwords and issues dynamic credentials. Stop or seal the source server first. It warns of what stays behind, and of plugins that do not start. This cannot be undone, and afterwards only what stayed behind can be imported. SOURCE_ID selects one source, if several are staged.\n\n    $ vault operator import cut-over',
+  help: 'Makes Coffer responsible for the imported leases and credentials: it revokes expired leases, rotates passwords and issues dynamic credentials. Stop or seal the source server first. It is rejected while objects stay behind that were not accepted, or a plugin does not start. This cannot be undone, and afterwards only what stayed behind can be imported. SOURCE_ID selects one source, if several are staged.\n\n    $ vault operator import cut-over',
   http: true,
   output: 'format',
   flags: [
@@ -199,7 +192,7 @@ const cutOverCommand: Command = {
     {
       name: 'force',
       kind: 'bool',
-      help: 'Cut over even if the last import did not reach its end, or rejected objects.',
+      help: 'Cut over although the last import is incomplete, objects stay behind, or a plugin fails.',
     },
   ],
   arguments: { min: 0, max: 1 },
@@ -213,10 +206,7 @@ const cutOverCommand: Command = {
     const notice = `${mountTable(held)}\n\nThese mounts will revoke leases and rotate passwords. Stop the source first.`;
     // With -yes, the response of the cut-over has the warnings.
     const shown = held.length > 0 && context.flags.bool('yes') ? [] : await warnInAdvance(context, source);
-    if (held.length > 0) {
-      await warnIfUnaudited(context);
-      await confirm(context, 'cut over', 'Cut over?', notice);
-    }
+    if (held.length > 0) await confirm(context, 'cut over', 'Cut over?', notice);
     const mounts = held.length > 0 ? await cutOver(context, source, context.flags.bool('force'), shown) : [];
     if (print.format !== 'table') return print.value({ mounts }) ? 0 : 1;
     print.line(held.length > 0 ? cutOverText(mounts) : 'No mounts are staged.');

@@ -49,11 +49,10 @@ export function showConflicts({ print }: CommandContext, conflicts: readonly Con
 }
 
 /** @param parts those that a running source changed during the import */
-export function showChangedParts({ print }: CommandContext, parts: readonly string[], isHeld: boolean): void {
+export function showChangedParts({ print }: CommandContext, parts: readonly string[]): void {
   print.error(
-    `\nWARNING! The copy is incomplete, because the source changed during the import: ${visibleLine(parts.join(', '))}. ` +
-      'Stop writes to the source, and run the import again.' +
-      (isHeld ? ' Until then, the imported mounts stay staged and the cut-over is rejected.' : ''),
+    `\nThe copy is incomplete, because the source changed during the import: ${visibleLine(parts.join(', '))}. ` +
+      'Stop writes to the source, and run the import again. Until then, the cut-over is rejected.',
   );
 }
 

@@ -6,7 +6,7 @@ import { UsageError } from '../../flags.ts';
 import { cloudFlags, cloudImportCommands } from './import-cloud.ts';
 import { confirm } from './import-confirm.ts';
 import { sourceFlags, sourceOf } from './import-source.ts';
-import { afterImport, holdFlags, wantsHold } from './import-hold.ts';
+import { afterImport, holdFlags, wantsCutOver } from './import-hold.ts';
 import { patientClient, progressPrinter } from './import-progress.ts';
 import { showChangedParts, showConflicts, showReport, showResults } from './import-report.ts';
 import { showWarnings } from './import-warnings.ts';
@@ -43,31 +43,34 @@ function progressOf(context: CommandContext, reports: readonly PartReport[]): (p
 
 async function takeOver(context: CommandContext, opened: Import): Promise<number> {
   const { flags, print } = context;
+  const options = { cutsOver: wantsCutOver(context) };
   const reports = await Array.fromAsync(opened.survey());
   const isForPeople = print.format === 'table';
   if (isForPeople) showReport(context, reports);
   const hasConflicts = reports.some(({ conflicts }) => conflicts !== undefined);
   if (hasConflicts && !isForPeople) print.value({ parts: reports });
-  opened.refuseConflicts();
+  opened.refuseEarly(options);
   showWarnings(print, await opened.checkPlugins());
   const isDry = flags.bool('dry-run');
   if (!isDry) await confirm(context, 'import', '\nImport this?');
-  const hold = await wantsHold(context, opened.sourceId, reports);
   const progress = progressOf(context, reports);
   const results = isDry
-    ? await withScratchServer((scratch) => Array.fromAsync(opened.dryRun(scratch, progress, { hold })))
-    : await Array.fromAsync(opened.run(progress, { hold }));
+    ? await withScratchServer((scratch) => Array.fromAsync(opened.dryRun(scratch, progress, options)))
+    : await Array.fromAsync(opened.run(progress, options));
   const { changedParts } = opened;
   const isIncomplete = changedParts.length > 0;
   if (isForPeople) showResults(context, results, opened.journalPath);
   else print.value({ parts: reports, results, ...(isIncomplete && { changed_during_import: changedParts }) });
   const rejected = results.some(({ failures }) => failures.length > 0);
-  if (isDry) print.error('\nThis was a dry run: nothing was changed.');
-  else if (isIncomplete) showChangedParts(context, changedParts, hold);
-  else await afterImport(context, opened.sourceId, { hold, rejected });
-  // A rehearsal expects a source that is in use, and the server rejects the cut-over after it.
-  const isRehearsal = hold && !flags.bool('cut-over');
-  return rejected || (isIncomplete && !isRehearsal) ? FAILED : 0;
+  if (isDry) {
+    print.error('\nThis was a dry run: nothing was changed.');
+    return rejected ? FAILED : 0;
+  }
+  if (isIncomplete) {
+    showChangedParts(context, changedParts);
+    return FAILED;
+  }
+  return (await afterImport(context, opened.sourceId, rejected)) ? 0 : FAILED;
 }
 
 async function migrate(context: CommandContext): Promise<number> {
@@ -109,7 +112,7 @@ const importing: Command = {
   name: 'operator import',
   synopsis: 'Imports data from Vault or OpenBao',
   usage: '[options] SOURCE',
-  help: 'Reports what can be imported from another server, asks for confirmation, and imports it. SOURCE is a Raft snapshot or the data directory of a stopped node (prompts for its unseal keys), or the address of a running server with raw_storage_endpoint = true (prompts for its root token, unless VAULT_SOURCE_TOKEN is set).\n\n    $ vault operator import vault.snap\n\nRun it again with a newer snapshot of the same server to apply what was changed, deleted or revoked since. It refuses, with a list, if that would overwrite changes made in Coffer. An interrupted import resumes when it is run again. The exit code is 2 if anything is rejected, or if a running source changed during an import that does not leave its mounts staged.',
+  help: 'Reports what can be imported from another server, asks for confirmation, and imports it. The imported mounts are staged, so a source that keeps running is not disturbed. SOURCE is a Raft snapshot or the data directory of a stopped node (prompts for its unseal keys), or the address of a running server with raw_storage_endpoint = true (prompts for its root token, unless VAULT_SOURCE_TOKEN is set).\n\n    $ vault operator import vault.snap\n\nRun it again with a newer snapshot of the same server to apply what was changed, deleted or revoked since. It refuses, with a list, if that would overwrite changes made in Coffer. An interrupted import resumes when it is run again. The exit code is 2 if anything is rejected or stays behind, or if a running source changed during the import.',
   http: true,
   output: 'format',
   flags: [

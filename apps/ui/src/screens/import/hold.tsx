@@ -1,7 +1,7 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
 import { useQueryClient } from '@tanstack/react-query';
-import { cutOver, useImportCheck, useImportHold } from '../../import/import-hold.ts';
+import { acceptLeftBehind, cutOver, useImportCheck, useImportHold } from '../../import/import-hold.ts';
 import type { ImportHold } from '../../import/import-hold.ts';
 import type { ImportState } from '../../import/import-job.ts';
 import { Failure } from '../../parts/failure.tsx';
@@ -43,17 +43,49 @@ function Problems({ source }: { readonly source: string }): ReactElement | React
   return data.problems.map((problem) => <p key={problem}>{problem}</p>);
 }
 
-function Source({ id, hold }: { readonly id: string; readonly hold: ImportHold }): ReactElement {
-  const mounts = hold.mounts.filter(({ source }) => source === id);
-  const obstacle = obstacleOf(hold, id);
+interface SourceProps {
+  readonly id: string;
+  readonly hold: ImportHold;
+}
+
+function CutOverQuestion({ id, hold, close }: SourceProps & { readonly close: () => void }): ReactElement {
   const queries = useQueryClient();
-  const [isAsking, setAsking] = useState(false);
   const [isStopped, setStopped] = useState(false);
+  const [isAccepted, setAccepted] = useState(false);
+  const leftBehind = (hold.left_behind ?? []).filter(({ source }) => source === id);
+  const components = [...new Set(leftBehind.map(({ component }) => component))];
   const act = async (): Promise<void> => {
+    for (const component of components) await acceptLeftBehind(id, component);
     await cutOver(id);
     say('Cut over.');
     await queries.invalidateQueries({ queryKey: ['import-hold'] });
   };
+  const isReady = isStopped && (isAccepted || components.length === 0);
+  return (
+    <Question title="Cut over to Coffer?" action="Cut over" takesAway isReady={isReady} act={act} close={close}>
+      <p>
+        Coffer starts to revoke the imported leases when they expire, and to rotate passwords. This cannot be undone,
+        and afterwards only what stayed behind can be imported.
+      </p>
+      <Problems source={id} />
+      {components.length > 0 && (
+        <label className="check">
+          <input type="checkbox" checked={isAccepted} onChange={({ target }) => setAccepted(target.checked)} />
+          Accept what stays behind in: {components.join(', ')}
+        </label>
+      )}
+      <label className="check">
+        <input type="checkbox" checked={isStopped} onChange={({ target }) => setStopped(target.checked)} />
+        The source server is stopped or sealed
+      </label>
+    </Question>
+  );
+}
+
+function Source({ id, hold }: SourceProps): ReactElement {
+  const mounts = hold.mounts.filter(({ source }) => source === id);
+  const obstacle = obstacleOf(hold, id);
+  const [isAsking, setAsking] = useState(false);
   return (
     <section className="import-source">
       <h2>Staged until the cut-over</h2>
@@ -77,26 +109,7 @@ function Source({ id, hold }: { readonly id: string; readonly hold: ImportHold }
           Cut over…
         </button>
       </p>
-      {isAsking && (
-        <Question
-          title="Cut over to Coffer?"
-          action="Cut over"
-          takesAway
-          isReady={isStopped}
-          act={act}
-          close={() => setAsking(false)}
-        >
-          <p>
-            Coffer starts to revoke the imported leases when they expire, and to rotate passwords. This cannot be
-            undone, and afterwards only what stayed behind can be imported.
-          </p>
-          <Problems source={id} />
-          <label className="check">
-            <input type="checkbox" checked={isStopped} onChange={({ target }) => setStopped(target.checked)} />
-            The source server is stopped or sealed
-          </label>
-        </Question>
-      )}
+      {isAsking && <CutOverQuestion id={id} hold={hold} close={() => setAsking(false)} />}
     </section>
   );
 }

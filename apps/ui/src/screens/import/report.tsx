@@ -61,7 +61,6 @@ export function Report({ parts, isOld, isComplete }: ReportProps): ReactElement 
 export function Start({ parts }: { readonly parts: readonly ImportPart[] }): ReactElement {
   const queries = useQueryClient();
   const [isAsking, setAsking] = useState(false);
-  const [hold, setHold] = useState(true);
   const refresh = (): Promise<void> => queries.invalidateQueries({ queryKey: ['import-job'] });
   const [failure, setFailure] = useState('');
   const tryOut = (): void => void dryRun().then(refresh, (error: unknown) => setFailure(sentenceOf(error)));
@@ -93,17 +92,14 @@ export function Start({ parts }: { readonly parts: readonly ImportPart[] }): Rea
         <Question
           title="Start the import?"
           action="Import"
-          act={() => takeOver(hold).then(refresh)}
+          act={() => takeOver().then(refresh)}
           close={() => setAsking(false)}
         >
           <p>
             Objects of an earlier import are updated or deleted to match the source. Its tokens become valid here too,
             including any that may have leaked.
           </p>
-          <label className="check">
-            <input type="checkbox" checked={hold} onChange={({ target }) => setHold(target.checked)} />
-            Revoke no leases and rotate no passwords until the cut-over
-          </label>
+          <p>The imported mounts revoke no leases and rotate no passwords until the cut-over.</p>
         </Question>
       )}
     </div>

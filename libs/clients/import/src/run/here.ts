@@ -19,6 +19,7 @@ interface Cluster {
   readonly source: string;
   readonly journal: Journal;
   readonly hasRaft: boolean;
+  readonly reportsEnterprise: boolean;
   readonly catalog: Data;
   /** Parts that were imported without rejections, or accepted by the operator, with the time. */
   readonly parts: Data;
@@ -28,6 +29,8 @@ interface Cluster {
   readonly interrupted: readonly string[];
   /** Sources that have held mounts. */
   readonly held: readonly string[];
+  /** The accessors of those mounts. */
+  readonly stagedAccessors: ReadonlySet<string>;
   readonly cutOvers: Readonly<Record<string, string>>;
 }
 
@@ -63,19 +66,23 @@ export class Here {
    * @throws ApiError, ConnectionError
    */
   static async ask(client: ApiClient, source: string, journal: Journal): Promise<Here> {
-    const { parts = {}, pending = {}, pages, interrupted = [] } = await read(client, `sys/import/${source}`);
+    const record = await read(client, `sys/import/${source}`);
+    const { parts = {}, pending = {}, pages, interrupted = [] } = record;
     if (pages === undefined)
       throw new ImportError('old-server', 'the server is older than this command: upgrade all its nodes first');
     const { mounts = [], cut_overs: cutOvers = {} } = await read(client, 'sys/import-hold');
     const status = (await client.send({ method: 'GET', path: 'sys/seal-status' })) as Data | undefined;
+    const staged = mounts as readonly { readonly source: string; readonly accessor: string }[];
     await journal.load(Number(pages));
     const cluster = {
       source,
       journal,
       // Coffer's file storage is Raft, too.
       hasRaft: status?.storage_type === 'raft' || status?.storage_type === 'file',
+      reportsEnterprise: record.reports_enterprise === true,
       catalog: await read(client, 'sys/plugins/catalog'),
-      held: (mounts as readonly { readonly source: string }[]).map((mount) => mount.source),
+      held: staged.map((mount) => mount.source),
+      stagedAccessors: new Set(staged.map((mount) => mount.accessor)),
       ...({ parts, pending, interrupted, cutOvers } as Pick<Cluster, 'parts' | 'pending' | 'interrupted' | 'cutOvers'>),
     };
     return new Here(cluster, client, await mountsOf(client));
@@ -90,12 +97,21 @@ export class Here {
     return this.#cluster.hasRaft;
   }
 
+  /** Whether the cluster has stored that it reports `+ent`. */
+  get reportsEnterprise(): boolean {
+    return this.#cluster.reportsEnterprise;
+  }
+
   get journal(): Journal {
     return this.#cluster.journal;
   }
 
   get isHeld(): boolean {
     return this.#cluster.held.includes(this.#cluster.source);
+  }
+
+  isStaged({ accessor }: MountHere): boolean {
+    return this.#cluster.stagedAccessors.has(accessor);
   }
 
   /** In RFC 3339. */

@@ -3,6 +3,7 @@ import type { ApiClient } from '@coffer/api-client';
 import { systemClock } from '@coffer/kernel';
 import { PatientClient } from '../client/patient-client.ts';
 import { hasDotSegment } from '../source/dot-segments.ts';
+import { isEnterprise } from '../source/edition.ts';
 import { openSource } from '../source/open-source.ts';
 import type { ImportSource } from '../source/open-source.ts';
 import { SourceError } from '../source/source-error.ts';
@@ -23,6 +24,7 @@ import type { Plan, Planning } from './plan.ts';
 import {
   refuseAfterCutOver,
   refuseConflicts,
+  refuseLiveMounts,
   refuseOlderSource,
   refuseOtherSource,
   refuseSuperseded,
@@ -53,8 +55,8 @@ export interface ImportOptions {
 }
 
 export interface RunOptions {
-  /** Hold the new mounts until the cut-over. They always are if the source is already held. */
-  readonly hold?: boolean;
+  /** The source has stopped serving, and a cut-over is to follow. Only then may mounts that are not staged get leases. */
+  readonly cutsOver?: boolean;
 }
 
 type Tell = (part: string, count: number) => void;
@@ -66,11 +68,12 @@ interface Comparison {
   readonly plan: Plan;
   readonly survey: Survey;
   readonly reports: readonly PartReport[];
+  readonly isEnterpriseSource: boolean;
   readonly timeMs: number;
 }
 
 /** The source, compared with the journal only. */
-interface Reading extends Pick<Comparison, 'planning' | 'parts' | 'plan' | 'survey'> {
+interface Reading extends Pick<Comparison, 'planning' | 'parts' | 'plan' | 'survey' | 'isEnterpriseSource'> {
   readonly spaces: readonly Space[];
 }
 
@@ -79,6 +82,12 @@ const COMPARISON_AGE_MS_MAX = 5000;
 
 /** How often a run tries to take the journal from another that keeps writing to it. */
 const ATTEMPTS_MAX = 20;
+
+/** @throws ImportError */
+function refuseRun({ plan, survey }: Comparison, { cutsOver = false }: RunOptions): void {
+  refuseConflicts(plan);
+  if (!cutsOver) refuseLiveMounts(survey.liveParts);
+}
 
 /** A source that is open, and the server that takes it over. */
 export class Import {
@@ -132,19 +141,23 @@ export class Import {
     return (response?.data?.problems ?? ['The server is too old to check the plugins.']) as readonly string[];
   }
 
-  /** Lets a caller stop before it asks for a confirmation. @throws ImportError if the last survey found conflicts */
-  refuseConflicts(): void {
-    if (this.#comparison) refuseConflicts(this.#comparison.plan);
+  /** Lets a caller stop before it asks for a confirmation. @throws ImportError if `run` would, by the last survey */
+  refuseEarly(options: RunOptions): void {
+    if (this.#comparison) refuseRun(this.#comparison, options);
   }
 
   /**
-   * Creates, changes and removes what differs from the last import.
+   * Creates, changes and removes what differs from the last import. New mounts are staged until the cut-over.
    *
    * @param tell gets how many objects of a part were handled so far
    * @throws ImportError before anything is changed; as `survey`
    */
   async *run(tell: Tell, options: RunOptions = {}): AsyncGenerator<NamedResult> {
-    yield* this.#apply(await this.#checked(), options, { tell, hasSourceChanged: () => this.#hasSourceChanged() });
+    const comparison = await this.#checked(options);
+    // With `+ent`, the source's Terraform configuration would begin to send settings that never took effect there.
+    if (comparison.planning.here.reportsEnterprise && !comparison.isEnterpriseSource)
+      await this.#client.send({ method: 'POST', path: this.journalPath, body: { community: true } });
+    yield* this.#apply(comparison, { tell, hasSourceChanged: () => this.#hasSourceChanged() });
   }
 
   /**
@@ -154,13 +167,13 @@ export class Import {
    * @param scratch a client of an empty server, with a root token
    */
   async *dryRun(scratch: ApiClient, tell: Tell, options: RunOptions = {}): AsyncGenerator<NamedResult> {
-    const comparison = await this.#checked();
+    const comparison = await this.#checked(options);
     const responses: ScratchResponses = new Map();
     if (comparison.plan.actions.size > 0) {
       const trial = new Import(this.#source, this.sourceId, scratch, { ...this.#options, overwrite: false });
-      await Array.fromAsync(trial.#apply(await trial.#compare(), { hold: true }, { tell, scratch: responses }));
+      await Array.fromAsync(trial.#apply(await trial.#compare(), { tell, scratch: responses }));
     }
-    yield* this.#apply(comparison, options, { tell: () => undefined, writer: dryWriter(responses) });
+    yield* this.#apply(comparison, { tell: () => undefined, writer: dryWriter(responses) });
   }
 
   close(): Promise<void> {
@@ -206,11 +219,12 @@ export class Import {
     refuseSuperseded(here, pages);
     refuseOtherSource(here);
     if (this.#source.running) notify?.('Reading the storage of the source');
-    const { planning, parts, plan, spaces, survey } = await this.#read(here, overwrite);
+    const { spaces, ...reading } = await this.#read(here, overwrite);
+    const { planning, parts, plan, survey } = reading;
     await checkTarget(plan, planning);
     refuseAfterCutOver(here, plan, parts, this.#source.index);
     if (!overwrite) refuseUnknownOrder(here, this.#source, plan);
-    return { planning, parts, plan, survey, reports: survey.reports(spaces, plan), timeMs: systemClock.nowMs() };
+    return { ...reading, reports: survey.reports(spaces, plan), timeMs: systemClock.nowMs() };
   }
 
   /** A running server is not read at one point in time. Only reading it again shows that the copy is complete. */
@@ -242,29 +256,27 @@ export class Import {
     const survey = new Survey(client, planning);
     const plan = await compare(parts, planning, survey, reading);
     await this.#confirmSource();
-    return { planning, parts, plan, spaces, survey };
+    return { planning, parts, plan, spaces, survey, isEnterpriseSource: isEnterprise(source) };
   }
 
   /** A comparison serves one run. @throws ImportError */
-  async #checked(): Promise<Comparison> {
+  async #checked(options: RunOptions): Promise<Comparison> {
     const last = this.#comparison;
     this.#comparison = undefined;
     const comparison = last && systemClock.nowMs() - last.timeMs < COMPARISON_AGE_MS_MAX ? last : await this.#compare();
-    refuseConflicts(comparison.plan);
+    refuseRun(comparison, options);
     return comparison;
   }
 
   #apply(
     { plan, planning, parts, survey }: Comparison,
-    { hold = false }: RunOptions,
     settings: Pick<RunSettings, 'tell'> & Partial<RunSettings>,
   ): AsyncIterable<NamedResult> {
-    const { here, reader, journal } = planning;
-    const isHeld = hold || here.isHeld || here.cutOverAt !== undefined;
+    const { reader, journal } = planning;
     return new TakeOver(plan, planning, {
       writer: clusterWriter(this.#client, this.sourceId, reader, journal),
       leftBehind: survey.leftBehind,
-      holdFor: isHeld ? this.sourceId : undefined,
+      holdFor: this.sourceId,
       confirmSource: () => this.#confirmSource(),
       ...settings,
     }).run(parts);

@@ -38,6 +38,8 @@ export interface Part {
   readonly refusal?: Refusal;
   /** Its mount follows after the cut-over, and is not released yet. */
   readonly isFollowing?: boolean;
+  /** Its mount acts at once on what is imported, because it is not staged and will not be. */
+  readonly isLive?: boolean;
   /** Coffer has no such mount at its path. */
   readonly isAbsent?: boolean;
   /** Of a secrets engine: its path, and the entries of its leases. */
@@ -174,6 +176,14 @@ const isLate = (mount: OldMount, space: Space): boolean =>
 
 const isFollowing = (mount: OldMount, space: Space): boolean => isLate(mount, space) && !space.here.isReleased(mount);
 
+function isLive(mount: OldMount, space: Space): boolean {
+  const { here } = space;
+  const present = here.counterpartOf(mount);
+  if (here.cutOverAt !== undefined) return present ? !here.isStaged(present) : !isFollowing(mount, space);
+  // Up to 0.6, a first import with -yes staged nothing. A mount of Coffer's own gets no credentials: see `TakeOver`.
+  return present !== undefined && here.mountAt(mount) === undefined && !here.isStaged(present);
+}
+
 const mountStepOf = (mount: OldMount, here: Here): Step =>
   isPluginMount(mount, here) ? makePluginMount(mount) : makeMount(mount);
 
@@ -216,6 +226,7 @@ function partOf(space: Space, mount: OldMount, moved: Moved): Omit<Part, 'client
     entries,
     isUserMount: isUserMount(mount),
     isFollowing: refusal === undefined && isFollowing(mount, space),
+    isLive: isLive(mount, space),
     isAbsent: !here.counterpartOf(mount),
     ...(!isLogin(mount) && { leases: { prefix: path, entries: all.within(`sys/expire/id/${path}`) } }),
     ...(refusal === undefined ? { left: lostTypeName(mount, here) } : { refusal }),
@@ -232,7 +243,6 @@ function lostTypeName(mount: OldMount, here: Here): Left | undefined {
   if (type === undefined || type === mount.type) return undefined;
   return {
     left: `type name "${mount.type}"`,
-    notice: true,
     why: `the mount already exists in Coffer as "${type}", so Terraform would replace it and delete its data`,
     remedy: `set type = "${type}" in Terraform, or disable the mount in Coffer and import with -overwrite before the cut-over`,
   };
@@ -249,7 +259,7 @@ function refusalOf(mount: OldMount, space: Space): Refusal | undefined {
   if (!mount.path.endsWith('/')) return { why: 'its path does not end with "/"', remedy: copy };
   const known = here.mountAt(mount);
   const move = `coffer ${isLogin(mount) ? 'auth' : 'secrets'} move ${space.path && `-namespace=${shellWord(space.path)} `}`;
-  const again = 'then import again with -hold, and cut over';
+  const again = 'then import again, and cut over';
   const remedy = `run "${move}${shellWord(apiPath(mount))} NEW_PATH", which revokes the leases of Coffer's mount; ${again}`;
   // Moving it would not free its accessor.
   if (known?.accessor === mount.accessor && here.journal.emptyParts.has(nameOf(mount, space)))

@@ -79,6 +79,16 @@ export function refuseAfterCutOver(
   );
 }
 
+/** @param parts see `Survey.liveParts` */
+export function refuseLiveMounts(parts: ReadonlySet<string>): void {
+  if (parts.size === 0) return;
+  throw new ImportError(
+    'not-staged',
+    `these mounts are not staged: ${[...parts].join(', ')}. Coffer would revoke and rotate the imported credentials ` +
+      'while the source still manages them. Stop the source from serving them, and run the import with -cut-over',
+  );
+}
+
 export function refuseConflicts({ conflicts }: Plan): void {
   if (conflicts.length === 0) return;
   throw new ImportError(

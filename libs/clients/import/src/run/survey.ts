@@ -36,6 +36,8 @@ class Counts {
 /** Collects the report while the source is read, one part after the other. It includes what no translator reads. */
 export class Survey {
   readonly leftBehind = new LeftBehind();
+  /** The parts whose mount is not staged, and would get leases or credentials that Coffer acts on at once. */
+  readonly liveParts = new Set<string>();
   readonly #root: ApiClient;
   readonly #planning: Planning;
   readonly #guard = new AccessGuard();
@@ -65,6 +67,7 @@ export class Survey {
     if (issuesBatchTokens(step)) counts.stays.add(...BATCH_TOKENS);
     const reason = await this.#knownRejection(part, step, action);
     if (reason === undefined) {
+      if (step.external && part.isLive && (action === 'create' || action === 'replace')) this.liveParts.add(part.name);
       counts.comes[step.what] = (counts.comes[step.what] ?? 0) + 1;
       return;
     }

@@ -50,8 +50,8 @@ export interface RunSettings {
   readonly leftBehind: LeftBehind;
   /** Gets how many objects of a part were handled so far. */
   readonly tell: (part: string, count: number) => void;
-  /** The ID of the source, if new mounts are to be held. */
-  readonly holdFor?: string | undefined;
+  /** The ID of the source, for which new mounts are staged. */
+  readonly holdFor: string;
   /** Makes sure that what was read so far came from the source. @returns its Raft index @throws SourceError */
   readonly confirmSource: () => Promise<number | undefined>;
   /** Called after the last write. If the source has changed meanwhile, the cut-over needs another run. */
@@ -309,7 +309,7 @@ export class TakeOver {
     if (action !== 'create' && action !== 'replace') return undefined;
     if (this.#missingMounts.has(mountKeyOf(record) ?? '')) return 'its mount was not imported';
     if (this.#planning.here.cutOverAt !== undefined) return undefined;
-    return step.external && this.#settings.holdFor !== undefined && part.mountId === undefined ? NOT_HELD : undefined;
+    return step.external && part.mountId === undefined ? NOT_HELD : undefined;
   }
 
   /** @returns why the server rejected it */
@@ -352,7 +352,7 @@ export class TakeOver {
     const { holdFor } = this.#settings;
     // A plugin's storage can only be written on hold, also if its mount is retried after the cut-over.
     const needsHold = this.#planning.here.cutOverAt === undefined || part.isFollowing || step.plugin !== undefined;
-    const isHeld = holdFor !== undefined && needsHold && step === part.mount && part.mountId !== undefined;
+    const isHeld = needsHold && step === part.mount && part.mountId !== undefined;
     return {
       path,
       body: { ...called(step.body), ...step.overrides, ...more, ...(isHeld && { import_hold: holdFor }) },

@@ -91,7 +91,6 @@ function* configOf(config: Data, base: string): Generator<Found> {
   if (isSwitching)
     yield {
       left: 'former client secrets',
-      notice: true,
       why: 'the source was rotating its client secret: Coffer uses the new one, and does not remove the former one',
       remedy: 'Let the source run until it has removed that secret, or remove it in Entra ID.',
     };

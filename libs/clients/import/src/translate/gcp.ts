@@ -28,7 +28,6 @@ const UNOWNED_BINDINGS: Found = {
   left: "the removal of static accounts' IAM bindings",
   why: 'the source does not record whether it added them, so they stay when you narrow or delete the static account',
   remedy: 'Then remove them in Google Cloud.',
-  notice: true,
 };
 
 export const gcp: MountTranslator = {

@@ -42,7 +42,6 @@ export async function* acmeOf(entries: Entries, base: string): AsyncGenerator<Fo
   if (config?.enabled && !config.challenge_permitted_ip_ranges?.length)
     yield {
       left: 'ACME validation of private addresses',
-      notice: true,
       why: 'Coffer validates challenges only at public addresses by default, so hosts on private networks cannot renew their certificates',
       remedy: `List those networks in allowed_internal_addresses at ${base}config/acme.`,
     };

@@ -91,7 +91,7 @@ export const STAYS: Readonly<Record<string, Left>> = {
     left: 'registered plugins',
     notice: true,
     why: 'their programs are not in the storage; their mounts are imported only if they are registered in Coffer',
-    remedy: 'register them in Coffer, and import with -hold',
+    remedy: 'register them in Coffer, and import again',
   },
   'core/plugin-runtime-catalog/': {
     left: 'plugin runtimes',

@@ -2,6 +2,7 @@ import type { NodePluginCheck } from '@coffer/core-api';
 import { messageOf } from '@coffer/kernel';
 import { StorageError } from '@coffer/storage';
 import type { PluginKind, Registration } from '../catalog.ts';
+import { SetupError } from './probe.ts';
 import type { Reported } from './probe.ts';
 
 /** A plugin to check. Without a kind, it has to report one. */
@@ -39,6 +40,11 @@ export async function checkOnThisNode({ kind, env }: Candidate, probing: Promise
     return { status: 'ok', error: '', missingEnv, reported };
   } catch (error) {
     if (error instanceof StorageError) throw error;
-    return { status: 'failed', error: messageOf(error), missingEnv };
+    return {
+      status: 'failed',
+      error: messageOf(error),
+      missingEnv,
+      ...(error instanceof SetupError && { hasStarted: true }),
+    };
   }
 }

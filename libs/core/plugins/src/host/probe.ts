@@ -7,6 +7,9 @@ import type { Session } from './process-pool.ts';
 
 const PROBE_MS_MAX = 10_000;
 
+/** The plugin started, and rejected a setup without options or storage. A real mount may still work. */
+export class SetupError extends Error {}
+
 /** What a plugin says of itself. */
 export interface Reported {
   readonly kind: PluginKind;
@@ -32,7 +35,7 @@ export async function probe(session: Session, clock: Clock): Promise<Reported> {
 async function backendKind(session: Session, server: RpcServer, signal: AbortSignal): Promise<PluginKind> {
   const { brokerId } = await session.process.offer(server);
   const { error } = await session.call(BACKEND.Setup, { brokerId }, signal);
-  if (error !== '') throw new Error(error);
+  if (error !== '') throw new SetupError(error);
   return (await session.call(BACKEND.Type, {}, signal)).type === BACKEND_TYPES.auth ? 'auth' : 'secret';
 }
 

@@ -168,7 +168,9 @@ function runPath(jobs: ImportJobs): PathDeclaration<unknown> {
   return definePath('import-job/run', {
     ...RIGHTS,
     fields: {
-      hold: field.bool('Stages the imported mounts until the cut-over.', { default: false }),
+      hold: field.bool('Leaves the imported mounts staged. If false, a complete import is cut over.', {
+        default: true,
+      }),
       dry_run: field.bool('Imports into a temporary in-memory server instead, to show what would be rejected.', {
         default: false,
       }),
