@@ -4,7 +4,7 @@
  * The operator's pod template is checked here too, since that needs only an API server.
  */
 import assert from 'node:assert/strict';
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFile, execFileSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -13,6 +13,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
+import { promisify } from 'node:util';
 import { kubernetesPrograms, runKubernetes } from '@coffer/testing/databases';
 import { parseAllDocuments } from 'yaml';
 import { ServerProcess } from '../harness/cluster.mjs';
@@ -171,13 +172,14 @@ describe('admission of pods', { skip: !kubernetesPrograms() && 'Kubernetes needs
     assert.equal(injectors[1].log.match(/cannot watch/g)?.length, 1);
   });
 
-  it('warns a pod whose annotations ask for no agent', () => {
+  it('warns a pod whose annotations ask for no agent', async () => {
     const metadata = { name: 'misspelt', annotations: { 'vault.hashicorp.com/agent-injekt': 'true' } };
-    const { stderr } = spawnSync(join(control.programs, 'kubectl'), ['create', '--dry-run=server', '-f', '-'], {
-      env: { HOME: folder, KUBECONFIG: control.kubeconfig },
-      input: JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata, spec: pod.spec }),
-    });
-    assert.match(String(stderr), /agent-injekt has no effect on this pod/);
+    const file = join(folder, 'pod.json');
+    writeFileSync(file, JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata, spec: pod.spec }));
+    const env = { HOME: folder, KUBECONFIG: control.kubeconfig };
+    const words = ['create', '--dry-run=server', '-f', file];
+    const { stderr } = await promisify(execFile)(join(control.programs, 'kubectl'), words, { env });
+    assert.match(stderr, /agent-injekt has no effect on this pod/);
   });
 
   it('rejects only the pods that ask for an agent while no injector runs', async () => {

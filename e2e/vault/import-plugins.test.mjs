@@ -64,7 +64,7 @@ describe('operator import of plugin mounts', { skip: skipWithoutGo || skipWithou
   it('takes a backend UUID only for a mount on hold', async () => {
     const { status, body } = await ask('POST', 'sys/mounts/app', { type: 'app', backend_uuid: crypto.randomUUID() });
     assert.equal(status, 400);
-    assert.match(body.errors[0], /-hold/);
+    assert.match(body.errors[0], /import_hold/);
   });
 
   it('copies their data, catches up, and starts plugins only to check them', async () => {
