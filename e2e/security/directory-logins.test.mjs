@@ -169,7 +169,8 @@ describe('a directory that fails', () => {
     const url = `ldap://127.0.0.1:${silent.address().port}`;
     await enable('mute', silent.address().port);
     await ok('POST', 'sys/mounts/mute', { type: 'ldap' });
-    await ok('POST', 'mute/config', { url, ...ADMIN });
+    // The rotation of an account that both mounts use would be rejected before it connects.
+    await ok('POST', 'mute/config', { url, ...ADMIN, binddn: 'cn=engine,dc=example,dc=com' });
     const ldif = 'dn: cn={{.Username}},dc=example,dc=com\n';
     const role = { creation_ldif: `${ldif}objectClass: person\n`, deletion_ldif: `${ldif}changetype: delete\n` };
     await ok('POST', 'mute/role/any', role);

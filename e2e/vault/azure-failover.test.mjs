@@ -1,5 +1,6 @@
 /** The azure secrets engine leaves nothing without a record, at whichever call to Azure its leader is killed. */
 import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
 import { after, before, describe, it } from 'node:test';
 import { AzureDirectory } from '../../libs/testing/dist/clouds/index.js';
 import { Cluster, must } from '../harness/cluster.mjs';
@@ -22,6 +23,7 @@ describe('the azure secrets engine, when its leader is killed', () => {
   let clouds, cluster;
   let count = 0;
   let rotations = 0;
+  let ownSecrets = 0;
 
   before(async () => {
     clouds = await startClouds({ azure });
@@ -62,7 +64,7 @@ describe('the azure secrets engine, when its leader is killed', () => {
       'Azure is as before',
       () => {
         assert.deepEqual(azure.state(), untouched);
-        return azure.secrets.size === 1 + rotations;
+        return azure.secrets.size === 1 + ownSecrets + rotations;
       },
       40_000,
     );
@@ -85,6 +87,11 @@ describe('the azure secrets engine, when its leader is killed', () => {
     'deletes that role': request(persistent, 'DELETE', 'roles/r'),
     async 'rotates its root secret'() {
       const mount = await mountWith();
+      // A secret that several mounts share is not rotated.
+      const keyId = randomUUID();
+      azure.secrets.set(keyId, `own~${keyId}`);
+      ownSecrets++;
+      await cluster.must('POST', `${mount}/config`, { client_secret: `own~${keyId}` });
       return (leader) => must(leader, 'POST', `${mount}/rotate-root`).then(() => rotations++);
     },
   }))

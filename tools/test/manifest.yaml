@@ -225,6 +225,11 @@ tasks:
       - libs/plugins/secrets/aws/src/aws.spec.ts
       - libs/plugins/secrets/aws/src/iam-faults.spec.ts
       - libs/testing/src/contracts/backend/dynamodb.spec.ts
+  specs/shared-accounts:
+    tier: rotating
+    seconds: 30
+    needs: [mariadb, moto, postgresql, redis, slapd]
+    specs: [apps/server/src/shared-account-servers.spec.ts]
   specs/cluster: { tier: fast, seconds: 42, cores: 0.75, specs: [libs/storage/cluster] }
   specs/core: { tier: fast, seconds: 85, specs: [libs/core, libs/node] }
   specs/databases:
@@ -420,6 +425,7 @@ tasks:
     cores: 0.75
     tests: [member-rules, changed-disks, expiry, failover, revocation]
   in-process/cluster/damaged-records: { tier: core, seconds: 6 }
+  in-process/conditions/accounts: { tier: rotating, seconds: 15, cores: 0.5, needs: [postgresql] }
   in-process/conditions/checks: { tier: core, seconds: 25, cores: 0.5 }
   in-process/conditions/crls: { tier: rotating, seconds: 10, cores: 0.5 }
   in-process/conditions/database: { tier: rotating, seconds: 45, cores: 0.5, needs: [postgresql] }

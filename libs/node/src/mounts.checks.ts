@@ -85,8 +85,9 @@ export const mountChecks: readonly NodeCondition[] = [
     title: 'Root credentials are rotated on a schedule',
     effect: 'Whoever has seen the credential can use it until someone rotates it.',
     remedy:
-      'Make sure that only Coffer uses the credential. Then set rotation_period or rotation_schedule, and unset ' +
-      'disable_automated_rotation. Terraform drops these settings unless the cluster reports +ent.',
+      'Make sure that nothing else uses the credential. Its rotation is rejected while another connection, role or ' +
+      'mount has the same account, so give each its own first. Then set rotation_period or rotation_schedule, ' +
+      'and unset disable_automated_rotation. Terraform drops these settings unless the cluster reports +ent.',
     detect: inEachMount(async ({ type: { taskTypes = [] }, view }) => {
       const paths = await Promise.all(taskTypes.map(async (task) => (await task.unscheduled?.(view)) ?? []));
       return paths.flat().map((path) => ({ path, message: 'The root credential has no active rotation schedule.' }));

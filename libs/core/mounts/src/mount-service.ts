@@ -39,6 +39,7 @@ import {
   refuseProtected,
   refuseSingleton,
 } from './mount-rules.ts';
+import { AccountRegistry } from './accounts/account-registry.ts';
 import { PeriodicRounds } from './periodic-rounds.ts';
 import { RunningMounts } from './running-mounts.ts';
 import type { RunningMountsDeps } from './running-mounts.ts';
@@ -80,6 +81,7 @@ const CLEAN_UP_MS_MAX = 60_000;
  */
 export class MountService implements Mounts {
   readonly hold: ImportHold;
+  readonly accounts: AccountRegistry;
   readonly #deps: MountServiceDeps;
   readonly #running: RunningMounts;
   readonly #mover: MountMover;
@@ -98,7 +100,15 @@ export class MountService implements Mounts {
 
   constructor(deps: MountServiceDeps) {
     this.#deps = deps;
-    this.#running = new RunningMounts(deps, (uuid, dataVersion) => this.#change(uuid, { dataVersion }));
+    this.accounts = new AccountRegistry({
+      mountsOf: async (namespace) => {
+        await this.awaken(namespace);
+        return this.#running.entriesOf(namespace.id).flatMap(({ uuid }) => this.live(uuid) ?? []);
+      },
+    });
+    this.#running = new RunningMounts({ ...deps, accounts: this.accounts }, (uuid, dataVersion) =>
+      this.#change(uuid, { dataVersion }),
+    );
     this.#stored = new StoredMounts({ ...deps, running: this.#running, turns: this.#turns });
     this.#mover = new MountMover({
       ...deps,

@@ -13,6 +13,7 @@ import {
   warningOf,
 } from '@coffer/core-records';
 import type { Identity, MountEntry, PartContext, Passwords, Router } from '@coffer/core-api';
+import { sharedAccount } from './accounts/shared-account.conditions.ts';
 import { hasLease } from './has-lease.ts';
 import { importHoldPaths } from './import-hold.path.ts';
 import { mountDependents } from './mount-dependents.ts';
@@ -87,6 +88,7 @@ export const mounts = definePart({
     taskFailing,
     crlOverdue,
     issuerRevoked,
+    sharedAccount,
   ],
   paths: importHoldPaths,
 });

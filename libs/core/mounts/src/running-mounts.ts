@@ -17,6 +17,7 @@ import type {
   RoutingTable,
 } from '@coffer/core-api';
 import type { AppliedBatch, Transactor } from '@coffer/storage';
+import type { AccountRegistry } from './accounts/account-registry.ts';
 import { DUTIES } from './duties/duty-keys.ts';
 import { MountDuties } from './duties/mount-duties.ts';
 import { MountTasks } from './duties/mount-tasks.ts';
@@ -63,7 +64,7 @@ function withoutDuties(type: EngineType): EngineType {
 
 /** The mounts of this node: made from their entries, found by the router, told of changes, ended. */
 export class RunningMounts {
-  readonly #deps: RunningMountsDeps;
+  readonly #deps: RunningMountsDeps & { readonly accounts: AccountRegistry };
   readonly #upgraded: (uuid: string, dataVersion: number) => Promise<void>;
   /** By uuid. */
   readonly #running = new Map<string, RunningMount>();
@@ -74,7 +75,10 @@ export class RunningMounts {
   #ended = false;
 
   /** @param upgraded stores the new form of a mount's data, and brings the entry */
-  constructor(deps: RunningMountsDeps, upgraded: (uuid: string, dataVersion: number) => Promise<void>) {
+  constructor(
+    deps: RunningMountsDeps & { readonly accounts: AccountRegistry },
+    upgraded: (uuid: string, dataVersion: number) => Promise<void>,
+  ) {
     this.#deps = deps;
     this.#upgraded = upgraded;
   }
@@ -139,7 +143,10 @@ export class RunningMounts {
         signal,
         duties,
         log: log.named(entry.accessor),
-        system: this.#deps.systemViewOf(current),
+        system: {
+          ...this.#deps.systemViewOf(current),
+          claim: (claim, mayRead) => this.#deps.accounts.claim(current(), claim, mayRead),
+        },
       });
     const typeOf: RunningMountDeps['typeOf'] = (current) => this.typeOf(current);
     return { router, clock, log, duties, contextOf, typeOf, upgraded: this.#upgraded };
@@ -204,7 +211,10 @@ export class RunningMounts {
   }
 
   invalidateAll(): void {
-    for (const running of this.#running.values()) running.invalidateAll();
+    for (const running of this.#running.values()) {
+      if (running.live) this.#deps.accounts.invalidateAll(running.live);
+      running.invalidateAll();
+    }
   }
 
   /** What became due, or was taken back. */
@@ -241,6 +251,9 @@ export class RunningMounts {
     if (!key.startsWith('logical/') && !key.startsWith('auth/')) return;
     const [, uuid = ''] = key.split('/', 2);
     const running = this.#running.get(uuid);
-    if (running?.live) running.invalidate(key.slice(running.live.storagePrefix.length));
+    if (!running?.live) return;
+    const ownKey = key.slice(running.live.storagePrefix.length);
+    this.#deps.accounts.invalidate(running.live, ownKey);
+    running.invalidate(ownKey);
   }
 }

@@ -45,25 +45,36 @@ const KEYS_MAX = 2;
 const PROPAGATION_MS_MAX = 30_000;
 const VERIFY_EVERY_MS = 1000;
 
+/** Decides about the keys of a user who gets another one. */
+export interface UserKeys {
+  /** It is never deleted to make room. */
+  readonly kept: string;
+  /**
+   * Whether a rotation has replaced a key, which is then deleted even if somebody still uses it.
+   *
+   * @param all the user's keys
+   */
+  readonly isReplaced: (key: AccessKeyMetadata, all: readonly AccessKeyMetadata[]) => Promise<boolean>;
+  /** Runs the deletion of a key, unless all are claimed already. @throws RequestError if another mount has it */
+  readonly guardDeletion?: (id: string, remove: () => Promise<void>) => Promise<void>;
+}
+
 /**
  * Makes another key for a user, and returns it once IAM accepts it. Where the user has as many as AWS takes, the oldest
- * goes.
+ * goes. It fails rather than delete a key that may be in use.
  *
- * @param kept is never removed for that
  * @param begin stores what undoing needs
  * @throws RequestError
  */
 export async function replaceAccessKey(
   aws: IamAsker,
   username: string,
-  kept: string,
+  keys: UserKeys,
   begin: (data: BegunKey) => Promise<void>,
   signal: AbortSignal,
-  warn?: (text: string) => void,
+  warn: (text: string) => void,
 ): Promise<AccessKey> {
-  const key = await addAccessKey(aws, username, kept, begin, signal, (oldest) =>
-    warn?.(deletionWarning(username, oldest)),
-  );
+  const key = await addAccessKey(aws, username, keys, begin, signal, warn);
   await verifyKey(aws, key, 'authenticated', signal);
   return key;
 }
@@ -71,40 +82,57 @@ export async function replaceAccessKey(
 const describeKey = (username: string, { AccessKeyId: id = '' }: AccessKeyMetadata): string =>
   `the access key ${id} of ${username}`;
 
-const deletionWarning = (username: string, key: AccessKeyMetadata): string =>
-  `the rotation deletes ${describeKey(username, key)}, because IAM allows only two`;
+/** @throws RequestError if the key may be in use */
+async function requireUnused(
+  aws: IamAsker,
+  username: string,
+  key: AccessKeyMetadata,
+  signal: AbortSignal,
+): Promise<void> {
+  const reason = await aws.iam('error calling GetAccessKeyLastUsed', signal, (iam, options) =>
+    reasonToKeep(iam, key, aws.clock.nowMs(), options),
+  );
+  if (reason === undefined) return;
+  throw badRequest(
+    `another program may use ${describeKey(username, key)}: ${reason}. ` +
+      'IAM allows only two: deactivate or delete it first. ' +
+      'If an interrupted rotation left it, Coffer removes it: retry in a few minutes',
+  );
+}
 
 async function addAccessKey(
   aws: IamAsker,
   username: string,
-  kept: string,
+  { kept, isReplaced, guardDeletion = (_, remove) => remove() }: UserKeys,
   begin: (data: BegunKey) => Promise<void>,
   signal: AbortSignal,
-  beforeDelete?: (key: AccessKeyMetadata) => Promise<void> | void,
+  warn: (text: string) => void,
 ): Promise<AccessKey> {
   const keys = [...(await keysOf(aws, username, signal))].sort((a, b) => madeMs(a) - madeMs(b));
-  if (keys.length >= KEYS_MAX) {
-    const oldest = keys.find(({ AccessKeyId: id }) => id !== kept);
-    if (oldest) {
-      await beforeDelete?.(oldest);
-      await deleteAccessKey(aws, username, oldest.AccessKeyId ?? '', signal);
-    }
+  const oldest = keys.find(({ AccessKeyId: id }) => id !== kept);
+  if (oldest && keys.length >= KEYS_MAX) {
+    const id = oldest.AccessKeyId ?? '';
+    await guardDeletion(id, async () => {
+      if (!(await isReplaced(oldest, keys))) {
+        await requireUnused(aws, username, oldest, signal);
+        warn(`the rotation deletes ${describeKey(username, oldest)}, which is unused: IAM allows only two`);
+      }
+      await deleteAccessKey(aws, username, id, signal);
+    });
   }
   await begin({ username, formerIds: keys.map(({ AccessKeyId: id = '' }) => id) });
   return createAccessKey(aws, username, signal);
 }
 
 /**
- * The same for the user to whom the mount's own key belongs, as that key asks. It fails rather than delete a key
- * that may be in use.
+ * As `replaceAccessKey`, for the user to whom the mount's own key belongs, as that key asks.
  *
- * @param isReplaced whether the last rotation replaced this key, whose deletion is then pending
  * @returns the new key and the user's name
  * @throws RequestError
  */
 export async function replaceOwnKey(
   aws: IamAsker,
-  { kept, isReplaced }: { readonly kept: string; readonly isReplaced: (id: string) => Promise<boolean> },
+  keys: UserKeys,
   begin: (data: BegunKey) => Promise<void>,
   signal: AbortSignal,
   warn: (text: string) => void,
@@ -113,18 +141,7 @@ export async function replaceOwnKey(
     iam.send(new GetUserCommand({}), options),
   );
   const username = own?.UserName ?? '';
-  const key = await addAccessKey(aws, username, kept, begin, signal, async (second) => {
-    if (await isReplaced(second.AccessKeyId ?? '')) return;
-    const reason = await aws.iam('error calling GetAccessKeyLastUsed', signal, (iam, options) =>
-      reasonToKeep(iam, second, aws.clock.nowMs(), options),
-    );
-    if (reason !== undefined)
-      throw badRequest(
-        `another program may use ${describeKey(username, second)}: ${reason}. IAM allows only two: deactivate or delete it first. ` +
-          'If an interrupted rotation left it, Coffer removes it: retry in a few minutes',
-      );
-    warn(deletionWarning(username, second));
-  });
+  const key = await addAccessKey(aws, username, keys, begin, signal, warn);
   await verifyKey(aws, key, 'authorized', signal);
   return { username, key };
 }

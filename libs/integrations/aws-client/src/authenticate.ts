@@ -30,3 +30,23 @@ export function authenticateKey(
     }
   });
 }
+
+/** Returns the ARN of an access key's user. Asks STS, unless only IAM has a custom endpoint. @throws RequestError */
+export function userArnOfKey(
+  config: Omit<AwsAccess, 'roleArn'> & { readonly iamEndpoint: string },
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const stsEndpoint = awsEndpoint('sts_endpoint', config.stsEndpoint);
+  const iamEndpoint = awsEndpoint('iam_endpoint', config.iamEndpoint);
+  const access: MountAccess = { ...config, stsEndpoint, roleArn: '', maxRetries: 0, nodeIdentity: 'never' };
+  return askAws('error looking up the access key', signal, signal, async (options) => {
+    const asksIam = iamEndpoint !== '' && stsEndpoint === '';
+    const client = asksIam ? new IAMClient(awsSettings(access, iamEndpoint)) : stsClient(access);
+    try {
+      if (client instanceof IAMClient) return (await client.send(new GetUserCommand({}), options)).User?.Arn;
+      return (await client.send(new GetCallerIdentityCommand({}), options)).Arn;
+    } finally {
+      client.destroy();
+    }
+  });
+}

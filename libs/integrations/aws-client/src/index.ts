@@ -3,7 +3,7 @@ export type { AccessKey, BegunKey, IamAsker } from './access-keys.ts';
 export { allPages } from './all-pages.ts';
 export { askAws, awsEndpoint } from './ask-aws.ts';
 export type { AskOptions } from './ask-aws.ts';
-export { authenticateKey } from './authenticate.ts';
+export { authenticateKey, userArnOfKey } from './authenticate.ts';
 export { isMissing } from './aws-error.ts';
 export { awsClientConfig } from './client-config.ts';
 export type { ClientAccess } from './client-config.ts';
@@ -11,3 +11,4 @@ export { assumeRole, awsSettings, checkFederation, stsClient } from './settings.
 export type { AwsAccess, AwsSettings, MountAccess } from './settings.ts';
 export { guardTokenEndpoints } from './token-endpoints.ts';
 export type { TokenEndpoints } from './token-endpoints.ts';
+export type { UserKeys } from './access-keys.ts';

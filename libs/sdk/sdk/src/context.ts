@@ -3,6 +3,7 @@ import type { GrantTerms } from './define-secret-type.ts';
 import type { EntityView } from './engine.ts';
 import type { DefinedIntent } from './work/intent.ts';
 import type { OffLoopWork } from './work/off-loop-work.ts';
+import type { AccountClaim } from './outbound/external-account.ts';
 import type { Request } from './request.ts';
 import type { StorageView } from './storage-view.ts';
 import type { IsLegacy } from './compatibility.ts';
@@ -77,6 +78,8 @@ export interface RequestContext {
   readonly declareEffect?: ((effect: 'withdrawal' | 'irreversible') => void) | undefined;
   /** Whether the caller may send a stored credential to a new address. Engines call `credentialGuard`. */
   readonly mayMoveCredentials?: () => Promise<boolean>;
+  /** `SystemView.claim`, until the request has ended. Engines call `claimAccount` or `claimRotation`. */
+  readonly claim?: (claim: AccountClaim) => Promise<void>;
   /**
    * Runs on another thread what this request needs and what takes long (the hash of a password). Clients take turns;
    * what a client has given up is not begun; and a handler that runs again gets the former result of the same work.

@@ -9,6 +9,7 @@ import type { LostWritesDeclaration } from './lost-writes.ts';
 import type { ManagedKeys } from './managed-key.ts';
 import type { MountEvents } from './mount-event.ts';
 import type { OffLoopWork } from './work/off-loop-work.ts';
+import type { AccountClaim, ExternalAccounts } from './outbound/external-account.ts';
 import type { PathDeclaration } from './paths/path.ts';
 import type { RequestContext } from './context.ts';
 import type { SecretTree } from './secret-tree.ts';
@@ -103,6 +104,15 @@ export interface SystemView {
    * @param groupAliases those that it has
    */
   readonly restrictingGroupBeyond?: (groupAliases: readonly string[]) => Promise<string | undefined>;
+  /**
+   * Reserves an account in another system among the mounts of the namespace. Engines call `withRotationClaim`. Absent
+   * in external plugins.
+   *
+   * @param mayRead whether an error may name a path of the namespace; by default, it names none
+   * @returns the function that releases the claim
+   * @throws RequestError `bad-request` if one record would lock another out
+   */
+  readonly claim?: (claim: AccountClaim, mayRead?: (path: string) => boolean) => Promise<() => void>;
   /** Left out where no external plugins can run. */
   readonly databasePlugins?: DatabasePlugins;
   /** Signing keys in an HSM or KMS. Absent in external plugins: engines call `managedKeysOf`. */
@@ -236,6 +246,8 @@ export interface EngineType<E = unknown> {
   /** Names the objects and remedies in the report of a DR failback. Other records are listed as needing review. */
   readonly lostWrites?: LostWritesDeclaration;
   readonly externalSessions?: ExternalSessions<E>;
+  /** The accounts in other systems whose credentials it holds or rotates. Ignored in an external plugin. */
+  readonly externalAccounts?: ExternalAccounts<E>;
   /** Of a type that keeps secrets by path: the core finds, copies and moves them by it. */
   readonly secrets?: SecretTree;
   /** Lets secrets sync copy its secrets to external stores. Ignored in an external plugin. */

@@ -48,6 +48,7 @@ export * from './collection.ts';
 export * from './compatibility.ts';
 export * from './work/dear-key.ts';
 export type * from './delegated-login.ts';
+export * from './outbound/external-account.ts';
 export { FormerConfigs } from './outbound/former-configs.ts';
 export { revokeOnServer, warnOfLeases } from './outbound/lease-server.ts';
 export type { LeaseServer } from './outbound/lease-server.ts';

@@ -16,12 +16,13 @@ export interface RunningRedis {
 export const REDIS_ADMIN = { username: 'steward', password: 'steward-pw' } as const;
 
 /** Starts a server that keeps its users and nothing else: Debian's `redis-server`. */
-export async function runRedis(tls?: ServerTls): Promise<RunningRedis> {
+export async function runRedis(tls?: ServerTls, { hasAclFile = true } = {}): Promise<RunningRedis> {
   const folder = ownFolder('redis', undefined);
   const users = join(folder, 'users.acl');
   const [port, securePort] = [await freePort(), await freePort()];
   writeFileSync(users, `user default off\nuser ${REDIS_ADMIN.username} on >${REDIS_ADMIN.password} ~* &* +@all\n`);
-  const own = ['--port', String(port), '--dir', folder, '--aclfile', users];
+  // The lines of an ACL file are also valid in a configuration file.
+  const own = [...(hasAclFile ? ['--aclfile', users] : [users]), '--port', String(port), '--dir', folder];
   const files = tls?.issuedFor(undefined);
   const secure = files
     ? ['--tls-port', String(securePort), '--tls-auth-clients', 'no', '--tls-ca-cert-file', files.caFile].concat([

@@ -4,12 +4,14 @@ import { ENGINE_CHANGES } from './engine-changes.ts';
 import { IDENTITY_CHANGES } from './identity-changes.ts';
 import { OWN_IDENTITY_CHANGES } from './own-identity-changes.ts';
 import { POLICY_CHANGES } from './policy-changes.ts';
+import { SHARED_ACCOUNT_CHANGES } from './shared-account-changes.ts';
 
 /** The one list that both `operator upgrade check` and `operator import verify` go through. */
 const CHANGES: readonly Change[] = [
   ...IDENTITY_CHANGES,
   ...AUTH_CHANGES,
   ...OWN_IDENTITY_CHANGES,
+  ...SHARED_ACCOUNT_CHANGES,
   ...ENGINE_CHANGES,
   ...POLICY_CHANGES,
 ];

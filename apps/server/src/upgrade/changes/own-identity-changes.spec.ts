@@ -63,7 +63,11 @@ describe("roles that may hand out the mount's own identity", () => {
       'ldap/library/': { keys: ['own'] },
       'ldap/library/own': { service_account_names: ['app', 'admin'] },
     });
-    expect(findings).toEqual(['own-identity ldap/static-role/folder/own true', 'own-identity ldap/library/own true']);
+    expect(findings).toEqual([
+      'own-identity ldap/static-role/folder/own true',
+      'own-identity ldap/library/own true',
+      'shared-account ldap/static-role/folder/own true',
+    ]);
   });
 
   it('are the Azure roles with an existing application', async () => {

@@ -1,8 +1,9 @@
 import type { PauseSources } from '@coffer/core-api';
+import { permits } from '@coffer/core-authorizer';
 import { OutsideWork } from '@coffer/core-engine-host';
 import { pauseError } from '@coffer/core-records';
 import { RequestError } from '@coffer/sdk';
-import type { DefinedIntent, StorageView } from '@coffer/sdk';
+import type { AccountClaim, DefinedIntent, StorageView } from '@coffer/sdk';
 import type { ServingRun } from '../run.ts';
 
 const MOUNT_ONLY: PauseSources = {};
@@ -10,6 +11,9 @@ const MOUNT_ONLY: PauseSources = {};
 /** A handler's changes to external systems. Each happens once, and is rolled back unless the request commits. */
 export class ExternalEffects {
   #work: OutsideWork | undefined;
+  /** The functions that release the request's claims on accounts. */
+  #releases: (() => void)[] | undefined;
+  #hasEnded = false;
 
   /** The handler has called an external system. */
   get hasStarted(): boolean {
@@ -45,13 +49,26 @@ export class ExternalEffects {
     return this.#work.do(intent, (begin, signal) => reauthorization.guard(() => work(begin, signal)));
   }
 
+  /** See `RequestContext.claim`. */
+  async claim(run: ServingRun, claim: AccountClaim): Promise<void> {
+    const { namespace } = run.request;
+    const mayRead = (path: string): boolean => permits(run, { namespace, path, operation: 'read' });
+    const release = await run.route.mount.context.system.claim?.(claim, mayRead);
+    if (!release) return;
+    // A handler may go on after its request has timed out.
+    if (this.#hasEnded) release();
+    else (this.#releases ??= []).push(release);
+  }
+
   /** Deletes the intents of completed effects, in the request's transaction. */
   afterHandler(view: StorageView): void {
     this.#work?.settle(view);
   }
 
-  /** Schedules the rollback of what was not committed. */
+  /** Schedules the rollback of what was not committed, and releases the claims. */
   end(isCommitted: boolean): void {
     this.#work?.end(isCommitted);
+    this.#hasEnded = true;
+    if (this.#releases) for (const release of this.#releases) release();
   }
 }

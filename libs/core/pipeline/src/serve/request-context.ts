@@ -30,6 +30,10 @@ export function contextFor(run: RoutedRun, transaction: Transaction, warnings: s
     isLegacy: run.services.isLegacy,
     warn: warnFor(run, warnings),
     mayMoveCredentials: () => mayMoveCredentials(run, transaction),
+    claim: (claim) =>
+      isServing(run)
+        ? run.effects.claim(run, claim)
+        : Promise.reject(new RequestError('internal', 'only handlers claim an account')),
     offLoop: (work, ...args) => offLoop(run, work, args),
     outside: (intent, work) =>
       isServing(run)

@@ -1,4 +1,4 @@
-import { lostAccessRecord, roleGrants } from '@coffer/sdk';
+import { configAccount, lostAccessRecord, roleGrants } from '@coffer/sdk';
 import type {
   EngineType,
   LoginGrant,
@@ -13,6 +13,7 @@ import { accessListPaths } from './access-list.path.ts';
 import { AwsMount } from './aws-mount.ts';
 import { certificatePath, certificatesPath } from './certificates.path.ts';
 import { clientConfigPath } from './client-config.path.ts';
+import { clientConfig, keyUse } from './client-config.ts';
 import { denylistPaths } from './denylist.path.ts';
 import { identityConfigPath } from './identity-config.path.ts';
 import { importPaths } from './import.path.ts';
@@ -34,6 +35,7 @@ export class AwsMethod implements EngineType<AwsMount> {
     description:
       'IAM principals sign an sts:GetCallerIdentity request, which the server forwards to STS. EC2 instances present their signed instance identity document. A role defines who may log in, and the policies of their tokens.',
   };
+  readonly externalAccounts = configAccount(clientConfig, keyUse);
   readonly lostWrites = {
     records: {
       'role/': lostAccessRecord('role', 'role/'),

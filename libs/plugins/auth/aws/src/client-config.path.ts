@@ -10,6 +10,7 @@ import {
 } from '@coffer/schedule';
 import {
   badRequest,
+  claimAccount,
   credentialGuard,
   definePath,
   field,
@@ -19,7 +20,7 @@ import {
   unsetList,
 } from '@coffer/sdk';
 import type { AwsMount } from './aws-mount.ts';
-import { NO_CLIENT_CONFIG, clientConfig, federationOf, scheduleOf } from './client-config.ts';
+import { NO_CLIENT_CONFIG, clientConfig, federationOf, keyUse, scheduleOf } from './client-config.ts';
 import type { ClientConfig } from './client-config.ts';
 import { rootRotation } from './rotate-root.path.ts';
 
@@ -122,6 +123,7 @@ export const clientConfigPath = definePath('config/client', {
         if (sent[name] && federation.audience === '')
           legacy200(warn)(`${name} has no effect without identity_token_audience`);
       await rootRotation.reschedule(aws, context, before, after);
+      await claimAccount(context, clientConfig.key, keyUse(after));
       await aws.fallbacks.record(context, { before, after });
       clientConfig.put(view, after);
     },

@@ -1,7 +1,8 @@
 import type { AwsAccess } from '@coffer/aws-client';
+import { accessKeyUse } from '@coffer/schedule';
 import type { RootSchedule } from '@coffer/schedule';
 import { collection, singleton } from '@coffer/sdk';
-import type { IdentityTokenSettings } from '@coffer/sdk';
+import type { AccountUse, IdentityTokenSettings } from '@coffer/sdk';
 
 /** How the mount asks AWS, and what it wants of signed requests. */
 export interface ClientConfig extends Omit<AwsAccess, 'region' | 'roleArn' | 'externalId'>, RootSchedule {
@@ -31,6 +32,8 @@ export const scheduleOf = ({ rootRotation, asSent }: ClientConfig): RootSchedule
 });
 
 export const clientConfig = singleton<ClientConfig>('config/client');
+
+export const keyUse = (config: ClientConfig): AccountUse | undefined => accessKeyUse('config/client', config);
 
 export const NO_CLIENT_CONFIG: ClientConfig = {
   accessKey: '',

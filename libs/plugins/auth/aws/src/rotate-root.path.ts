@@ -1,8 +1,8 @@
 import { deleteAccessKey, removeStrayKeys, replaceOwnKey } from '@coffer/aws-client';
-import type { BegunKey } from '@coffer/aws-client';
-import { RetiredAccessKeys, defineRootRotation } from '@coffer/schedule';
+import type { BegunKey, UserKeys } from '@coffer/aws-client';
+import { RetiredAccessKeys, defineRootRotation, keyDeletionGuard } from '@coffer/schedule';
 import type { RotationContext } from '@coffer/schedule';
-import { badRequest, defineIntent, definePath, defineTask } from '@coffer/sdk';
+import { badRequest, claimRotation, defineIntent, definePath, defineTask } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import type { AwsMount } from './aws-mount.ts';
 import { NO_CLIENT_CONFIG, clientConfig } from './client-config.ts';
@@ -42,9 +42,9 @@ function rotateKey(aws: AwsMount, { outside }: RotationContext, warn?: (text: st
       await aws.fallbacks.restore();
       const formerId = (await clientConfig.get(mount.view))?.accessKey;
       if (!formerId) throw badRequest("can't update access_key because it's unset");
-      const isReplaced = (id: string): Promise<boolean> =>
+      const isReplaced: UserKeys['isReplaced'] = ({ AccessKeyId: id = '' }) =>
         mount.transact((view) => new RetiredAccessKeys(mount, view).isReplacedBy(id, formerId));
-      const keys = { kept: formerId, isReplaced };
+      const keys = { kept: formerId, isReplaced, guardDeletion: keyDeletionGuard(mount, clientConfig.key) };
       const { username, key } = await replaceOwnKey(await aws.ownAccount(mount.view), keys, begin, signal, report);
       await mount.transact(async (view) => {
         const config = await clientConfig.get(view);
@@ -60,6 +60,7 @@ function rotateKey(aws: AwsMount, { outside }: RotationContext, warn?: (text: st
 }
 
 export const rootRotation = defineRootRotation({
+  key: clientConfig.key,
   configOf: async (view) => clientConfig.get(view),
   credential: 'access_key and secret_key',
   hasCredential: ({ accessKey, secretKey }) => accessKey !== '' && secretKey !== '',
@@ -72,8 +73,9 @@ export const rotateRootPath = definePath('config/rotate-root', {
   effect: 'irreversible',
   update: {
     summary: 'Rotate the access key',
-    handler: async (aws: AwsMount, _fields, context): Promise<Response> => ({
-      data: { access_key: await rotateKey(aws, context, context.warn) },
-    }),
+    handler: async (aws: AwsMount, _fields, context): Promise<Response> => {
+      await claimRotation(context, clientConfig.key);
+      return { data: { access_key: await rotateKey(aws, context, context.warn) } };
+    },
   },
 });

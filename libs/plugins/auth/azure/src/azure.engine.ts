@@ -6,6 +6,7 @@ import {
   rootRotation,
   rotateRootPath,
   scheduleRenewal,
+  secretAccount,
   switchingSecret,
 } from '@coffer/schedule/azure';
 import { lostAccessRecord, roleGrants } from '@coffer/sdk';
@@ -36,6 +37,7 @@ export class AzureMethod implements EngineType<AzureMount> {
     description:
       'A client presents an access token from Microsoft Entra ID. A role defines which principals, groups and Azure resources may log in, and the properties of their tokens.',
   };
+  readonly externalAccounts = secretAccount;
   readonly lostWrites = {
     records: {
       'role/': lostAccessRecord('role', 'role/'),

@@ -1,3 +1,4 @@
+import { keyAccount } from '@coffer/schedule/google';
 import type { Connect } from '@coffer/cloud-client';
 import { httpClient } from '@coffer/http-client';
 import { lostAccessRecord, roleGrants } from '@coffer/sdk';
@@ -29,6 +30,7 @@ export class GcpMethod implements EngineType<GcpMount> {
     description:
       'A service account presents a JWT that it signed, an instance its identity token. A role defines who may log in, and the properties of their tokens.',
   };
+  readonly externalAccounts = keyAccount;
   readonly lostWrites = {
     records: {
       'role/': lostAccessRecord('role', 'role/'),

@@ -1,5 +1,7 @@
+import { bindAccountUse } from '@coffer/ldap-client';
 import type { PeopleConfig } from '@coffer/ldap-client';
 import { singleton } from '@coffer/sdk';
+import type { AccountUse } from '@coffer/sdk';
 import { readKeytab } from './keytab.ts';
 import type { KeytabEntry } from './keytab.ts';
 
@@ -16,6 +18,8 @@ export interface ServiceConfig {
 export const serviceConfig = singleton<ServiceConfig>('config');
 /** Where the groups of users are found, and what tokens are like. */
 export const peopleConfig = singleton<PeopleConfig>('config/ldap');
+
+export const bindUse = (config: PeopleConfig): AccountUse => bindAccountUse('config/ldap', config);
 
 /** The keys that tickets may be for. */
 export function entriesOf({ keytab, serviceAccount, removesInstance }: ServiceConfig): readonly KeytabEntry[] {

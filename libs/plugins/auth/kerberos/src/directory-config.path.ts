@@ -1,12 +1,13 @@
 import { changedPeople, describePeople, peopleFields, withDefaultTimeouts } from '@coffer/ldap-client';
-import { credentialGuard, definePath, legacy200, returns } from '@coffer/sdk';
-import { peopleConfig } from './config.ts';
+import { IMPORT_HEADER, claimAccount, credentialGuard, definePath, legacy200, returns } from '@coffer/sdk';
+import { bindUse, peopleConfig } from './config.ts';
 import type { Kerberos } from './kerberos.ts';
 
 const settingsResponse = returns.settings(peopleFields);
 
 export const directoryConfigPath = definePath('config/ldap', {
   fields: peopleFields,
+  headers: [IMPORT_HEADER],
   help: {
     synopsis: 'Configures the LDAP server that supplies groups, and the properties of issued tokens.',
     description: 'Distinguished names must be escaped according to RFC 4514. Usernames are escaped automatically.',
@@ -28,6 +29,7 @@ export const directoryConfigPath = definePath('config/ldap', {
       const config = changedPeople(withDefaultTimeouts(sent, request.data), await peopleConfig.get(view), guard);
       if (sent.password_policy || (sent.schema && config.schema !== 'openldap'))
         legacy200(warn)('"schema" and "password_policy" have no effect: this auth method does not rotate bindpass');
+      await claimAccount(context, peopleConfig.key, bindUse(config));
       peopleConfig.put(view, config);
     },
   },

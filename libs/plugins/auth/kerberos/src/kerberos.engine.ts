@@ -1,7 +1,8 @@
-import { foldName, lostAccessRecord } from '@coffer/sdk';
+import { configAccount, foldName, lostAccessRecord } from '@coffer/sdk';
 import type { EngineType, MountContext } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { configPath } from './config.path.ts';
+import { bindUse, peopleConfig } from './config.ts';
 import { directoryConfigPath } from './directory-config.path.ts';
 import { groupPath, groupsPath, loginGrants } from './groups.path.ts';
 import { Kerberos } from './kerberos.ts';
@@ -15,6 +16,7 @@ export class KerberosMethod implements EngineType<Kerberos> {
     description:
       'config holds the keytab of the service, and config/ldap the LDAP server that supplies groups. groups/ maps those groups to policies. Clients authenticate at login.',
   };
+  readonly externalAccounts = configAccount(peopleConfig, bindUse);
   readonly lostWrites = { records: { 'group/': lostAccessRecord('group') } };
   readonly loginGrants = loginGrants;
   readonly warningsKeepStatus = true;

@@ -14,9 +14,9 @@ import {
   rootRotationFields,
   rootRotationStatusShape,
 } from '@coffer/schedule';
-import { credentialGuard, definePath, field, returns } from '@coffer/sdk';
+import { claimAccount, credentialGuard, definePath, field, returns } from '@coffer/sdk';
 import type { CredentialGuard, FieldValues } from '@coffer/sdk';
-import { CONFIG, configOf, configs, scheduleOf } from './config.ts';
+import { CONFIG, bindUse, configOf, configs, scheduleOf } from './config.ts';
 import type { LdapConfig } from './config.ts';
 import type { Ldap } from './ldap.ts';
 import { rootRotation } from './rotate-root.path.ts';
@@ -84,6 +84,7 @@ export const configPath = definePath('config', {
       const before = await configOf(view);
       const after = changedConfig(withDefaultTimeouts(sent, request.data), before, guard);
       const config = await withValidBindPassword(ldap.mount, context, { sent: sent.bindpass, before, after });
+      await claimAccount(context, configs.key(CONFIG), bindUse(config));
       await rootRotation.reschedule(ldap, context, before, config);
       await ldap.fallbacks.record(context, { before, after: config });
       configs.put(view, CONFIG, config);

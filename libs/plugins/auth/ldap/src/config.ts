@@ -1,8 +1,8 @@
-import { DEFAULT_PEOPLE } from '@coffer/ldap-client';
+import { DEFAULT_PEOPLE, bindAccountUse } from '@coffer/ldap-client';
 import type { PeopleConfig } from '@coffer/ldap-client';
 import type { RootSchedule } from '@coffer/schedule';
-import { collection } from '@coffer/sdk';
-import type { ReadableView } from '@coffer/sdk';
+import { collection, configAccount } from '@coffer/sdk';
+import type { AccountUse, ExternalAccounts, ReadableView } from '@coffer/sdk';
 
 /** The optional members are missing in older records. */
 export interface LdapConfig extends PeopleConfig, RootSchedule {
@@ -22,6 +22,13 @@ export const scheduleOf = (config: LdapConfig): RootSchedule => ({
 
 export const configs = collection<LdapConfig>('');
 export const CONFIG = 'config';
+
+export const bindUse = (config: LdapConfig): AccountUse => bindAccountUse('config', config);
+
+export const externalAccounts: ExternalAccounts = configAccount(
+  { key: configs.key(CONFIG), get: (view) => configs.get(view, CONFIG) },
+  bindUse,
+);
 
 /** A mount that nobody has configured asks the directory of its own machine. */
 export async function configOf(view: ReadableView): Promise<LdapConfig> {

@@ -13,7 +13,7 @@ import type {
 import { AuthMethod } from '@coffer/sdk-nest';
 import { checkPath } from './check.path.ts';
 import { configPath } from './config.path.ts';
-import { CONFIG, configOf, configs } from './config.ts';
+import { CONFIG, configOf, configs, externalAccounts } from './config.ts';
 import { groupPath, groupsPath } from './groups.path.ts';
 import { Ldap } from './ldap.ts';
 import { loginPath } from './login.path.ts';
@@ -30,6 +30,7 @@ export class LdapMethod implements EngineType<Ldap> {
     description:
       'config names the LDAP server. groups/ maps LDAP groups to policies, and users/ maps individual users. Clients authenticate at login/<name>.',
   };
+  readonly externalAccounts = externalAccounts;
   readonly lostWrites = lostWrites;
   readonly loginGrants = loginGrants;
   readonly clientNameKey = 'name';

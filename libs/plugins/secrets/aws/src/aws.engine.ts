@@ -1,5 +1,6 @@
 import type { EngineType, MountContext } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
+import { externalAccounts } from './account-uses.ts';
 import { makingKey } from './access-key.ts';
 import { Aws } from './aws.ts';
 import { checkPath } from './check.path.ts';
@@ -24,6 +25,7 @@ export class AwsEngine implements EngineType<Aws> {
       'config/root holds the AWS credentials, roles/<name> defines what is issued, and creds/<name> issues it. ' +
       'static-roles/<name> rotates the access keys of an existing IAM user.',
   };
+  readonly externalAccounts = externalAccounts;
   readonly lostWrites = lostWrites;
   readonly warningsKeepStatus = true;
   readonly paths = [

@@ -101,8 +101,9 @@ describe('the aws engine', () => {
       await engine.update('config/root', await newRoot());
       await engine.update('config/lease', { lease: '1h', lease_max: '2h' });
       await engine.update('roles/plain', { credential_type: 'iam_user', policy_arns: READ_ONLY });
-      await iam.send(new CreateUserCommand({ UserName: 'plain' })).catch(() => undefined);
-      await engine.update('static-roles/plain', { username: 'plain', rotation_period: 3600 });
+      const username = `plain-${String(stewards)}`;
+      await iam.send(new CreateUserCommand({ UserName: username }));
+      await engine.update('static-roles/plain', { username, rotation_period: 3600 });
     },
     unanswered: ['import/static-roles/:name'],
   });
@@ -402,6 +403,32 @@ describe('the aws engine', () => {
       await engine.update('config/rotate-root');
       await engine.idle();
       expect(await keysOf(UserName)).not.toContain(second);
+    });
+
+    it("is like a static role's: a key that the role never served stays while it is in use", async () => {
+      const { engine } = await withLookup(usedFor('s3', 0));
+      const UserName = 'busy';
+      await iam.send(new CreateUserCommand({ UserName }));
+      for (let count = 0; count < 2; count++) await iam.send(new CreateAccessKeyCommand({ UserName }));
+      const keys = await keysOf(UserName);
+      const role = { username: UserName, rotation_period: '1h' };
+      const deactivate = (AccessKeyId?: string): Promise<unknown> =>
+        iam.send(new UpdateAccessKeyCommand({ UserName, AccessKeyId, Status: 'Inactive' }));
+      const pass = async (ms: number): Promise<void> => {
+        await engine.clock.advance(ms);
+        await whileTimePasses(engine, engine.idle());
+      };
+      await expect(engine.update('static-roles/busy', role)).rejects.toThrow(/used for s3.*deactivate/);
+      expect(await keysOf(UserName)).toEqual(keys);
+      await deactivate(keys[0]);
+      await engine.update('static-roles/busy', role);
+      const served = (await engine.read('static-creds/busy'))?.data?.access_key;
+      await pass(3_600_000);
+      expect(await keysOf(UserName)).toEqual([keys[1], served]);
+      await deactivate(keys[1]);
+      await pass(10_000);
+      await pass(3_600_000);
+      expect(await keysOf(UserName)).not.toContain(served);
     });
 
     it('is deleted with a warning if it is unused', async () => {
@@ -714,6 +741,23 @@ describe('the aws engine', () => {
     expect(await keysOf('shared')).toEqual([access_key]);
     await engine.update('config/root', await newRoot());
     expect((await engine.read('static-creds/shared'))?.data).toMatchObject({ access_key });
+  });
+
+  it("neither takes nor serves beside another key of a static role's user", async () => {
+    await iam.send(new CreateUserCommand({ UserName: 'Twice' }));
+    const engine = await open();
+    await engine.update('static-roles/twice', { username: 'Twice', rotation_period: '1h' });
+    const { AccessKey: key } = await iam.send(new CreateAccessKeyCommand({ UserName: 'Twice' }));
+    const { AccessKeyId: accessKey = '', SecretAccessKey: secretKey = '' } = key ?? {};
+    const written = engine.update('config/root', { access_key: accessKey, secret_key: secretKey });
+    await expect(written).rejects.toThrow('static role "twice"');
+    await engine.mount.transact(async (view) => {
+      const stored = await root.get(view);
+      if (stored) root.put(view, { ...stored, accessKey, secretKey });
+    });
+    await expect(engine.read('static-creds/twice')).rejects.toThrow("the mount's own user");
+    await engine.update('config/root', await newRoot());
+    expect((await engine.read('static-creds/twice'))?.data).toHaveProperty('secret_key');
   });
 
   it('opens a session of its own role only with a policy, also if the role came first', async () => {

@@ -8,6 +8,7 @@ import type { Clock } from '@coffer/kernel';
 import { FallbackCredentials, accessKeyCredential, singleConfig } from '@coffer/schedule';
 import { RequestError, identityTokenOf } from '@coffer/sdk';
 import type { MountContext } from '@coffer/sdk';
+import { KeyUser } from './key-user.ts';
 import { NO_ROOT, root, tokenSettingsOf } from './root.ts';
 import type { Root } from './root.ts';
 
@@ -24,6 +25,7 @@ interface Clients {
 export class Aws implements IamAsker {
   readonly mount: MountContext;
   readonly fallbacks: FallbackCredentials<Root>;
+  readonly keyUser: KeyUser;
   /**
    * Ids of users that are surely not there: AWS refused to make them, or has removed them. Of any other that it does
    * not know it may be behind.
@@ -36,6 +38,7 @@ export class Aws implements IamAsker {
 
   constructor(mount: MountContext) {
     this.mount = mount;
+    this.keyUser = new KeyUser(mount);
     this.fallbacks = new FallbackCredentials(mount, {
       ...accessKeyCredential<Root>(),
       configs: singleConfig(root),

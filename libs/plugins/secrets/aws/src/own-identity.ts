@@ -57,23 +57,25 @@ export async function keysOfOtherUser(aws: Aws, username: string, signal: AbortS
   return ids;
 }
 
-/** Whether a static role serves a key, or has served it lately. */
-async function hasKey(view: ReadableView, role: StaticRole, accessKey: string): Promise<boolean> {
-  return role.key.accessKey === accessKey || (await retiredKeysOf(view, role.username)).includes(accessKey);
+/** Whether the key of a configuration belongs to the user of a static role. */
+async function isRoleUser(aws: Aws, view: ReadableView, role: StaticRole, config: Root): Promise<boolean> {
+  const served = [role.key.accessKey, ...(await retiredKeysOf(view, role.username))];
+  if (served.includes(config.accessKey)) return true;
+  return (await aws.keyUser.nameOf(config)) === role.username.toLowerCase();
 }
 
-/** Rejects handing out a key of the mount's user. It does not ask AWS, so that a read works without it. */
-export async function refuseOwnKey(view: ReadableView, role: StaticRole): Promise<void> {
+/** Rejects handing out a key of the mount's user. A read still works while AWS is unreachable. */
+export async function refuseOwnKey(aws: Aws, view: ReadableView, role: StaticRole): Promise<void> {
   const config = await root.get(view);
-  if (config && (await hasKey(view, role, config.accessKey))) throw isOwnUser(role.username);
+  if (config && (await isRoleUser(aws, view, role, config))) throw isOwnUser(role.username);
 }
 
-/** Rejects a change of the configuration to a key of a static role. @throws RequestError */
-export async function refuseStaticKey(view: ReadableView, before: Root, after: Root): Promise<void> {
+/** Rejects a change of the configuration to any key of a static role's user. @throws RequestError */
+export async function refuseStaticKey(aws: Aws, view: ReadableView, before: Root, after: Root): Promise<void> {
   if (after.accessKey === before.accessKey) return;
   for (const name of await staticRoles.list(view)) {
     const role = await staticRoles.get(view, name);
-    if (role && (await hasKey(view, role, after.accessKey)))
+    if (role && (await isRoleUser(aws, view, role, after)))
       throw badRequest(
         `access_key: the static role "${name}" hands out the keys of this user. Use another user, or delete that role first`,
       );

@@ -1,11 +1,13 @@
 import { awsEndpoint, checkFederation, deleteAccessKey, guardTokenEndpoints, replaceOwnKey } from '@coffer/aws-client';
-import type { TokenEndpoints } from '@coffer/aws-client';
+import type { TokenEndpoints, UserKeys } from '@coffer/aws-client';
 import {
   IMPORT_HEADER,
   RetiredAccessKeys,
+  accessKeyUse,
   applyRootRotationFields,
   defineRootRotation,
   describeRootRotation,
+  keyDeletionGuard,
   rootRotationFields,
   rootRotationStatusShape,
 } from '@coffer/schedule';
@@ -13,6 +15,8 @@ import type { RotationContext } from '@coffer/schedule';
 import {
   applyIdentityTokenFields,
   badRequest,
+  claimAccount,
+  claimRotation,
   credentialGuard,
   definePath,
   defineTask,
@@ -94,9 +98,9 @@ export const rootPath = definePath('config/root', {
       const wanted = rootOf(sent, aws.mount.system.isLegacy?.('aws-root-config') ? NO_ROOT : before);
       const after = await new RetiredAccessKeys(aws.mount, view).withValidKey(context, before, wanted);
       checkEndpoints(after);
-      await refuseStaticKey(view, before, after);
       checkFederation(tokenSettingsOf(after), after);
       guardTokenEndpoints(tokenEndpointsOf(before), tokenEndpointsOf(after), guard);
+      await refuseStaticKey(aws, view, before, after);
       if (after.usernameTemplate !== '')
         nameBy(after.usernameTemplate, { Type: 'IAM', DisplayName: '', PolicyName: '' }, aws.mount);
       if (after.accessKey !== '' && after.secretKey === '')
@@ -106,6 +110,7 @@ export const rootPath = definePath('config/root', {
       if (sent.identity_token_ttl && !after.identityTokenAudience)
         legacy200(warn)('identity_token_ttl has no effect without identity_token_audience');
       await rootRotation.reschedule(aws, context, before, after);
+      await claimAccount(context, root.key, accessKeyUse('config/root', after));
       await aws.fallbacks.record(context, { before, after });
       root.put(view, after);
     },
@@ -170,9 +175,9 @@ function rotateKey(aws: Aws, { outside }: RotationContext, warn?: (text: string)
       await aws.fallbacks.restore();
       const formerId = (await root.get(mount.view))?.accessKey;
       if (!formerId) throw badRequest('Cannot call config/rotate-root when either access_key or secret_key is empty');
-      const isReplaced = (id: string): Promise<boolean> =>
+      const isReplaced: UserKeys['isReplaced'] = ({ AccessKeyId: id = '' }) =>
         mount.transact((view) => new RetiredAccessKeys(mount, view).isReplacedBy(id, formerId));
-      const keys = { kept: formerId, isReplaced };
+      const keys = { kept: formerId, isReplaced, guardDeletion: keyDeletionGuard(mount, root.key) };
       const { username, key } = await replaceOwnKey(aws, keys, begin, signal, report);
       await mount.transact(async (view) => {
         const config = await root.get(view);
@@ -188,6 +193,7 @@ function rotateKey(aws: Aws, { outside }: RotationContext, warn?: (text: string)
 }
 
 export const rootRotation = defineRootRotation({
+  key: root.key,
   configOf: async (view) => root.get(view),
   credential: 'access_key and secret_key',
   hasCredential: ({ accessKey, secretKey }) => accessKey !== '' && secretKey !== '',
@@ -200,8 +206,9 @@ export const rotateRootPath = definePath('config/rotate-root', {
   effect: 'irreversible',
   update: {
     summary: 'Rotate the access key',
-    handler: async (aws: Aws, _fields, context): Promise<Response> => ({
-      data: { access_key: await rotateKey(aws, context, context.warn) },
-    }),
+    handler: async (aws: Aws, _fields, context): Promise<Response> => {
+      await claimRotation(context, root.key);
+      return { data: { access_key: await rotateKey(aws, context, context.warn) } };
+    },
   },
 });

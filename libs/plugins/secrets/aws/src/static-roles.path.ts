@@ -1,10 +1,12 @@
 import { replaceAccessKey } from '@coffer/aws-client';
 import type { AccessKey } from '@coffer/aws-client';
-import { badRequest, definePath, field, listPath, returns } from '@coffer/sdk';
+import { badRequest, claimTakeover, definePath, field, listPath, returns } from '@coffer/sdk';
 import type { RequestContext, Response } from '@coffer/sdk';
 import { makingKey, storedKeys } from './access-key.ts';
+import { staticRoleUse } from './account-uses.ts';
 import type { Aws } from './aws.ts';
 import { keysOfOtherUser, refuseOwnKey } from './own-identity.ts';
+import { roleKeys } from './role-keys.ts';
 import { retireKey, staticRoles } from './static-role.ts';
 import type { StaticRole } from './static-role.ts';
 import { rotatingKey } from './static-rotation.ts';
@@ -54,7 +56,7 @@ export const staticRolePath = definePath('static-roles/:name', {
       if (username === '') throw badRequest('missing username');
       if (before && before.username !== username) throw badRequest('cannot update the username of a static role');
       checkPeriod(periodSeconds);
-      const key = before?.key ?? (await takeOver(aws, username, context));
+      const key = before?.key ?? (await takeOver(aws, name, username, context));
       // No later than planned: whoever writes a role each hour would put the next key off for ever.
       const nextMs = Math.min(before?.nextMs ?? Number.POSITIVE_INFINITY, nowMs + periodSeconds * 1000);
       const role = { username, periodSeconds, key, nextMs };
@@ -76,13 +78,14 @@ export const staticRolePath = definePath('static-roles/:name', {
 });
 
 /** Not of a user who has a key of this mount: it would be given out, or removed to make room. @throws RequestError */
-function takeOver(aws: Aws, username: string, context: RequestContext): Promise<AccessKey> {
+function takeOver(aws: Aws, name: string, username: string, context: RequestContext): Promise<AccessKey> {
   return context.outside(makingKey, async (begin, signal) => {
     const ids = await keysOfOtherUser(aws, username, signal);
     const stored = await storedKeys(aws);
     if (ids.some((id) => stored.includes(id)))
       throw badRequest(`username: "${username}" is already used by config/root or by another static role`);
-    return replaceAccessKey(aws, username, '', begin, signal, (text) => {
+    await claimTakeover(context, staticRoles.key(name), staticRoleUse(name, ids));
+    return replaceAccessKey(aws, username, roleKeys(aws, username), begin, signal, (text) => {
       aws.mount.log.warn(text);
       context.warn(text);
     });
@@ -94,10 +97,10 @@ export const staticCredsPath = definePath('static-creds/:name', {
   help: { synopsis: 'Returns the current access key of a static role.' },
   read: {
     summary: 'The current access key',
-    handler: async (_: Aws, { name }, { view, nowMs }): Promise<Response | undefined> => {
+    handler: async (aws: Aws, { name }, { view, nowMs }): Promise<Response | undefined> => {
       const role = await staticRoles.get(view, name);
       if (!role) return undefined;
-      await refuseOwnKey(view, role);
+      await refuseOwnKey(aws, view, role);
       const { key, nextMs } = role;
       const ttl = Math.max(0, Math.ceil((nextMs - nowMs) / 1000));
       return {

@@ -7,6 +7,7 @@ import {
   rootRotation,
   rotateRootPath,
   scheduleRenewal,
+  secretAccount,
   switchingSecret,
 } from '@coffer/schedule/azure';
 import { rolePaths } from '@coffer/sdk';
@@ -28,6 +29,7 @@ export class AzureEngine implements EngineType<Azure> {
     synopsis: 'Generates Azure service principals, and client secrets of existing applications.',
     description: 'config holds the Azure credentials, roles/<name> defines what is issued, and creds/<name> issues it.',
   };
+  readonly externalAccounts = secretAccount;
   readonly lostWrites = lostWrites;
   readonly warningsKeepStatus = true;
   readonly paths: EngineType<Azure>['paths'] = [

@@ -12,6 +12,7 @@ import {
   unknownParameters,
 } from '@coffer/sdk';
 import type { DataOf, FieldValues, JsonObject, RequestContext, ResponseWith } from '@coffer/sdk';
+import { claimConnectionAccounts } from './account-uses.ts';
 import { connectionRemoval } from './connection-removal.ts';
 import { TLS_VERSIONS, connections, driverTypeOf, rootUserOf, settingsOf, unusedCredentialsOf } from './connection.ts';
 import type { Connection, ConnectionDetails } from './connection.ts';
@@ -21,7 +22,7 @@ import { DRIVERS } from './drivers.ts';
 import { keepSecretsHere, refuseOtherKind, shownConfig } from './external/external-connection.ts';
 import { keepConnection, sharePassword } from './former-connections.ts';
 import { refuseLongTexts } from './long-texts.ts';
-import { refuseStaticUser } from './own-user.ts';
+import { withRestartPasswords } from './redis/restart-passwords.ts';
 import { reportedRights } from './remaining-sessions.ts';
 import { activeRotation, rootRotation } from './root-rotation.ts';
 import { canTerminate } from './sessions.ts';
@@ -305,10 +306,11 @@ export async function writeConnection(
   if (before && !before.external) keepUrlPasswordHere(before, wanted, fields.connection_url);
   const guard = await credentialGuard(context);
   if (before && external) keepSecretsHere(before, wanted, data, guard);
-  const untried =
+  const withPassword =
     before && !external && fields.password === undefined
       ? keepPasswordHere(before, wanted, guard)
       : await withValidPassword(database, context, { name, sent: fields.password, before, after: wanted });
+  const untried = withRestartPasswords(before, withPassword);
   if (wanted.details.password && !untried.details.password)
     context.warn('the stored password was discarded: the connection has a new address or user, and does not use it');
   await keepRolePasswordsHere(view, name, before, untried, guard);
@@ -323,7 +325,7 @@ export async function writeConnection(
   const connection = { ...untried, details, terminatesSessions };
   if (fields.terminate_sessions && !canTerminate(connection))
     context.warn(`terminate_sessions has no effect with ${connection.pluginName}`);
-  await refuseStaticUser(view, name, before, connection);
+  if (!isOffline) await claimConnectionAccounts(context, name, before, connection);
   await keepConnection(database, context, name, before, connection);
   if (tried.verifies) await sharePassword(database, view, connection);
   if (before && serverOf(before) !== serverOf(connection)) await terminateDelayed(database, name, signal, context.warn);

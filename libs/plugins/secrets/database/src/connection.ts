@@ -60,6 +60,8 @@ export interface Connection {
   readonly details: ConnectionDetails;
   /** Is being set, or was when a node died: either password may be right. */
   readonly nextPassword?: string | undefined;
+  /** Former passwords that a restart of Redis may bring back, newest first. Secret. */
+  readonly restartPasswords?: readonly string[] | undefined;
   /** Of the password in `details`. */
   readonly rotation?: Rotation;
   readonly rotationIsDisabled: boolean;
@@ -125,6 +127,7 @@ export function settingsOf(connection: Connection): ConnectionSettings {
     username,
     password,
     nextPassword,
+    restartPasswords: connection.restartPasswords,
     disableEscaping: details.disable_escaping ?? false,
     maxOpenConnections: openMax,
     maxIdleConnections: Math.max(0, Math.min(details.max_idle_connections || openMax, openMax)),

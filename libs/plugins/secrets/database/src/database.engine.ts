@@ -1,5 +1,6 @@
 import type { EngineType, MountContext } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
+import { externalAccounts } from './account-uses.ts';
 import { checkPath } from './check.path.ts';
 import { connectionPath, connectionsPath } from './config.path.ts';
 import { connections } from './connection.ts';
@@ -30,6 +31,7 @@ export class DatabaseEngine implements EngineType<Database> {
       'config/<name> defines a connection, roles/<name> defines how users are created, and creds/<name> creates one. ' +
       'static-roles/<name> rotates the password of an existing user.',
   };
+  readonly externalAccounts = externalAccounts;
   readonly lostWrites = lostWrites;
   readonly externalSessions = externalSessions;
   readonly syncSource = syncSource;

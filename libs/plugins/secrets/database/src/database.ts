@@ -173,7 +173,8 @@ export class Database {
 
   /** Logs in on a new connection, with this password only. @throws RequestError */
   logIn(connection: Connection, username: string, password: string, signal: AbortSignal): Promise<void> {
-    const other = { ...connection, details: { ...connection.details, username, password }, nextPassword: undefined };
+    const details = { ...connection.details, username, password };
+    const other = { ...connection, details, nextPassword: undefined, restartPasswords: undefined };
     return this.askAnew(other, signal, (driver, until) => driver.verify(until));
   }
 

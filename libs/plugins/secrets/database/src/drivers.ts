@@ -15,6 +15,8 @@ import { openAccountFault } from './mysql/open-accounts.ts';
 import { withoutPassword } from './postgresql/connection-string.ts';
 import { connectionTarget, hasTlsMode } from './postgresql/connection-target.ts';
 import { leadsElsewhere } from './postgresql/leads-elsewhere.ts';
+import { hostAccount, mongodbAccount, mssqlAccount, mysqlAccount, postgresqlAccount } from './server-accounts.ts';
+import type { AccountOf } from './server-accounts.ts';
 
 export interface Login {
   readonly user: string;
@@ -46,6 +48,7 @@ export interface DriverType {
   readonly withoutPassword: (connectionUrl: string) => string;
   /** The user that the connection logs in as, and the server. @throws DatabaseFailure `settings` */
   readonly loginOf: (settings: ConnectionSettings) => Login;
+  readonly accountOf: AccountOf;
   /** The login's credentials, where only placeholders apply the stored ones. @throws DatabaseFailure `settings` */
   readonly credentialsOf?: (settings: ConnectionSettings) => { readonly user: string; readonly password: string };
   /** Whether the stored password could get to somebody else. @throws DatabaseFailure `settings` */
@@ -104,6 +107,7 @@ const mysqlType = (pluginName: string, usernameTemplate: string, usernameBytesMa
   usernameBytesMax,
   ...SQL,
   withoutPassword: mysql.withoutPassword,
+  accountOf: mysqlAccount,
   loginOf: (settings) => {
     const { user, host, port, socket } = mysql.dataSource(settings);
     return { user, server: JSON.stringify([host, port, socket]) };
@@ -129,6 +133,7 @@ const BY_HOST = {
   takesKeys: false,
   // They read no `connection_url`, so its syntax is unknown.
   withoutPassword: (url) => url && MASK,
+  accountOf: hostAccount,
   loginOf: ({ username, connectionUrl }) => ({ user: username, server: connectionUrl }),
   leadsElsewhere: byHost.leadsElsewhere,
   hostsWithoutTlsMode: (_settings, place) => (place.tls !== undefined || bundledTls(place) ? [] : [place.host ?? '']),
@@ -172,6 +177,7 @@ export const DRIVERS: readonly DriverType[] = [
     usernameBytesMax: 63,
     ...SQL,
     withoutPassword,
+    accountOf: postgresqlAccount,
     loginOf: (settings) => {
       const { user, hosts } = connectionTarget(settings);
       return { user, server: JSON.stringify(hosts.map(({ host, port }) => [host, port])) };
@@ -233,6 +239,7 @@ export const DRIVERS: readonly DriverType[] = [
     ...SQL,
     takesKeys: false,
     withoutPassword: withoutUrlPassword,
+    accountOf: mongodbAccount,
     loginOf: (settings) => {
       const { user, seeds } = mongodb.deploymentOf(settings);
       return { user, server: JSON.stringify(seeds) };
@@ -273,6 +280,7 @@ export const DRIVERS: readonly DriverType[] = [
     ...SQL,
     takesKeys: false,
     withoutPassword: mssqlString.withoutPassword,
+    accountOf: mssqlAccount,
     loginOf: (settings) => {
       const { user, host, port, instance, database } = mssql.dataSource(settings);
       return { user, server: JSON.stringify([host, port ?? instance, settings.isContained ? database : '']) };

@@ -64,12 +64,16 @@ export async function keepConnection(
 
 /** Gives a password that is known to work to the copies that log in to the same account on the same server. */
 export function sharePassword(database: Database, view: StorageView, connection: Connection): Promise<void> {
-  const { username, password } = connection.details;
-  return database.servers.copies.update(view, (copy) => {
-    if (!password || !copy.details.password || copy.details.username !== username) return copy;
-    const updated = { ...copy, details: { ...copy.details, password }, nextPassword: undefined };
-    return serverOf(copy) !== serverOf(connection) || mayLeadElsewhere(connection, updated) ? copy : updated;
-  });
+  return database.servers.copies.update(view, (copy) => withSharedPassword(copy, connection) ?? copy);
+}
+
+/** Returns a copy with the password of a connection; undefined unless that password belongs there. */
+export function withSharedPassword(copy: Connection, connection: Connection): Connection | undefined {
+  const { details, restartPasswords } = connection;
+  const { username, password } = details;
+  if (!password || !copy.details.password || copy.details.username !== username) return undefined;
+  const updated = { ...copy, details: { ...copy.details, password }, nextPassword: undefined, restartPasswords };
+  return serverOf(copy) !== serverOf(connection) || mayLeadElsewhere(connection, updated) ? undefined : updated;
 }
 
 /**

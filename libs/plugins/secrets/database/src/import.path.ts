@@ -1,11 +1,11 @@
 import { importedUser, importedUserFields } from '@coffer/schedule';
 import { badRequest, definePath, field, returns } from '@coffer/sdk';
+import { rejectOwnUser } from './account-uses.ts';
 import { connectionFields, writeConnection } from './config.path.ts';
 import { connectionNamed, connections } from './connection.ts';
 import { credentialConfigOf } from './credential.ts';
 import type { Database } from './database.ts';
 import { refuseLongTexts } from './long-texts.ts';
-import { refuseConnectionUser } from './own-user.ts';
 import { roles } from './role.ts';
 import { statementsField } from './statements-field.ts';
 import { checkStaticCredential, importedPrivateKey, staticCredentialFields } from './static-key-pair.ts';
@@ -64,13 +64,14 @@ const staticRolePath = definePath('import/static-roles/:name', {
       const credential = credentialConfigOf(sent, undefined);
       const connection = await connectionNamed(view, dbName);
       checkStaticCredential(credential, connection);
-      await refuseConnectionUser(view, dbName, user.username);
+      const rotationStatements = sent.rotation_statements ?? [];
+      rejectOwnUser(connection, { username: user.username, rotationStatements });
       staticRoles.put(view, name, {
         ...user,
         dbName,
         credential,
         privateKey: sent.rsa_private_key ? importedPrivateKey(sent.rsa_private_key, credential) : undefined,
-        rotationStatements: sent.rotation_statements ?? [],
+        rotationStatements,
         skippedImportRotation: sent.skip_import_rotation,
       });
       await staticRotation.at(database.mount, view, name, user.nextChangeMs);

@@ -8,7 +8,9 @@ import type { Connection } from './connection.ts';
 import { newPassword } from './credential.ts';
 import type { Database } from './database.ts';
 import { sharePassword } from './former-connections.ts';
+import { restartPasswordsAfter } from './redis/restart-passwords.ts';
 import { retirePassword } from './retired-password.ts';
+import { mayLeadElsewhere } from './stored-password.ts';
 import { tell } from './tell.ts';
 
 /** The schedule, unless it is suspended or waits for a credential. */
@@ -67,7 +69,9 @@ export const rootPassword = definePasswordChange('connection-password', {
     // Somebody may have named another user meanwhile, who has another password.
     if (connection.details.username !== former.details.username) return connection;
     await retirePassword(database, view, name, former, password);
-    const rotated = { ...connection, details: { ...connection.details, password } };
+    const isMoved = mayLeadElsewhere(former, connection);
+    const restartPasswords = isMoved ? undefined : await restartPasswordsAfter(database.mount, view, former);
+    const rotated = { ...connection, details: { ...connection.details, password }, restartPasswords };
     await sharePassword(database, view, rotated);
     return rotated;
   },

@@ -10,6 +10,7 @@ import {
   statementsOf,
 } from '@coffer/sdk';
 import type { DataOf, RequestContext } from '@coffer/sdk';
+import { claimRoleAccount } from './account-uses.ts';
 import { passwordFault } from './checked-statements.ts';
 import { connectionForRole, connectionNamed, connections } from './connection.ts';
 import { rejectCredentialFault } from './credential-faults.ts';
@@ -17,7 +18,6 @@ import { credentialConfigOf, describeCredential } from './credential.ts';
 import { isNotLetIn } from './database.ts';
 import type { Database } from './database.ts';
 import { refuseLongTexts } from './long-texts.ts';
-import { refuseConnectionUser } from './own-user.ts';
 import { warnOfUnsavedUsers } from './redis/unsaved-users.ts';
 import { replacementPassword } from './replacement-password.ts';
 import { roles } from './role.ts';
@@ -117,7 +117,6 @@ export const staticRolePath = definePath('static-roles/:name', {
       const username = fields.username ?? before?.username ?? '';
       if (username === '') throw badRequest('username is a required field to create a static account');
       if (before && before.username !== username) throw badRequest('cannot update static account username');
-      await refuseConnectionUser(view, dbName, username);
       const rotation = rotationOf(fields, before?.rotation);
       if (!rotation)
         throw badRequest('rotation_period is required to create static accounts, unless rotation_schedule is set');
@@ -148,6 +147,7 @@ export const staticRolePath = definePath('static-roles/:name', {
         nextChangeMs: before ? nextChangeOf(before, nowMs, rotation) : nextRotationMs(rotation, nowMs),
       };
       rejectCredentialFault(connection, after);
+      await claimRoleAccount(context, name, after, connection);
       const stored = before
         ? withChangedType(before, after, context.warn)
         : await takeOver(database, name, after, fields.skip_import_rotation, context);

@@ -1,3 +1,4 @@
+import { keyAccount } from '@coffer/schedule/google';
 import type { Connect } from '@coffer/cloud-client';
 import { httpClient } from '@coffer/http-client';
 import { rolePaths } from '@coffer/sdk';
@@ -24,6 +25,7 @@ export class GcpEngine implements EngineType<Gcp> {
     description:
       'A roleset has a service account that the mount creates. Static and impersonated accounts use existing ones.',
   };
+  readonly externalAccounts = keyAccount;
   readonly lostWrites = lostWrites;
   readonly warningsKeepStatus = true;
   readonly paths = [

@@ -2,6 +2,7 @@ import { escapeFilterValue } from '@coffer/ldap-client';
 import type { Directory } from '@coffer/ldap-client';
 import { badRequest, defineIntent } from '@coffer/sdk';
 import type { RequestContext } from '@coffer/sdk';
+import { claimEntry } from './account-uses.ts';
 import { refuseBoundEntry } from './bind-account.ts';
 import { configOf, newPassword } from './config.ts';
 import type { Config } from './config.ts';
@@ -78,16 +79,14 @@ async function availableEntry(
 }
 
 /** Call it before several `takeOver`: if a later one fails, the earlier passwords are lost. @throws RequestError */
-export async function checkAccounts(
-  ldap: Ldap,
-  usernames: readonly string[],
-  { view, request }: RequestContext,
-): Promise<void> {
+export async function checkAccounts(ldap: Ldap, usernames: readonly string[], context: RequestContext): Promise<void> {
+  const { view, request } = context;
   for (const username of usernames) {
     const dn = await ldap.ask(request.signal, (directory, config) =>
       availableEntry(ldap, directory, config, { username, dn: '' }),
     );
     await manageEntry(view, username, dn);
+    await claimEntry(context, username, dn);
   }
 }
 
@@ -100,15 +99,17 @@ export async function checkAccounts(
 export async function takeOver(
   ldap: Ldap,
   account: Account,
-  { outside, view }: RequestContext,
+  context: RequestContext,
   keepsPassword = false,
 ): Promise<string> {
   const { mount } = ldap;
+  const { outside, view } = context;
   const { username } = account;
   const taken = await outside(takingOver, async (begin, signal) => {
     const password = await newPassword(mount, await configOf(mount.view));
     return ldap.ask(signal, async (directory, config) => {
       const dn = await availableEntry(ldap, directory, config, account);
+      await claimEntry(context, username, dn);
       if (keepsPassword) return { dn, password: '' };
       await begin({ username });
       await directory.setPassword(dn, password, config.schema, config.credentialType);

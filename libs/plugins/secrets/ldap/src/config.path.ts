@@ -29,6 +29,7 @@ import {
   schema,
   warnOfLeases,
 } from '@coffer/sdk';
+import { claimConfigAccounts } from './account-uses.ts';
 import { refuseManagedBindDn } from './bind-account.ts';
 import { CONFIG, CREDENTIAL_TYPES, bindNameOf, configs } from './config.ts';
 import type { Config, CredentialType } from './config.ts';
@@ -157,6 +158,7 @@ export const configPath = definePath('config', {
       const write = { sent: sent.bindpass, before, after: config };
       await warnOfLeases(ldap.mount, context, { before: before?.directory.url, after: config.directory.url });
       const after = await withValidBindPassword(ldap.mount, context, write, bindNameOf);
+      await claimConfigAccounts(context, before, after);
       await ldap.fallbacks.record(context, { before, after });
       configs.put(view, CONFIG, after);
     },

@@ -1,5 +1,6 @@
 import type { EngineType, MountContext } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
+import { externalAccounts } from './account-uses.ts';
 import { takingOver } from './account-password.ts';
 import { checkInPath, manageCheckInPath } from './check-in.path.ts';
 import { checkOutPath, statusPath } from './check-out.path.ts';
@@ -27,6 +28,7 @@ export class LdapEngine implements EngineType<Ldap> {
     description:
       'config defines the LDAP server. role/ creates leased accounts, static-role/ rotates the passwords of existing accounts, and library/ checks accounts out to one client at a time.',
   };
+  readonly externalAccounts = externalAccounts;
   readonly lostWrites = lostWrites;
   readonly warningsKeepStatus = true;
   readonly paths = [

@@ -1,4 +1,4 @@
-import { partsOfDn } from '@coffer/ldap-client';
+import { canonicalDn, escapeDnValue } from '@coffer/ldap-client';
 import { badRequest, collection, foldName } from '@coffer/sdk';
 import type { ReadableView, StorageView } from '@coffer/sdk';
 
@@ -25,10 +25,21 @@ export async function manage(view: StorageView, username: string, by: string): P
   managers.put(view, key, { ...found, by });
 }
 
-/** Directories take names for one that differ by case, or by blanks. */
-function entryKey(dn: string): string {
-  const parts = partsOfDn(dn)?.map(({ type, value }) => [foldName(type), foldName(value.trim().replace(/ +/g, ' '))]);
-  return Buffer.from(JSON.stringify(parts ?? foldName(dn))).toString('base64url');
+const entryKey = (dn: string): string => Buffer.from(canonicalDn(dn)).toString('base64url');
+
+/** Returns a DN that has this key. */
+function dnOfKey(key: string): string {
+  const parts = JSON.parse(Buffer.from(key, 'base64url').toString()) as string | readonly [string, string][];
+  return typeof parts === 'string' ? parts : parts.map(([type, value]) => `${type}=${escapeDnValue(value)}`).join(',');
+}
+
+/** Returns the role or library that manages an account, and the account's DN if that is known. */
+export async function managerOf(
+  view: ReadableView,
+  username: string,
+): Promise<{ readonly by: string; readonly dn: string | undefined } | undefined> {
+  const found = await managers.get(view, accountKey(username));
+  return found && { by: found.by, dn: found.entry === undefined ? undefined : dnOfKey(found.entry) };
 }
 
 export const isSameEntry = (dn: string, other: string): boolean => entryKey(dn) === entryKey(other);

@@ -22,6 +22,7 @@ export const bindPassword = definePasswordChange('bind-password', {
 });
 
 export const rootRotation = defineRootRotation({
+  key: configs.key(CONFIG),
   configOf: async (view) => configs.get(view, CONFIG),
   credential: 'binddn and bindpass',
   hasCredential: ({ directory }) => directory.bindDn !== '' && directory.bindPassword !== '',

@@ -3,6 +3,7 @@ import { badRequest, legacy200 } from '@coffer/sdk';
 import type { CredentialGuard, ReadableView, RequestContext } from '@coffer/sdk';
 import { entryOf } from './account-password.ts';
 import type { Account } from './account-password.ts';
+import { claimEntry } from './account-uses.ts';
 import type { Config } from './config.ts';
 import type { Ldap } from './ldap.ts';
 import { manageEntry } from './managed-accounts.ts';
@@ -70,8 +71,9 @@ export async function adoptPassword(
   ldap: Ldap,
   account: Account,
   password: string | undefined,
-  { view, request }: RequestContext,
+  context: RequestContext,
 ): Promise<string> {
+  const { view, request } = context;
   if (account.dn === '' || !password) throw badRequest('dn and password are required: the mount is self_managed');
   const entry = await ldap.unbound(
     request.signal,
@@ -83,6 +85,7 @@ export async function adoptPassword(
     request.deadlineMs,
   );
   await manageEntry(view, account.username, entry);
+  await claimEntry(context, account.username, entry);
   return password;
 }
 

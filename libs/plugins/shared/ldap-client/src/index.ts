@@ -14,6 +14,7 @@ export {
 export type { DirectorySettings } from './directory-fields.ts';
 export { SEARCH_DEFAULTS, USER_FILTER, searchFields, searchSettings } from './search-fields.ts';
 export type { SearchSettings } from './search-fields.ts';
+export { bindAccountUse, canonicalDn, directoryAccount } from './directory-accounts.ts';
 export { partsOfDn } from './distinguished-name.ts';
 export type { DnPart } from './distinguished-name.ts';
 export { escapeDnValue, escapeFilterValue } from './escape.ts';

@@ -1,14 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
 import { equalInConstantTime, trustedMs } from '@coffer/kernel';
-import { collection } from '@coffer/sdk';
+import { IMPORT_HEADER, collection } from '@coffer/sdk';
 import type { Collection, MountContext, RequestContext, Singleton, StorageView } from '@coffer/sdk';
 import { isAccepted } from './credential-check.ts';
 import type { Authenticate } from './credential-check.ts';
 import { CredentialChoice } from './credential-choice.ts';
 import { digestOf } from './retired-credentials.ts';
-
-/** A configuration's path declares it: `operator import` sends it with credentials that nobody may know. */
-export const IMPORT_HEADER = 'x-coffer-import-run';
 
 const ROOT = 'root';
 const REPLACED_MAX = 4;

@@ -9,6 +9,7 @@ export {
   applyRootRotationFields,
   defineRootRotation,
   describeRootRotation,
+  isRotationScheduled,
   rootRotationFields,
   rootRotationStatusShape,
 } from './root-rotation.ts';
@@ -16,5 +17,7 @@ export type { RootRotation, RootSchedule, RotationContext, StoreCredential } fro
 export { RetiredAccessKeys, accessKeyCredential } from './retired-access-keys.ts';
 export { RetiredCredentials } from './retired-credentials.ts';
 export { keepsStoredPassword } from './retired-passwords.ts';
-export { FallbackCredentials, IMPORT_HEADER, singleConfig } from './fallback-credentials.ts';
+export { IMPORT_HEADER } from '@coffer/sdk';
+export { accessKeyId, accessKeyUse, keyDeletionGuard } from './access-key-use.ts';
+export { FallbackCredentials, singleConfig } from './fallback-credentials.ts';
 export type { CredentialSpec } from './fallback-credentials.ts';

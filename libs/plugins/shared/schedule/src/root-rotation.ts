@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { RequestError, defineTask, field, legacy200, schema, singleton } from '@coffer/sdk';
+import { RequestError, defineTask, field, legacy200, schema, singleton, withRotationClaim } from '@coffer/sdk';
 import type {
   FieldValues,
   Infer,
@@ -19,6 +19,10 @@ export interface RootSchedule {
   readonly rootRotation?: Rotation | undefined;
   readonly rotationIsDisabled?: boolean | undefined;
 }
+
+/** Whether a configuration's credential, if it has one, is rotated on a schedule. */
+export const isRotationScheduled = ({ rootRotation, rotationIsDisabled }: RootSchedule): boolean =>
+  rootRotation !== undefined && !rotationIsDisabled;
 
 /** Fields of a configuration whose credential can be rotated on a schedule. */
 export const rootRotationFields = {
@@ -61,6 +65,8 @@ export type RotationContext = Pick<RequestContext, 'outside'>;
 export type StoreCredential<T = unknown> = (view: StorageView) => Promise<T>;
 
 export interface RootRotationSpec<E, C extends RootSchedule> {
+  /** The storage key of the configuration, as in `EngineType.externalAccounts`. */
+  readonly key: string;
   readonly configOf: (view: ReadableView) => Promise<C | undefined>;
   /** The fields that hold the credential, for warnings: `binddn and bindpass`. */
   readonly credential: string;
@@ -182,7 +188,7 @@ export function defineRootRotation<E extends { readonly mount: MountContext }, C
   const task = defineTask('root-rotation', {
     work: 'rotation',
     run: (engine: E, _name, run): Promise<void> =>
-      rotate(engine, run).catch(async (error: unknown) => {
+      withRotationClaim(engine.mount, { key: spec.key }, () => rotate(engine, run)).catch(async (error: unknown) => {
         await recordFailure(engine.mount, error);
         throw error;
       }),

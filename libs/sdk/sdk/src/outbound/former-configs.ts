@@ -77,6 +77,24 @@ export class FormerConfigs<C> {
     return (await this.#records.get(this.#mount.view, encodeURIComponent(name))) ?? [];
   }
 
+  /** Returns the name of a configuration that has a matching copy which a lease may use. */
+  async findNeeded(matches: (config: C, name: string) => boolean): Promise<string | undefined> {
+    const { view, system } = this.#mount;
+    for (const name of (await this.#records.list(view)).map(decodeURIComponent)) {
+      const copies = await this.list(name);
+      const unused = new Set(copies.filter(({ config }) => matches(config, name)));
+      const matchCount = unused.size;
+      if (matchCount === 0) continue;
+      const candidates = new Map([[name, { copies, unused, server: await this.#spec.configuredServer?.(name) }]]);
+      const isNeeded = await system.hasLease?.((stored, issuedMs) => {
+        this.#withdrawUsed(candidates, stored, issuedMs);
+        return unused.size < matchCount;
+      });
+      if (isNeeded) return name;
+    }
+    return undefined;
+  }
+
   /** Passes every copy through `change`, as when its password has been rotated. */
   async update(view: StorageView, change: (config: C) => C): Promise<void> {
     for (const key of await this.#records.list(view)) {

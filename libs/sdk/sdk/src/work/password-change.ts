@@ -4,6 +4,7 @@ import type { Collection } from '../collection.ts';
 import type { RequestContext } from '../context.ts';
 import type { MountContext } from '../engine.ts';
 import { RequestError } from '../errors.ts';
+import { claimRotation, withRotationClaim } from '../outbound/external-account.ts';
 import { defineIntent } from './intent.ts';
 import type { IntentType } from './intent.ts';
 import type { StorageView } from '../storage-view.ts';
@@ -22,7 +23,7 @@ interface NewPassword {
 
 export interface PasswordChangeSpec<E, R extends ChangingPassword> {
   /** Where the password is stored. A single record is `collection('')` with its key as the name. */
-  readonly records: Pick<Collection<R>, 'get' | 'put'>;
+  readonly records: Pick<Collection<R>, 'get' | 'put'> & Partial<Pick<Collection<R>, 'key'>>;
   /**
    * Whether it is still to be changed when its turn comes: who asks twice may have been followed by somebody else.
    * Always if left out.
@@ -58,7 +59,7 @@ export interface PasswordChangeSpec<E, R extends ChangingPassword> {
 /** One of `intentTypes`: it finishes what a node that died had begun. */
 export interface DefinedPasswordChange<E> extends IntentType<E> {
   /** In a handler: once, however often that runs. @throws what `change` throws */
-  inRequest(engine: E, name: string, context: Pick<RequestContext, 'outside'>): Promise<void>;
+  inRequest(engine: E, name: string, context: Pick<RequestContext, 'outside' | 'claim'>): Promise<void>;
   /** In a task, which is tried again by itself. Does nothing where the record is gone. @throws what `change` throws */
   inTask(engine: E, name: string, signal: AbortSignal): Promise<void>;
 }
@@ -66,7 +67,7 @@ export interface DefinedPasswordChange<E> extends IntentType<E> {
 /**
  * Declares how a password outside of the store is changed, so that it is never lost, whenever the node dies: the next
  * password is stored before it is set, and is set again until that has succeeded or was refused. For each record one
- * change follows the other.
+ * change follows the other. It is rejected if another record uses the account: see `EngineType.externalAccounts`.
  *
  * @example
  *     export const rootPassword = definePasswordChange('root-password', {
@@ -87,6 +88,8 @@ export function definePasswordChange<E extends { readonly mount: MountContext },
 ): DefinedPasswordChange<E> {
   const locks = new WeakMap<E, KeyedLock>();
 
+  const keyOf = (name: string): string => records.key?.(name) ?? name;
+
   const edit = ({ mount }: E, name: string, to: (record: R, view: StorageView) => MaybePromise<R>): Promise<void> =>
     mount.transact(async (view) => {
       const record = await records.get(view, name);
@@ -96,8 +99,12 @@ export function definePasswordChange<E extends { readonly mount: MountContext },
   const run = async (engine: E, name: string, signal: AbortSignal): Promise<void> => {
     const former = await records.get(engine.mount.view, name);
     if (!former) return;
+    if (former.nextPassword === undefined && !isWanted(former)) return;
+    await withRotationClaim(engine.mount, { key: keyOf(name) }, () => rotate(engine, name, former, signal));
+  };
+
+  const rotate = async (engine: E, name: string, former: R, signal: AbortSignal): Promise<void> => {
     const begun = former.nextPassword;
-    if (begun === undefined && !isWanted(former)) return;
     const password = begun ?? (await make(engine, former));
     if (begun === undefined) await edit(engine, name, (record) => ({ ...record, nextPassword: password }));
     await engine.mount.system.replicated?.();
@@ -135,10 +142,12 @@ export function definePasswordChange<E extends { readonly mount: MountContext },
   return Object.freeze({
     ...intent,
     inTask,
-    inRequest: (engine: E, name: string, { outside }: Pick<RequestContext, 'outside'>) =>
-      outside(intent, async (begin, signal) => {
+    async inRequest(engine: E, name: string, context: Pick<RequestContext, 'outside' | 'claim'>): Promise<void> {
+      await claimRotation(context, keyOf(name));
+      await context.outside(intent, async (begin, signal) => {
         await begin({ name });
         await inTask(engine, name, signal);
-      }),
+      });
+    },
   });
 }

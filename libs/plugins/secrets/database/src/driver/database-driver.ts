@@ -11,6 +11,8 @@ export interface ConnectionSettings {
   readonly password: string;
   /** A second one that may be right while the password is being changed. Secret. */
   readonly nextPassword?: string | undefined;
+  /** Redis tries them last. */
+  readonly restartPasswords?: readonly string[] | undefined;
   /** Name and password stand in the URL as they are. */
   readonly disableEscaping: boolean;
   readonly maxOpenConnections: number;

@@ -85,17 +85,17 @@ const encoded = (command: readonly string[]): string =>
 /**
  * Connects and logs in.
  *
- * @param settings with a `nextPassword` both are tried
+ * @param settings all of its passwords are tried
  * @throws DatabaseFailure
  */
 export async function openRedis(settings: ConnectionSettings, signal: AbortSignal): Promise<RedisSession> {
-  const { username, password, nextPassword } = settings;
+  const { username, password, nextPassword, restartPasswords = [] } = settings;
   if (username === '') throw new DatabaseFailure('settings', 'username cannot be empty');
   const session = new RedisSession(socketTo(settings));
   const stop = (): void => session.close();
   signal.addEventListener('abort', stop, { once: true });
   try {
-    for (const each of [password, ...(nextPassword === undefined ? [] : [nextPassword])])
+    for (const each of [password, ...(nextPassword === undefined ? [] : [nextPassword]), ...restartPasswords])
       if (await isLetIn(session, username, each)) return session;
     throw new DatabaseFailure('not-let-in', `authentication failed for user "${username}": wrong username or password`);
   } catch (error) {

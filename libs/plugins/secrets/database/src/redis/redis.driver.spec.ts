@@ -134,8 +134,34 @@ describe('the database engine on Redis', () => {
     expect(askAs(server.port, 'keeper', 'k', 'ACL', 'WHOAMI')).toContain('WRONGPASS');
     await engine.update('static-roles/clerk', { db_name: 'own', username: 'clerk', rotation_period: '1h' });
     expect(ask((await engine.read('static-creds/clerk'))?.data, 'PING')).toBe('PONG');
-    const same = { db_name: 'cache', username: 'keeper', rotation_period: '1h' };
-    await expect(engine.update('static-roles/same', same)).rejects.toThrow('is the root user of the connection "own"');
+    const same = { db_name: 'own', username: 'keeper', rotation_period: '1h' };
+    await expect(engine.update('static-roles/same', same)).rejects.toThrow('is the root user of the connection itself');
+  });
+
+  it('still logs in after the restart of a server without an ACL file has undone its rotations', async () => {
+    const forgetful = await runRedis(undefined, { hasAclFile: false });
+    const restart = async (): Promise<void> => {
+      await forgetful.program.end('SIGKILL');
+      await forgetful.program.start();
+    };
+    const tryAdmin = (): string => askAs(forgetful.port, REDIS_ADMIN.username, REDIS_ADMIN.password, 'PING');
+    try {
+      await engine.update('config/forgetful', { ...connection(), port: forgetful.port });
+      await engine.update('roles/forgetful', { db_name: 'forgetful' });
+      for (let round = 0; round < 2; round++) {
+        for (let count = 0; count < 3; count++) await engine.update('rotate-root/forgetful');
+        expect(tryAdmin()).toContain('WRONGPASS');
+        await engine.update('config/forgetful', { max_open_connections: 2 + round });
+        await restart();
+        expect(tryAdmin()).toBe('PONG');
+        const { username, password } = (await engine.read('creds/forgetful'))?.data ?? {};
+        expect(askAs(forgetful.port, String(username), String(password), 'GET', 'a')).toBe('');
+      }
+      await expect(engine.update('config/forgetful', { password: 'wrong' })).rejects.toThrow('authentication failed');
+      expect(JSON.stringify(await engine.read('config/forgetful'))).not.toContain(REDIS_ADMIN.password);
+    } finally {
+      await forgetful.program.remove();
+    }
   });
 
   it('loses no password and leaves no user behind where the server cannot save its users', async () => {

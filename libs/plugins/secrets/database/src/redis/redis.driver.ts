@@ -58,7 +58,13 @@ export class RedisDriver implements DatabaseDriver {
 
   async changePassword({ name, password, ownPassword }: PasswordChange, signal: AbortSignal): Promise<void> {
     if (ownPassword === undefined) return this.#pool.use(signal, (session) => setPassword(session, name, password));
-    const own = { ...this.#settings, username: name, password: ownPassword, nextPassword: password };
+    const own = {
+      ...this.#settings,
+      username: name,
+      password: ownPassword,
+      nextPassword: password,
+      restartPasswords: [],
+    };
     const session = await openRedis(own, signal);
     const stop = (): void => session.close();
     signal.addEventListener('abort', stop, { once: true });

@@ -1,8 +1,13 @@
 import { RequestError } from '@coffer/sdk';
 import type { RequestContext } from '@coffer/sdk';
 import { connections, settingsOf } from '../connection.ts';
+import type { Connection } from '../connection.ts';
 import type { Database } from '../database.ts';
 import { openRedis } from './redis-session.ts';
+
+/** Whether the built-in driver for Redis and Valkey serves a connection. */
+export const isRedis = ({ external, pluginName }: Connection): boolean =>
+  !external && /^(redis|valkey)-/.test(pluginName);
 
 /**
  * Warns if the connection leads to a Redis or Valkey that cannot save its users.
@@ -16,8 +21,7 @@ export async function warnOfUnsavedUsers(
   own?: { readonly username: string; readonly password: string },
 ): Promise<void> {
   const connection = await connections.get(database.mount.view, name);
-  if (!connection || connection.external) return;
-  if (!/^(redis|valkey)-/.test(connection.pluginName)) return;
+  if (!connection || !isRedis(connection)) return;
   const login = connection.details.self_managed && own && { username: own.username, password: own.password };
   try {
     await database.ask(name, connection, request.signal, async (_, signal) => {

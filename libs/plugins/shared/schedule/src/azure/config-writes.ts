@@ -1,6 +1,7 @@
 import {
   applyIdentityTokenFields,
   badRequest,
+  claimAccount,
   credentialGuard,
   describeIdentityToken,
   field,
@@ -9,6 +10,7 @@ import {
 import type { FieldValues, ReadableView, RequestContext } from '@coffer/sdk';
 import { RetiredCredentials } from '../retired-credentials.ts';
 import { applyRootRotationFields, describeRootRotation, rootRotationFields } from '../root-rotation.ts';
+import { secretUse } from './account-use.ts';
 import { DEFAULT_ROOT_CONFIG, cloudOf, configs } from './config.ts';
 import type { AzureMount, Config } from './config.ts';
 import { rootRotation } from './rotate-root.path.ts';
@@ -93,6 +95,7 @@ export async function writeRootConfig(
   };
   const isOutdated = await new RetiredCredentials(azure.mount, view).keepsStored(context, write);
   const after = isOutdated ? { ...own, ...applyFields({ ...sent, client_secret: undefined }, before) } : config;
+  await claimAccount(context, configs.key, secretUse(after));
   await azure.fallbacks.record(context, { before, after });
   configs.put(view, after);
 }

@@ -1,4 +1,4 @@
-import { badRequest, defineIntent, definePath, defineTask, legacy200, returns } from '@coffer/sdk';
+import { badRequest, claimRotation, defineIntent, definePath, defineTask, legacy200, returns } from '@coffer/sdk';
 import { RetiredCredentials } from '../retired-credentials.ts';
 import { defineRootRotation } from '../root-rotation.ts';
 import type { RotationContext, StoreCredential } from '../root-rotation.ts';
@@ -93,6 +93,7 @@ export async function addSecret(
 }
 
 export const rootRotation = defineRootRotation({
+  key: configs.key,
   configOf: async (view) => configs.get(view),
   credential: 'client_secret',
   hasCredential: ({ clientSecret }) => clientSecret !== '',
@@ -110,6 +111,7 @@ export const rotateRootPath = definePath('rotate-root', {
     summary: 'Rotate the client secret',
     response: returns.empty,
     handler: async (azure: AzureMount, _fields, context): Promise<undefined> => {
+      await claimRotation(context, configs.key);
       const store = await addSecret(azure, context, legacy200(context.warn));
       await store(context.view);
     },

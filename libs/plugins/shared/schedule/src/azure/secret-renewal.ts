@@ -1,4 +1,4 @@
-import { badRequest, defineTask, singleton } from '@coffer/sdk';
+import { badRequest, defineTask, singleton, withRotationClaim } from '@coffer/sdk';
 import type { RecordedIntent } from '@coffer/sdk';
 import type { RotationContext } from '../root-rotation.ts';
 import { Application } from './application.ts';
@@ -42,10 +42,12 @@ export const renewingSecret = defineTask('renew-secret', {
     const intents: RecordedIntent[] = [];
     const outside: RotationContext['outside'] = (intent, work) =>
       work(async (data) => void intents.push(await intent.record(mount, data)), signal);
-    const store = await addSecret(azure, { outside }, (text) => mount.log.warn(text));
-    await mount.transact(async (view) => {
-      await store(view);
-      for (const intent of intents) intent.settle(view);
+    await withRotationClaim(mount, { key: configs.key }, async () => {
+      const store = await addSecret(azure, { outside }, (text) => mount.log.warn(text));
+      await mount.transact(async (view) => {
+        await store(view);
+        for (const intent of intents) intent.settle(view);
+      });
     });
     mount.log.info('rotated the client secret before its expiry');
   },

@@ -1,8 +1,26 @@
 /* The service account key of a mount: the `gcp` auth method and secrets engine store and rotate it alike. */
-import { RetiredCredentials, defineRootRotation } from '../index.ts';
+import { RetiredCredentials, defineRootRotation, isRotationScheduled } from '../index.ts';
 import type { FallbackCredentials, RootRotation, RootSchedule, RotationContext, StoreCredential } from '../index.ts';
-import { badRequest, definePath, returns, schema } from '@coffer/sdk';
-import type { DefinedIntent, MountContext, PathDeclaration, RequestContext, Singleton, StorageView } from '@coffer/sdk';
+import {
+  badRequest,
+  claimAccount,
+  claimRotation,
+  configAccount,
+  definePath,
+  returns,
+  schema,
+  singleton,
+} from '@coffer/sdk';
+import type {
+  AccountUse,
+  DefinedIntent,
+  ExternalAccounts,
+  MountContext,
+  PathDeclaration,
+  RequestContext,
+  Singleton,
+  StorageView,
+} from '@coffer/sdk';
 import type { AccountKey } from './account-key.ts';
 import type { GoogleMountSettings } from '@coffer/cloud-client/google';
 
@@ -25,6 +43,19 @@ export const keyCredential = {
   withCredential: <C extends KeyConfig>(config: C, { key }: C): C => ({ ...config, key }),
 };
 
+/** The storage key and the API path of both mounts' configurations. */
+const CONFIG = 'config';
+
+/** A rotation deletes one key, so mounts with different keys of one service account do not share it. */
+function keyUse(config: KeyConfig): AccountUse | undefined {
+  if (!config.key) return undefined;
+  const { client_email: email, private_key_id: id } = config.key;
+  return { path: CONFIG, ids: [`google ${email} ${id}`], isRotated: isRotationScheduled(config) };
+}
+
+/** `EngineType.externalAccounts` of both mounts. */
+export const keyAccount: ExternalAccounts = configAccount(singleton<KeyConfig>(CONFIG), keyUse);
+
 /** @throws RequestError `bad-request` */
 export function checkFederation({ key, identityToken, serviceAccountEmail }: GoogleMountSettings): void {
   if (identityToken.audience === '') return;
@@ -45,6 +76,7 @@ export async function recordKeyWrite<C extends KeyConfig>(
     isMoved,
   });
   const after = isOutdated ? { ...config, key: before.key } : config;
+  await claimAccount(context, CONFIG, keyUse(after));
   await fallbacks.record(context, { before, after });
   return after;
 }
@@ -84,6 +116,7 @@ export function defineKeyRotation<E extends KeyMount<C>, C extends KeyConfig, D 
 
   return {
     rootRotation: defineRootRotation<E, C>({
+      key: configs.key,
       configOf: async (view) => configs.get(view),
       credential: 'credentials',
       hasCredential: ({ key }) => key !== undefined,
@@ -97,6 +130,7 @@ export function defineKeyRotation<E extends KeyMount<C>, C extends KeyConfig, D 
         summary: 'Rotate the service account key',
         response: returns.data({ private_key_id: schema.string('ID of the new key.') }),
         handler: async (engine: E, _fields, context) => {
+          await claimRotation(context, configs.key);
           const store = await rotate(engine, context);
           return { data: { private_key_id: await store(context.view) } };
         },

@@ -1,0 +1,20 @@
+import { createHash } from 'node:crypto';
+import { configAccount } from '@coffer/sdk';
+import type { AccountUse, ExternalAccounts } from '@coffer/sdk';
+import { isRotationScheduled } from '../root-rotation.ts';
+import { configs } from './config.ts';
+import type { Config } from './config.ts';
+
+/** A rotation removes one secret, so mounts with different secrets of one application do not share it. */
+export function secretUse(config: Config): AccountUse | undefined {
+  if (config.clientSecret === '') return undefined;
+  const digest = createHash('sha256').update(config.clientSecret).digest('base64');
+  return {
+    path: 'config',
+    ids: [`azure ${config.clientId.toLowerCase()} ${digest}`],
+    isRotated: isRotationScheduled(config) || config.rotation !== undefined,
+  };
+}
+
+/** `EngineType.externalAccounts` of both mounts. */
+export const secretAccount: ExternalAccounts = configAccount(configs, secretUse);
