@@ -43,15 +43,14 @@ describe("the destination mount's settings", () => {
     expect((await versionsOf(to, 'new'))[1]?.deletion_time).toBe('');
   });
 
-  it('limit the versions of a copy; a move loses none, and warns', async () => {
+  it('limit the versions of a copy; a move loses none', async () => {
     const [from, to] = [await store(), await store({ max_versions: 2 })];
     for (let at = 0; at < 4; at++) await write(from, 'a');
-    for (const kind of ['copy', 'move'])
-      expect((await send(kind, `${from}/a`, `${to}/${kind}`)).warnings).toContain('max_versions');
-    expect(Object.keys(await versionsOf(to, 'copy'))).toEqual(['3', '4']);
-    expect(Object.keys(await versionsOf(to, 'move'))).toEqual(['1', '2', '3', '4']);
-    await write(to, 'copy');
+    expect((await send('copy', `${from}/a`, `${to}/copy`)).warnings).toContain('max_versions');
+    expect(await send('move', `${from}/a`, `${to}/move`)).toEqual({ status: 200, warnings: '' });
+    for (const name of ['copy', 'move']) await write(to, name);
     expect(Object.keys(await versionsOf(to, 'copy'))).toEqual(['4', '5']);
+    expect(Object.keys(await versionsOf(to, 'move'))).toEqual(['1', '2', '3', '4', '5']);
   });
 
   it('warn where overwrite passes by cas_required', async () => {
@@ -59,6 +58,53 @@ describe("the destination mount's settings", () => {
     await write(from, 'a');
     expect(await send('copy', `${from}/a`, `${to}/a`)).toEqual({ status: 200, warnings: '' });
     expect((await send('copy', `${from}/a`, `${to}/a`, { overwrite: true })).warnings).toContain('cas_required');
+  });
+});
+
+describe("the former mount's settings", () => {
+  const LIMITS = { max_versions: 100, cas_required: true, metadata_cas_required: true, delete_version_after: '1h0m0s' };
+  const NONE = { max_versions: 0, cas_required: false, delete_version_after: '0s' };
+  const metadataOf = (mount: string, name: string) => made('', `${mount}/metadata/${name}`, {}, 'read');
+
+  it('let a moved secret keep its versions at the next write', async () => {
+    const [from, to] = [await store({ max_versions: 100 }), await store()];
+    for (let at = 0; at < 20; at++) await write(from, 'a');
+    expect(await send('move', `${from}/a`, `${to}/a`)).toEqual({ status: 200, warnings: '' });
+    await write(to, 'a');
+    expect(Object.keys(await versionsOf(to, 'a'))).toHaveLength(21);
+  });
+
+  it.each([
+    ['move', LIMITS, {}, LIMITS],
+    ['move', LIMITS, LIMITS, NONE],
+    ['move', { max_versions: 2 }, {}, { max_versions: 2 }],
+    ['move', { max_versions: 2, delete_version_after: '2h' }, LIMITS, NONE],
+    ['move', {}, { max_versions: 2 }, NONE],
+    ['copy', LIMITS, {}, NONE],
+  ])('in a %s from %j to %j become %j', async (kind, fromConfig, toConfig, own) => {
+    const [from, to] = [await store(fromConfig), await store(toConfig)];
+    await made('', `${from}/data/a`, { data: { a: 1 }, options: { cas: 0 } });
+    expect((await send(kind, `${from}/a`, `${to}/a`)).status).toBe(200);
+    expect(await metadataOf(to, 'a')).toMatchObject(own);
+  });
+
+  it("raise the destination's limit only for a caller who could do that", async () => {
+    const [from, to] = [await store({ max_versions: 100 }), await store()];
+    await write(from, 'a');
+    const token = await tokenWith(`${ADMIN}\npath "${to}/metadata/*" { capabilities = ["read"] }`);
+    const { status, text } = await ask('', token, 'update', 'sys/secrets/move', { from: `${from}/a`, to: `${to}/a` });
+    expect([status, text]).toEqual([403, expect.stringContaining('keeps its max_versions of 100')]);
+    expect(Object.keys(await versionsOf(from, 'a'))).toEqual(['1']);
+    expect((await send('copy', `${from}/a`, `${to}/a`, {}, token)).status).toBe(200);
+  });
+
+  it.each(['copy', 'move'])('and those of a secret that a %s replaces stay', async (kind) => {
+    const mount = await store();
+    const settings = { ...LIMITS, custom_metadata: { expires_at: '2100-01-01' } };
+    for (const name of ['a', 'b']) await write(mount, name);
+    await made('', `${mount}/metadata/b`, settings);
+    await send(kind, `${mount}/a`, `${mount}/b`, { overwrite: true });
+    expect(await metadataOf(mount, 'b')).toMatchObject(settings);
   });
 });
 

@@ -90,13 +90,6 @@ describe("a write that resets one of Vault's limits", () => {
     const { status, warnings } = await write('kv-v2/metadata/a', { custom_metadata: { owner: 'me' } });
     expect([status, warnings]).toEqual([204, expect.stringContaining('expires_at')]);
   });
-
-  it('names those of a secret that a copy overwrites', async () => {
-    for (const name of ['from', 'to']) await write(`kv-v2/data/${name}`, { data: { a: 1 } });
-    await write('kv-v2/metadata/to', { ...dated, delete_version_after: 60 });
-    const { warnings } = await write('sys/secrets/copy', { from: 'kv-v2/from', to: 'kv-v2/to', overwrite: true });
-    expect(warnings).toMatch(/expires_at.*delete_version_after/s);
-  });
 });
 
 describe('the status of a write with a warning', () => {

@@ -4,7 +4,7 @@ import type { Authorized, CoreRequestContext, IndirectAccess } from '@coffer/cor
 import type { ExposureMark } from '@coffer/core-records';
 import { loopShare } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';
-import type { DataOf, Operation, ReadableView, WholeSecret } from '@coffer/sdk';
+import type { AskedRequest, DataOf, Operation, ReadableView, WholeSecret } from '@coffer/sdk';
 import type { transferResponse } from './responses.ts';
 import type { SecretPlace } from './secret-place.ts';
 import type { SecretsService } from './secrets-service.ts';
@@ -58,6 +58,7 @@ export async function transfer(
   const arrival = {
     mount: to.mount.context,
     view: to.view,
+    source: from.tree === to.tree ? { mount: from.mount.context, view: from.view } : undefined,
     kind: wish.kind === 'move' && from.mount.entry.accessor === to.mount.entry.accessor ? 'rename' : wish.kind,
     nowMs,
     warn: (text: string) => void warnings.add(text),
@@ -82,7 +83,8 @@ export async function transfer(
         'too-large',
         `the secrets exceed ${String(CHARACTERS_MAX)} bytes in total: use a narrower prefix`,
       );
-    const admitted = (await to.tree.admit?.({ ...arrival, name: target, secret })) ?? secret;
+    const admitted =
+      (await to.tree.admit?.({ ...arrival, name: target, secret, mayWrite: writerOf(to, replaces) })) ?? secret;
     pieces.push({ name, target, secret, admitted, replaces });
     const mark = await exposureMarks.get(from.view, name);
     if (mark) marks.set(target, mark);
@@ -191,11 +193,15 @@ function refuseWithoutRight(from: SecretPlace, to: SecretPlace, terms: Terms, pi
   const mayTake = mayRead()
     ? kind === 'copy' || mayDelete
     : authorized.decision.sudo && mayDelete && mayRead('restrictions');
-  const operation = replaces === undefined ? 'create' : 'update';
   const mayWrite =
-    to.tree.writes(target, secret).every(({ path, data }) => allows(to, path, operation, data)) &&
+    to.tree.writes(target, secret).every(writerOf(to, replaces)) &&
     (replaces === undefined || allows(to, to.tree.deletePath(target), 'delete'));
   if (!mayTake || !mayWrite) throw new RequestError('permission-denied');
+}
+
+/** Returns whether the caller may send a write that belongs to a new secret, or to one that is replaced. */
+function writerOf(to: SecretPlace, replaces: Piece['replaces']): (request: AskedRequest) => boolean {
+  return ({ path, data }) => allows(to, path, replaces === undefined ? 'create' : 'update', data);
 }
 
 async function takeAway({ tree, view, mount }: SecretPlace, name: string): Promise<void> {

@@ -47,6 +47,10 @@ export interface ArrivingSecret {
   readonly view: ReadableView;
   readonly name: string;
   readonly secret: WholeSecret;
+  /** The mount that it comes from, if that has the same type of tree. */
+  readonly source: { readonly mount: MountContext; readonly view: ReadableView } | undefined;
+  /** Whether the caller could send this write to the destination. */
+  readonly mayWrite: (request: AskedRequest) => boolean;
   /** `rename` is a move within the mount. A recovery is a `copy`. */
   readonly kind: 'copy' | 'move' | 'rename';
   readonly nowMs: number;

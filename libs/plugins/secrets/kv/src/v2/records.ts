@@ -6,7 +6,7 @@ import type { Kv2 } from './kv2.ts';
 import type { versionResponse } from '../responses.ts';
 
 /** Without a limit of its own, a key keeps so many versions. */
-export const DEFAULT_VERSIONS_MAX = 10;
+const DEFAULT_VERSIONS_MAX = 10;
 
 /** Settings of a mount. Durations in seconds; negative: never deleted by age. */
 export interface Kv2Config {
@@ -147,11 +147,15 @@ export const isDeletedAt = (
 /** Whether a version's data may not be shown. */
 export const isGone = (record: VersionRecord, nowMs: number): boolean => record.destroyed || isDeletedAt(record, nowMs);
 
+/** How many versions a key keeps: the higher of the mount's and its own limit. */
+export const versionLimit = (config: Kv2Config, key: Kv2Config): number =>
+  Math.max(key.maxVersions, config.maxVersions) || DEFAULT_VERSIONS_MAX;
+
 /**
  * When a new version is to be deleted, in milliseconds since 1970, or 0: the shorter of the mount's and the key's
  * limits; a negative one of either switches it off there.
  */
-export function deletionMs(nowMs: number, config: Kv2Config, key: KeyRecord): number {
+export function deletionMs(nowMs: number, config: Kv2Config, key: Kv2Config): number {
   const limits = [config.deleteVersionAfterSeconds, key.deleteVersionAfterSeconds].filter((seconds) => seconds > 0);
   if (limits.length === 0 || config.deleteVersionAfterSeconds < 0) return 0;
   return nowMs + Math.min(...limits) * 1000;

@@ -1,6 +1,6 @@
 import type { MountContext, StorageView } from '@coffer/sdk';
 import { PACKED_FROM_FORMAT } from './key-record.codec.ts';
-import { DEFAULT_VERSIONS_MAX, deletionMs, keyRecords } from './records.ts';
+import { deletionMs, keyRecords, versionLimit } from './records.ts';
 import type { Author, KeyRecord, Kv2Config, VersionData } from './records.ts';
 import { deleteData, fitsInside, putData } from './version-store.ts';
 
@@ -21,7 +21,7 @@ export function writeVersion(
   createdBy?: Author,
 ): KeyRecord {
   const version = key.currentVersion + 1;
-  const kept = Math.max(key.maxVersions, config.maxVersions) || DEFAULT_VERSIONS_MAX;
+  const kept = versionLimit(config, key);
   const isFull = version - key.oldestVersion >= kept;
   const oldestVersion = isFull ? version - kept + 1 : key.oldestVersion;
   const versions = [];
