@@ -21,6 +21,7 @@ const READ = 'path "x" { capabilities = ["read"] }';
 const SECRET = { data: { value: 'b' } };
 const NOWHERE = 'https://127.0.0.1:1';
 const POSTGRESQL = { plugin_name: 'postgresql-database-plugin', connection_url: 'postgres://127.0.0.1:1/a' };
+const SSH_CA = { key_type: 'ca', allow_user_certificates: true };
 const USER = 'POST auth/userpass/users/ann';
 
 function send(line: string, body?: unknown, token?: string): Promise<Reply> {
@@ -122,6 +123,16 @@ describe('a protection that would be ignored', () => {
     [USER, { password: 'p', enabled: false }, 'enabled is not supported'],
     ['GET database/creds/app?ttl=1m', undefined, 'ttl is not supported'],
     ['POST auth/token/roles/new', { token_policies: 'a' }, 'use allowed_policies'],
+    ['POST pki/issue/app', { common_name: 'a.test', key_usage: 'DigitalSignature' }, 'key_usage is not supported'],
+    ['POST pki/sign/app', { csr, ext_key_usage: ['ClientAuth'] }, 'ext_key_usage is not supported'],
+    ['POST pki/sign/app', { csr, ext_key_usage_oids: '1.2.3' }, 'ext_key_usage_oids is not supported'],
+    ['POST pki/sign/app', { csr, server_flag: false }, 'server_flag is not supported'],
+    ['POST pki/roles/app', { key_usage: 'Signature' }, 'key_usage has no known usage'],
+    ['POST pki/sign-verbatim', { csr, ext_key_usage: 'Client' }, 'ext_key_usage has no known usage'],
+    ['POST ssh/roles/a', { ...SSH_CA, valid_principals: 'ann' }, 'valid_principals is not supported'],
+    ['POST ssh/roles/a', { ...SSH_CA, critical_options: { 'force-command': 'a' } }, 'critical_options is not'],
+    ['POST ssh/roles/a', { ...SSH_CA, cidr_list: '10.0.0.0/8' }, 'set source-address in default_critical_options'],
+    ['POST ssh/roles/a', { key_type: 'otp', default_user: 'a', ttl: '1m' }, 'ttl is not supported'],
     ['POST pki/intermediate/generate/internal', { permitted_dns_domains: 'a.test' }, 'send it to the CA that signs'],
     // In the options that a handler parses, or without effect beside another field.
     ['POST sys/mounts/new', { type: 'kv-v2', options: { cas_requried: 'true' } }, 'did you mean cas_required?'],

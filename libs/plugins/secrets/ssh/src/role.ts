@@ -113,6 +113,25 @@ export function checkedOtpRole(sent: Omit<OtpRole, 'key_type'>): OtpRole {
   return { ...sent, key_type: 'otp', port: port === 0 ? 22 : port };
 }
 
+const EVERY_ADDRESS: readonly string[] = ['0.0.0.0/0', '::/0'];
+const SOURCE_ADDRESS = 'to limit where clients connect from, set source-address in default_critical_options';
+const MOUNT_TTL = "one-time passwords have the mount's default_lease_ttl, so tune that";
+
+/** Each type of role ignores the other type's fields. @throws RequestError for a limit among them */
+export function rejectIgnoredLimits(type: 'ca' | 'otp', sent: FieldValues<typeof caFields & typeof otpFields>): void {
+  const reject = (name: string, remedy: string): never => {
+    throw badRequest(`${name} is not supported by a role of key_type ${type}: ${remedy}; nothing was changed`);
+  };
+  if (type === 'ca') {
+    if (namesIn(sent.cidr_list).some((block) => !EVERY_ADDRESS.includes(block))) reject('cidr_list', SOURCE_ADDRESS);
+    if (namesIn(sent.exclude_cidr_list).length > 0) reject('exclude_cidr_list', SOURCE_ADDRESS);
+    return;
+  }
+  if (sent.ttl > 0) reject('ttl', MOUNT_TTL);
+  if (sent.max_ttl > 0) reject('max_ttl', MOUNT_TTL);
+  if (Object.keys(sent.default_critical_options).length > 0) reject('default_critical_options', 'use key_type ca');
+}
+
 /** @param what begins the error. @throws RequestError */
 export function checkBlocks(text: string, what: string): void {
   const odd = namesIn(text).find((block) => !block.includes('/') || !parseCidr(block));

@@ -11,7 +11,7 @@ import {
   schema,
 } from '@coffer/sdk';
 import type { FieldValues } from '@coffer/sdk';
-import { caFields, checkBlocks, checkedCaRole, checkedOtpRole, otpFields, roles } from './role.ts';
+import { caFields, checkBlocks, checkedCaRole, checkedOtpRole, otpFields, rejectIgnoredLimits, roles } from './role.ts';
 import { openRoles } from './open-roles.path.ts';
 import type { Ssh } from './ssh.ts';
 
@@ -83,6 +83,7 @@ export const rolePath = definePath('roles/:role', {
       if (type === '') throw badRequest('missing key type');
       if (type === 'dynamic') throw badRequest('dynamic key type roles are no longer supported');
       if (type !== 'ca' && type !== 'otp') throw badRequest('invalid key type');
+      rejectIgnoredLimits(type, sent);
       const { default_user, allowed_users } = sent;
       const kept = await keptSettings(request, ['issuer_ref', 'allow_commas_in_identity_templates'], async () => {
         const before = await roles.get(view, name);

@@ -28,13 +28,15 @@ const LIMIT_WORDS = wordPattern([
   'ttls?|lifetime|period|expir(y|es?|ation)|not (after|before)|delete version after|(max|min)(imum)?|uses|cas',
   // Permitted clients, addresses and names.
   'bound|cidrs?|polic(y|ies)|(dis)?allowed|deny|denied|permitted|excluded|(allow|deny|white|black|block)list',
+  // What a certificate or a ciphertext is good for.
+  'key usages?|principals|critical options|associated data',
   // Checks and switches.
   'require[ds]?|enforced?|restrict(ed|ions?)?|lockout|disabled|read only|seal wrap|tls|ssl(mode)?',
 ]);
 
 /** These make a declared field a limit. They say too little about a name that nobody declared. */
 const FIELD_LIMIT_WORDS = wordPattern([
-  'lease|increment|rate|threshold|bind|audiences?|scopes?|principals|critical options|usages?|boundary|associated data',
+  'lease|increment|rate|threshold|bind|audiences?|scopes?|usages?|boundary',
   'starttls|ca (cert|pem)|verify|verification|ocsp|mfa|revocation statements|local',
   // How much a cleanup spares.
   'safety buffer|retain|retention',
@@ -44,7 +46,7 @@ const FIELD_LIMIT_WORDS = wordPattern([
 const PERMISSION_WORDS = wordPattern(['allow(ed)?|enabled|exportable|insecure|renewable|skip|disable tls|tls disable']);
 
 /** Where other permissions are unsupported they are not granted, but these hold unless they are turned off. */
-const ON_UNLESS_TURNED_OFF: readonly string[] = ['enabled', 'renewable'];
+const ON_UNLESS_TURNED_OFF: readonly string[] = ['enabled', 'renewable', 'server_flag', 'client_flag'];
 
 function wordPattern(alternatives: readonly string[]): RegExp {
   return new RegExp(`\\b(${alternatives.join('|')})\\b`);

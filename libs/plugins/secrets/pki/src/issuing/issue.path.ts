@@ -22,6 +22,7 @@ import { ANY_ROLE, checkUsageIds, roleFields, roles } from './role.ts';
 import type { Role } from './role.ts';
 import { subjectFor } from '../names/subject.ts';
 import type { SentSubject } from '../names/subject.ts';
+import { checkUsageNames } from './usages.ts';
 import { validityFor, withinIssuer } from './validity.ts';
 import type { TimeWish } from './validity.ts';
 import { withoutEffect } from './without-effect.ts';
@@ -269,6 +270,7 @@ const verbatimPath = (place: Place, end: '' | '/:role') =>
           Object.keys(usageFields).map((each) => [each, sent[each as keyof typeof usageFields]]),
         ) as Pick<Role, keyof typeof usageFields>;
         checkUsageIds(own.ext_key_usage_oids);
+        checkUsageNames(own);
         const saysNoAuthority =
           sent.basic_constraints_valid_for_non_ca ??
           (role?.basic_constraints_valid_for_non_ca || constraints === 'leaf');

@@ -5,6 +5,7 @@ import type { Pki } from '../pki.ts';
 import { policiesInJson } from './policy-identifiers.ts';
 import { ANY_ROLE, checkedRole, roleFields, roles } from './role.ts';
 import type { Role } from './role.ts';
+import { checkUsageNames } from './usages.ts';
 
 export const rolesPath = listPath('roles', roles, 'Lists the roles.', 'The roles');
 
@@ -38,6 +39,7 @@ async function save(
     not_before_bound: sent.not_before_bound || String(roleFields.not_before_bound.default),
   };
   const role = checkedRole({ ...sent, ...bounds, policy_identifiers: policies }, signsWithRsa);
+  checkUsageNames(role);
   roles.put(view, name, role);
   const warnings = warningsOf(sent, role, issuer !== undefined);
   return { data: { ...role }, ...(warnings.length === 0 ? {} : { warnings }) };

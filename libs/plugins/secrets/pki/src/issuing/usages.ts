@@ -1,3 +1,4 @@
+import { badRequest } from '@coffer/sdk';
 import { extensions } from '@coffer/x509';
 import type { KeyKind } from '../issuers/keys.ts';
 import type { Role } from './role.ts';
@@ -44,6 +45,25 @@ export const unknownUsages = (names: readonly string[]): readonly string[] =>
   names
     .filter((text) => text !== '' && !extensions.KEY_USAGES.some((name) => name.toLowerCase() === plain(text)))
     .map((text) => `key_usage: ${JSON.stringify(text)} is not a key usage and is ignored`);
+
+/**
+ * An unknown name beside known ones only narrows a certificate. Alone, it would leave the extension out, and the key
+ * would be good for everything.
+ *
+ * @throws RequestError `bad-request`
+ */
+export function checkUsageNames(usages: Usages): void {
+  const none = { key_usage: [], ext_key_usage: [], ext_key_usage_oids: [] };
+  const checks = [
+    ['key_usage', { ...none, key_usage: usages.key_usage }, extensions.KEY_USAGES],
+    ['ext_key_usage', { ...usages, key_usage: [] }, EXTENDED.map(([name]) => name)],
+  ] as const;
+  for (const [field, alone, known] of checks)
+    if (usages[field].some((name) => name !== '') && usageExtensions(alone).length === 0)
+      throw badRequest(
+        `${field} has no known usage, so it would restrict nothing: expected ${known.join(', ')}, or an empty value`,
+      );
+}
 
 /** What a key may do, and what for. Names that nobody knows count for nothing, as in Vault. */
 export function usageExtensions(role: Usages): readonly Uint8Array[] {
