@@ -65,7 +65,7 @@ export const keyPath = definePath('keys/:name', {
     summary: 'Create a key; an existing key is left unchanged',
     effect: 'ordinary',
     response: keyResponse,
-    handler: async ({ mount }: Transit, sent, { view, offLoop, nowMs, warn }) => {
+    handler: async ({ mount }: Transit, sent, { view, request, offLoop, nowMs, warn }) => {
       const { name } = sent;
       const wish = {
         type: sent.type,
@@ -86,7 +86,13 @@ export const keyPath = definePath('keys/:name', {
       const before = await keys.get(view, name);
       if (before) {
         if (isManaged && !before.managedType) throw badRequest(`key ${name} already exists, and is not a managed key`);
-        if (isManaged || differs(before, wish)) warn(`key ${name} already existed, and keeps its type and settings`);
+        // The default type is not something that the client has asked for.
+        if (!isManaged && differs(before, { ...wish, type: request.data.type ? wish.type : before.type }))
+          throw badRequest(
+            `key ${name} already exists with another type or other settings: choose another name, or write keys/${name}/config`,
+          );
+        if (isManaged || before.type !== wish.type)
+          warn(`key ${name} already existed, and keeps its type and settings`);
         return { data: await describeKey(name, before) };
       }
       const key = await (isManaged ? withManagedVersion(mount, view, sent) : newKey(mount, offLoop, wish));
