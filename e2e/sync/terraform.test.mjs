@@ -59,12 +59,7 @@ describe('the sync resources of Terraform', { skip: skipWithout(terraform, provi
   it('updates in place', async () => {
     workspace.setVariables({ fields, revised: true });
     assert.match(await workspace.apply(), /0 added, 7 changed, 0 destroyed/);
-    // The provider does not send a value that has become false.
-    const path = 'sys/sync/destinations/azure-kv/key';
-    const { allowed_ports } = (await must(server, 'GET', path)).data.options;
-    const { warnings } = await must(server, 'POST', path, { allowed_ports });
-    assert.match(warnings.join(), /^disable_strict_networking is still set/);
-    await must(server, 'POST', path, { disable_strict_networking: false });
+    // The provider does not send disable_strict_networking once it is false: the allowed ports turn it off.
     assert.deepEqual(await workspace.plan(), []);
     const copies = ['aws-sm', 'azure-kv', 'gcp-sm'].flatMap((type) => mocks[type].live());
     await eventually('the new tags', () => copies.every(({ tags }) => tags.team === 'lending' && !tags.stage));

@@ -48,7 +48,7 @@ describe('a dry run changes nothing, and the request warns of the same with its 
     ['kv/destroy/app', { versions: '1,2' }, 'deleted', {}],
     ['kv/metadata/app', { delete_version_after: '1h' }, 'deleted', { 'app-a': '1' }],
     ['kv/config', { delete_version_after: '1h' }, 'deleted', { 'app-a': '1' }],
-    ['sys/mounts/kv', undefined, 'left', { 'app-a': '1' }],
+    ['sys/mounts/kv', undefined, 'deleted', {}],
   ])('%s %j', async (path, data, effect, after) => {
     const index = world.backend.appliedIndex();
     expect(await preview(path, data)).toEqual([`synced-copy ${effect} 1 ${COPY}`]);

@@ -206,20 +206,29 @@ describe('deleting', () => {
     expect(Object.keys(world.store.values)).toHaveLength(copies);
   });
 
-  it('a mount leaves the copies, and a new mount at its path is not synced', async () => {
-    expect((await world.must('sys/mounts/kv', {}, 'delete')).warnings).toEqual([
-      like(/copies of its secrets, which remain/),
-    ]);
+  it('a mount deletes the copies, also after an outage, and a new mount at its path is not synced', async () => {
+    world.store.intercept = () => Promise.reject(badRequest('expired'));
+    expect((await world.must('sys/mounts/kv', {}, 'delete')).warnings).toEqual([like(/deletes synced copies/)]);
     await world.must('sys/mounts/kv', { type: 'kv-v2' });
     await world.put('app', { a: 'of another owner' });
-    await world.pass(HOUR_MS);
     const [row] = await world.rows();
     expect([row?.sync_status, world.store.values]).toEqual(['CLIENT_SIDE_ERROR', { 'app-a': '1' }]);
-    await world.association('remove', 'app', { mount: row?.mount });
+    world.store.intercept = () => false;
+    await world.restart();
+    await world.pass(HOUR_MS);
     expect([world.store.values, await world.records()]).toEqual([{}, []]);
   });
 
-  it('a namespace leaves the copies and no record; locking it pauses them', async () => {
+  it('a mount leaves the copies that were kept, and its association and destination can go after it', async () => {
+    await world.sync('kept', { a: '2' });
+    await world.association('remove', 'kept', { keep_remote: true });
+    await world.must('sys/mounts/kv', {}, 'delete');
+    expect((await world.association('remove', 'app')).status).toBe(200);
+    await world.must(world.path, {}, 'delete');
+    expect([world.store.values, await exists()]).toEqual([{ 'kept-a': '2' }, false]);
+  });
+
+  it('a namespace is rejected while it has copies, and leaves no record; locking it pauses them', async () => {
     await world.association('remove', 'app');
     await world.must('sys/namespaces/team');
     await world.must('team/sys/mounts/kv', { type: 'kv-v2' });
@@ -233,9 +242,10 @@ describe('deleting', () => {
     await world.must('sys/namespaces/api-lock/unlock/team', key);
     await world.restart();
     await world.pass(HOUR_MS);
-    expect((await world.must('sys/namespaces/team', {}, 'delete')).warnings).toContainEqual(
-      like(/copies of its secrets/),
-    );
+    expect((await world.call('sys/namespaces/team', {}, 'delete')).errors).toEqual([like(/force_delete=true/)]);
+    await world.must('team/kv/data/own', {}, 'read');
+    await world.must(`team/${world.path}`, { force_delete: true }, 'delete');
+    await world.must('sys/namespaces/team', {}, 'delete');
     await world.pass(HOUR_MS);
     expect([world.store.values, await world.records()]).toEqual([{ 'own-a': '1' }, []]);
   });

@@ -49,20 +49,27 @@ describe('syncing a secret counts as reading it', () => {
       expect((await world.call(`sys/sync/associations/${mount}/app`, {}, 'read', token)).status).toBe(403);
   });
 
-  it('and ends when its mount leaves the namespace, but not when it is renamed', async () => {
+  it('and follows a renamed mount, which cannot take it out of the namespace', async () => {
     await world.association('set', 'app');
     await world.must('sys/namespaces/team');
-    for (const [from, to] of [
-      ['kv', 'renamed'],
-      ['renamed', 'team/kv'],
-    ] as const) {
-      await world.must('sys/remount', { from, to });
-      await world.must(`${to}/data/app`, { data: { a: to } });
-      await world.pass(HOUR_MS);
-    }
+    await world.must('sys/remount', { from: 'kv', to: 'renamed' });
+    const move = { from: 'renamed', to: 'team/kv' };
+    expect(await errorOf('sys/remount', move)).toMatch(/400 .*keep_remote=true/);
+    await world.must('renamed/data/app', { data: { a: 'renamed' } });
+    await world.association('remove', 'app', { mount: 'renamed', keep_remote: true });
+    await world.must('sys/remount', move);
+    await world.must('team/kv/data/app', { data: { a: 'moved' } });
+    await world.pass(HOUR_MS);
     expect(world.store.values).toEqual({ 'app-a': 'renamed' });
-    expect(await errorOf(world.path, { access_token: 'other' })).toMatch(/400 .*first remove its associations/);
   });
+});
+
+it('applies a list of allowed ports that is sent without disable_strict_networking', async () => {
+  const optionsAfter = async (sent: object) => (await world.must(world.path, { ...sent })).data.options;
+  const open = { disable_strict_networking: true };
+  expect(await optionsAfter(open)).toMatchObject(open);
+  expect(await optionsAfter({ granularity: 'secret-key', allowed_ports: [] })).toMatchObject(open);
+  expect(await optionsAfter({ allowed_ports: [443] })).not.toMatchObject(open);
 });
 
 describe('credentials', () => {

@@ -1,9 +1,9 @@
 import { schema } from '@coffer/sdk';
-import type { Infer, MountEvent } from '@coffer/sdk';
+import type { Infer, MountEvent, NamespaceRef } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { CoreRequestContext } from './core-context.ts';
 import type { EventOrigin } from './events.ts';
-import type { LiveMount } from './mount-table.ts';
+import type { LiveMount, MountEntry } from './mount-table.ts';
 
 /** Vault's statuses of an association. */
 export const SYNC_STATUS = schema.enum('Outcome of the last sync.', [
@@ -46,4 +46,10 @@ export interface SecretsSync {
    * @throws RequestError `bad-request` or `permission-denied` if one cannot follow; MustWait
    */
   followMove(context: CoreRequestContext, move: SecretsMove): Promise<void>;
+  /** Has the copies of a disabled mount's secrets deleted in the background. It may be repeated. */
+  removeAssociations(entry: MountEntry): Promise<void>;
+  /** @throws RequestError `bad-request` if the mount would leave associations behind in its namespace */
+  checkMove(entry: MountEntry, to: NamespaceRef): Promise<void>;
+  /** @throws RequestError `bad-request` while it has copies, of which no record would be left */
+  checkNamespaceDeletion(namespace: NamespaceRef): Promise<void>;
 }

@@ -56,7 +56,9 @@ export interface MountServiceDeps extends RunningMountsDeps {
   readonly hasAuditDevice: (path: string) => boolean;
   /** Takes away what logins of an auth method left, with the method itself. */
   readonly forgetLogins: (transaction: Transaction, accessor: string, namespace: NamespaceRef) => void;
-  /** See `TenantQuotas.checkMove` and `ManagedKeyRegistry.checkMove`. */
+  /** See `SecretsSync.removeAssociations`. */
+  readonly removeAssociations?: (entry: MountEntry) => Promise<void>;
+  /** See `checkMove` of `TenantQuotas`, `ManagedKeyRegistry` and `SecretsSync`. */
   readonly checkMove: (entry: MountEntry, to: NamespaceRef) => MaybePromise<void>;
   /** See `PartContext`. */
   readonly requireFormat: (feature: string, format: number) => Promise<void>;
@@ -392,6 +394,7 @@ export class MountService implements Mounts {
       throw leasesLeft(prefix, `the mount remains and is tainted: ${remedy} (condition: mount-tainted)`, error);
     }
     await this.#change(entry.uuid, { isGoing: true });
+    await this.#deps.removeAssociations?.(entry);
     if (live?.type.cleanUp && live.unavailable === undefined && !pauseOf(this.#deps, 'lease-request', live)) {
       const call = { hook: 'cleanUp', limitMs: CLEAN_UP_MS_MAX };
       await callEngine(live, clock, call, (signal) => live.type.cleanUp?.(live.engine, signal));

@@ -30,7 +30,7 @@ import { importHold, importLeftBehind, rotationPostponed } from './mount-pause.c
 export const mounts = definePart({
   name: 'mounts',
   needs: ['router', 'externalPlugins', 'identity', 'managedKeys', 'passwords', 'policies'],
-  uses: ['audit', 'events', 'leases', 'namespaces', 'quotas', 'tenantQuotas', 'tokens'],
+  uses: ['audit', 'events', 'leases', 'namespaces', 'quotas', 'sync', 'tenantQuotas', 'tokens'],
   create: ({ router, identity, passwords, events, leases, namespaces, quotas, tenantQuotas, ...context }) =>
     new MountService({
       ...context,
@@ -56,7 +56,9 @@ export const mounts = definePart({
       checkMove: async (entry, to) => {
         await context.managedKeys.checkMove(entry, to);
         await tenantQuotas().checkMove(entry, to);
+        await context.sync().checkMove(entry, to);
       },
+      removeAssociations: (entry) => context.sync().removeAssociations(entry),
       moveQuotas: (transaction, { accessor, namespace }) => quotas().followMount(transaction, accessor, namespace.path),
       hasNamespace: (transaction, parent, name) => namespaces().hasChild(transaction, parent, name),
       refuseEnding: (transaction, namespace) => namespaces().refuseEnding(transaction, namespace),

@@ -7,11 +7,12 @@ import { namespacePaths } from './namespaces.path.ts';
 export const namespaces = definePart({
   name: 'namespaces',
   needs: ['mounts', 'router'],
-  uses: ['events', 'identity', 'mfa', 'quotas', 'tenantQuotas'],
-  create: ({ barrier, log, events, identity, mfa, quotas, tenantQuotas, ...context }) =>
+  uses: ['events', 'identity', 'mfa', 'quotas', 'sync', 'tenantQuotas'],
+  create: ({ barrier, log, events, identity, mfa, quotas, sync, tenantQuotas, ...context }) =>
     new NamespaceService({
       ...context,
       initialQuota: (tx, parent) => tenantQuotas().initialQuota(tx, parent),
+      checkDeletion: (namespace) => sync().checkNamespaceDeletion(namespace),
       beforeClear: (namespace) => identity().removeAncestorMembers(namespace),
       gone: async (tx, namespace) => {
         const { path } = namespace;

@@ -113,6 +113,21 @@ export function markPending(tx: Transaction, target: Target, association: Associ
   else schedule(tx, target, marked, nowMs);
 }
 
+/** Has the copies of an association deleted, and then the association. */
+export async function beginRemoval(
+  tx: Transaction,
+  target: Target,
+  association: Association,
+  nowMs: number,
+): Promise<void> {
+  if (association.copies.length === 0) await forget(tx, target, association);
+  else markPending(tx, target, { ...association, isRemoving: true }, nowMs);
+}
+
+/** Whether the deletions of its copies were sent, and only wait for the store to confirm them. */
+export const isAlmostRemoved = ({ isRemoving, isPending, failures }: Association): boolean =>
+  Boolean(isRemoving) && !isPending && failures.length === 0;
+
 /** Deletes the records of an association, and nothing at the destination. */
 export async function forget(tx: Transaction, target: Target, association: Association): Promise<void> {
   const view = viewIn(tx, target.namespaceId);

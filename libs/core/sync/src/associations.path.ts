@@ -6,7 +6,15 @@ import { asFolder, backoffMs, sleep, trustedMs } from '@coffer/kernel';
 import { ROOT_NAMESPACE, RequestError, badRequest, definePath, field, returns, schema } from '@coffer/sdk';
 import type { FieldValues, Infer, PathDeclaration, ResponseOf } from '@coffer/sdk';
 import { SecretBusy } from '@coffer/secret-store';
-import { addSource, forget, isUnsettled, markPending, readAssociation, readConfig } from './association-store.ts';
+import {
+  addSource,
+  beginRemoval,
+  forget,
+  isUnsettled,
+  markPending,
+  readAssociation,
+  readConfig,
+} from './association-store.ts';
 import type { SyncDeps } from './deps.ts';
 import { namingOf } from './destination-settings.ts';
 import { removalWarnings } from './left-copies.ts';
@@ -168,8 +176,8 @@ async function remove(
     };
   const sinceMs = association.granularity === 'secret-key' ? association.createdMs : association.verifiedMs;
   if (sinceMs < (await readConfig(transaction)).rolledBackMs) context.warn(UNKNOWN_COPIES);
-  if (fields.keep_remote || association.copies.length === 0) await forget(transaction, target, association);
-  else markPending(transaction, target, { ...association, isRemoving: true }, trustedMs(deps.clock));
+  if (fields.keep_remote) await forget(transaction, target, association);
+  else await beginRemoval(transaction, target, association, trustedMs(deps.clock));
   retryNow(service, { target, association });
   const left = fields.keep_remote ? externalNames(association) : [];
   if (left.length > 0) return { data: empty, warnings: [`left at the destination: ${left.join(', ')}`] };

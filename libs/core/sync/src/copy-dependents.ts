@@ -12,6 +12,10 @@ import { externalNames } from './status.ts';
 
 const copy = (effect: Consequence['effect'], text: string): Consequence => ({ type: 'synced-copy', effect, text });
 const LEFT = copy('left', 'stops syncing copies of its secrets, which remain at their destinations');
+const BLOCKING: Consequence = {
+  ...copy('left', 'is rejected while its secrets have synced copies'),
+  remedy: 'Remove their associations first.',
+};
 const BY_VALUES = {
   deleted: copy('deleted', 'deletes synced copies'),
   expiring: copy('deleted', 'lets versions expire, which then deletes synced copies'),
@@ -35,7 +39,9 @@ function deletionOf(stored: Copy | undefined): Consequence {
 function consequenceOf(target: RemovalTarget): Consequence | undefined {
   if (target.kind === 'objects') return target.secrets && BY_VALUES[target.values ?? 'deleted'];
   if (target.kind === 'associations') return target.keepsCopies ? LEFT : BY_VALUES.deleted;
-  return target.kind === 'mount' && target.movesTo?.id === target.namespace.id ? undefined : LEFT;
+  if (target.kind !== 'mount') return BLOCKING;
+  if (!target.movesTo) return BY_VALUES.deleted;
+  return target.movesTo.id === target.namespace.id ? undefined : BLOCKING;
 }
 
 /** Pages of the `sourceId` of each secret that may be affected. */
@@ -76,7 +82,7 @@ export async function* copyDependents(deps: SyncDeps, search: DependentsSearch):
       for (const [found, association] of await associationsOf(reader, { namespaceId, ...parseSourceId(id) })) {
         if (target.kind === 'associations' && target.destination !== found.destination) continue;
         const destination = await destinations.get(readerIn(reader, namespaceId), found.destination);
-        if (!destination || (target.kind === 'objects' && isBeingRemoved({ association, destination }))) continue;
+        if (!destination || (target.kind !== 'associations' && isBeingRemoved({ association, destination }))) continue;
         const names = externalNames(association);
         // An association without a copy still sends the next value.
         if (names.length === 0 && ['moved', 'replaced'].includes(consequence.effect)) names.push('a new copy');

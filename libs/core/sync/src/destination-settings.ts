@@ -60,12 +60,17 @@ export function shownDestination(destination: Destination): Infer<typeof DESTINA
   return { type, name, connection_details: details, options, purging: purge !== undefined, owner };
 }
 
+const ALLOW_LISTS: readonly string[] = ['allowed_ipv4_addresses', 'allowed_ipv6_addresses', 'allowed_ports'];
+
 /** Omitted fields stay, and empty ones are unset. @throws RequestError `bad-request` */
 export function mergeSettings(before: Settings | undefined, sent: JsonObject): Settings {
   const given = Object.entries(sent).filter(([, value]) => value !== undefined);
   const masked = given.find(([, value]) => value === MASK);
   if (masked) throw badRequest(`${masked[0]}: "${MASK}" is a mask; omit the field to keep its value`);
-  const all = Object.entries({ ...before, ...Object.fromEntries(given) });
+  // Terraform omits disable_strict_networking once it is false, and lists that are sent must take effect.
+  const restricts = given.some(([name, value]) => ALLOW_LISTS.includes(name) && !isZeroValue(value));
+  const implied = restricts ? { disable_strict_networking: false } : {};
+  const all = Object.entries({ ...before, ...implied, ...Object.fromEntries(given) });
   const json = JSON.stringify(Object.fromEntries(all.filter(([, value]) => !isZeroValue(value))));
   if (Buffer.byteLength(json) > SETTINGS_BYTES_MAX)
     throw badRequest(`expected at most ${String(SETTINGS_BYTES_MAX)} bytes for all fields together`);

@@ -7,7 +7,7 @@ import { RequestError, badRequest, definePath, field, returns, schema } from '@c
 import type { JsonObject, PathDeclaration, RequestContext, ResponseOf, ResponseWith } from '@coffer/sdk';
 import { DESTINATION_TYPES } from '@coffer/secret-store';
 import type { DestinationDeclaration } from '@coffer/secret-store';
-import { forget, idPages, readAssociation, readConfig } from './association-store.ts';
+import { forget, idPages, isAlmostRemoved, readAssociation, readConfig } from './association-store.ts';
 import type { SyncDeps } from './deps.ts';
 import {
   DESTINATION,
@@ -101,9 +101,6 @@ async function write(
     removedTags: removedTags.slice(-REMOVED_TAGS_MAX),
   };
   await checkOptions(context, after);
-  const restricts = sent.allowed_ports ?? sent.allowed_ipv4_addresses ?? sent.allowed_ipv6_addresses;
-  if (restricts && settings.disable_strict_networking && sent.disable_strict_networking === undefined)
-    context.warn('disable_strict_networking is still set: send false for the allowed addresses and ports to apply');
   await guardCredentials(context, declaration, { before: before?.settings, after: settings, sent });
   if (settings.identity_token_key) await deps.identity.requireTokenKey(namespace, settings.identity_token_key);
   await connections.validate(namespace, after);
@@ -140,9 +137,7 @@ async function remove(
   }
   const stored = await associationsAt(deps, targets);
   // Terraform deletes a destination right after its associations, whose deletions a store may be slow to confirm.
-  const isEmptying = stored.every(
-    ({ isRemoving, isPending, failures }) => isRemoving && !isPending && failures.length === 0,
-  );
+  const isEmptying = stored.every(isAlmostRemoved);
   if (!purge && !force && !isEmptying)
     throw badRequest(
       `the destination has ${count} associations: remove them, or delete it with purge=true to delete their copies, ` +

@@ -23,6 +23,7 @@ import { Reconciler } from './reconciler.ts';
 import { SYNC_PREFIX, config, readerIn, viewIn } from './records.ts';
 import type { Config, Source } from './records.ts';
 import { mountOf } from './source.ts';
+import { checkMove, checkNamespaceDeletion, removeAssociations } from './source-removal.ts';
 import { externalNames, outcomeOf } from './status.ts';
 import type { Shown } from './status.ts';
 
@@ -153,4 +154,11 @@ export class SyncService implements SecretsSync {
   followMove(context: CoreRequestContext, move: SecretsMove): Promise<void> {
     return followMove(this.deps, context, move);
   }
+
+  removeAssociations: SecretsSync['removeAssociations'] = (entry) => removeAssociations(this.deps, entry);
+
+  checkMove: SecretsSync['checkMove'] = (entry, to) => checkMove(this.deps, entry, to);
+
+  checkNamespaceDeletion: SecretsSync['checkNamespaceDeletion'] = (namespace) =>
+    checkNamespaceDeletion(this.deps, namespace);
 }

@@ -1,0 +1,55 @@
+/* Keeps copies from being stranded when their mount or namespace goes. */
+import type { MountEntry } from '@coffer/core-api';
+import { prefixOf } from '@coffer/core-router';
+import { isCorrupt, trustedMs } from '@coffer/kernel';
+import { badRequest } from '@coffer/sdk';
+import type { NamespaceRef } from '@coffer/sdk';
+import { associationsOf, beginRemoval, idPages, isAlmostRemoved } from './association-store.ts';
+import type { SyncDeps } from './deps.ts';
+import { parseSourceId, readerIn, sources } from './records.ts';
+import type { Source } from './records.ts';
+
+/** Yields the synced secrets of a namespace, or of one of its mounts. */
+async function* syncedSecrets({ barrier }: SyncDeps, namespaceId: string, accessor?: string): AsyncIterable<Source> {
+  const folder = accessor === undefined ? '' : `${accessor}/`;
+  for await (const ids of idPages(readerIn(barrier, namespaceId), sources.key(folder)))
+    for (const id of ids) yield { namespaceId, ...parseSourceId(folder + id) };
+}
+
+/** See `SecretsSync.removeAssociations`. */
+export async function removeAssociations(deps: SyncDeps, entry: MountEntry): Promise<void> {
+  for await (const source of syncedSecrets(deps, entry.namespace.id, entry.accessor)) {
+    try {
+      await deps.transactor.run(async (tx) => {
+        for (const [target, association] of await associationsOf(tx, source))
+          if (!association.isRemoving) await beginRemoval(tx, target, association, trustedMs(deps.clock));
+      });
+    } catch (error) {
+      // The mount could never be disabled otherwise.
+      if (!isCorrupt(error)) throw error;
+      deps.log.error('an association is corrupt: delete its copies at the destination', { ...source, error });
+    }
+  }
+}
+
+/** See `SecretsSync.checkMove`. */
+export async function checkMove(deps: SyncDeps, entry: MountEntry, to: NamespaceRef): Promise<void> {
+  if (entry.namespace.id === to.id) return;
+  for await (const source of syncedSecrets(deps, entry.namespace.id, entry.accessor))
+    if ((await associationsOf(deps.barrier, source)).some(([, { isRemoving }]) => !isRemoving))
+      throw badRequest(
+        `secrets of "${prefixOf(entry)}" are synced, and their associations cannot leave the namespace: ` +
+          'remove them first, with keep_remote=true to leave the copies',
+      );
+}
+
+/** See `SecretsSync.checkNamespaceDeletion`. */
+export async function checkNamespaceDeletion(deps: SyncDeps, namespace: NamespaceRef): Promise<void> {
+  for await (const source of syncedSecrets(deps, namespace.id))
+    for (const [, association] of await associationsOf(deps.barrier, source))
+      if (association.copies.length > 0 && !isAlmostRemoved(association))
+        throw badRequest(
+          'unable to delete a namespace whose secrets have synced copies: first delete its sync destinations, ' +
+            'with purge=true to delete the copies, or with force_delete=true to leave them',
+        );
+}
