@@ -46,7 +46,15 @@ it('counts the healthy nodes', () => {
 it('warns of certificates in the last quarter of their lifetime, not of fresh short-lived ones', () => {
   const HOUR_MS = 3_600_000;
   const certificate = (name: string, from: number, to: number) =>
-    ({ mount: 'pki/', serial: name, name, issuer: 'CA', fromMs: from * HOUR_MS, toMs: to * HOUR_MS }) as const;
+    ({
+      mount: 'pki/',
+      serial: name,
+      name,
+      issuer: 'CA',
+      isCa: false,
+      fromMs: from * HOUR_MS,
+      toMs: to * HOUR_MS,
+    }) as const;
   const all = [certificate('fresh', -1, 23), certificate('old', -2000, 96), certificate('due', -22, 2)];
   expect(needsOfCertificates([...all, certificate('expired', -9, -1)], 0)).toMatchObject([
     { subject: '2 certificates', text: 'are near expiry. The first is due in pki/, in 2 h 00 min.' },
