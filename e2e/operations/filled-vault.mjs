@@ -55,6 +55,7 @@ function putNamespace(server) {
   const base = 'namespaces/uuid-ns';
   const store = mount('mounts', 'own/', 'kv');
   const identity = mount('mounts', 'identity/', 'ns_identity');
+  const ssh = mount('mounts', 'otp/', 'ssh');
   const group = message({ 1: GUEST_GROUP, 2: 'everybody', 3: 'guest', 12: 'internal', 13: 'abc123' });
   server
     .put('core/namespaces/uuid-ns', { id: 'abc123', uuid: 'uuid-ns', path: 'guests/', custom_metadata: { a: 'b' } })
@@ -63,6 +64,8 @@ function putNamespace(server) {
     .put(`${base}/core/mounts/${identity.uuid}`, identity)
     .put(`${base}/logical/${identity.uuid}/packer/group/buckets/1`, snappy(packed(GUEST_GROUP, group)))
     .put(`${base}/sys/policy/guest`, { Raw: 'path "own/*" { capabilities = ["read"] }' })
+    .put(`${base}/core/mounts/${ssh.uuid}`, ssh)
+    .put(`${base}/sys/expire/id/otp/creds/app/x.abc123`, {})
     .put(`${base}/sys/expire/id/own/app/x.abc123`, {})
     .put(`${base}/sys/token/id/h9`, {});
 }

@@ -92,7 +92,8 @@ describe('operator import', () => {
   it('takes over everything at once', async () => {
     const { status, stdout, stderr } = run('-yes', `-keys-file=${keys}`, snapshot);
     assert.equal(status, 2, stdout + stderr);
-    assert.match(stderr, /incomplete, because objects stay behind in: .*guests\/: own\//);
+    assert.match(stderr, /incomplete, because objects stay behind in: .*guests\/: otp\//);
+    assert.doesNotMatch(stderr, /guests\/: own\//, 'a KV lease has no credential');
     const { body } = await ask('GET', 'first/folder/app');
     assert.equal(body.data.user, 'ann');
     const mounts = await read('sys/mounts');
@@ -179,7 +180,10 @@ describe('operator import', () => {
 
   it('makes namespaces with what is in them', async () => {
     const { stdout } = run('status');
-    assert.match(stdout, /leases of own\/app\/ \(1\).*\n.*lease revoke -namespace=guests\/ -prefix own\/app\//);
+    assert.match(
+      stdout,
+      /leases of otp\/creds\/app\/ \(1\).*\n.*lease revoke -namespace=guests\/ -prefix otp\/creds\/app\//,
+    );
     assert.match(stdout, /guests\/: tokens of namespaces \(1\)/);
     const headers = { 'X-Vault-Namespace': 'guests' };
     const within = (path) => call(server.url, 'GET', path, { token: 'root', headers });
@@ -236,7 +240,7 @@ describe('operator import', () => {
 
   it("cuts over only when a child namespace's leases, and all else that stays behind, are accepted", async () => {
     const items = (await read('sys/import-hold')).left_behind;
-    const { source, component: leases } = items.find(({ what }) => what === 'leases of own/app/');
+    const { source, component: leases } = items.find(({ what }) => what === 'leases of otp/creds/app/');
     const accept = (component) => ask('POST', `sys/import-left-behind/${source}`, { accept: component });
     for (const { component } of items) if (component !== leases) await accept(component);
     const { status, stderr } = run('cut-over', '-yes');

@@ -40,10 +40,10 @@ describe('the azure secrets engine', { skip: skipWithout(vault) }, () => {
       assert.fail(stdout + stderr),
     );
   };
-  async function importSnapshot() {
+  async function importSnapshot(status = 0) {
     const file = await snapshot(theirs, 'vault.snap');
-    const { result, requests } = await recording(clouds, () => importFrom(theirs, file, ours, '-yes', '-hold'));
-    assert.equal(result.status, 0, result.output);
+    const { result, requests } = await recording(clouds, () => importFrom(theirs, file, ours, '-yes'));
+    assert.equal(result.status, status, result.output);
     assert.deepEqual(
       requests.filter(({ call }) => !/appId|application-object/.test(call)),
       [],
@@ -115,7 +115,8 @@ describe('the azure secrets engine', { skip: skipWithout(vault) }, () => {
       await must(theirs, 'POST', `old/roles/${name}`, role);
       leases.push((await must(theirs, 'GET', `old/creds/${name}`)).lease_id);
     }
-    await importSnapshot();
+    // Vault has not removed its former client secret yet.
+    await importSnapshot(2);
     const hasSwitched = async () => (await must(theirs, 'GET', 'old/config')).data.root_password_expiration_date;
     await eventually('Vault has switched to its new secret', hasSwitched, 150_000);
     await must(theirs, 'POST', 'old/roles/persistent', grants(azure, 'Contributor'));

@@ -42,8 +42,8 @@ export interface Part {
   readonly isLive?: boolean;
   /** Coffer has no such mount at its path. */
   readonly isAbsent?: boolean;
-  /** Of a secrets engine: its path, and the entries of its leases. */
-  readonly leases?: { readonly prefix: string; readonly entries: Entries };
+  /** Of a secrets engine: its path, the entries of its leases, and whether their revocation ends a credential. */
+  readonly leases?: { readonly prefix: string; readonly entries: Entries; readonly haveCredentials: boolean };
   /** This source does not show its objects, so those that were imported before stay. */
   readonly isHidden?: boolean;
   /** Set for a mount that a user has enabled. The report lists it even if it is empty. */
@@ -228,7 +228,9 @@ function partOf(space: Space, mount: OldMount, moved: Moved): Omit<Part, 'client
     isFollowing: refusal === undefined && isFollowing(mount, space),
     isLive: isLive(mount, space),
     isAbsent: !here.counterpartOf(mount),
-    ...(!isLogin(mount) && { leases: { prefix: path, entries: all.within(`sys/expire/id/${path}`) } }),
+    ...(!isLogin(mount) && {
+      leases: { prefix: path, entries: all.within(`sys/expire/id/${path}`), haveCredentials: !isOfType(mount, 'kv') },
+    }),
     ...(refusal === undefined ? { left: lostTypeName(mount, here) } : { refusal }),
     ...(known || refusal !== undefined || isLogin(mount) ? {} : { mount: mountStepOf(mount, here) }),
     ...(known || refusal !== undefined ? {} : { mountId: mountIdOf(mount) }),

@@ -25,6 +25,7 @@ const BATCH_TOKENS = [
 ] as const;
 const FIX_AND_RETRY = 'fix the cause in the source or in Coffer, and import again';
 const NEVER_REVOKED = 'the credentials stay valid, and Coffer never revokes them';
+const KV_LEASE: Left = { left: 'leases', why: 'the end of a KV lease revokes nothing', unneeded: true };
 
 class Counts {
   readonly comes: Record<string, number> = {};
@@ -155,7 +156,8 @@ function* unreadLeases({ leases, namespace, refusal }: Part): Generator<Left> {
   if (!leases) return;
   const cause = refusal ? 'they are imported only with their mount' : 'they are not imported';
   const why = `${namespace ? 'leases of child namespaces are not imported' : cause}: ${NEVER_REVOKED}`;
-  for (const key of leases.entries.takeUnread()) yield leftLease(leases.prefix + key, why, namespace);
+  for (const key of leases.entries.takeUnread())
+    yield leases.haveCredentials ? leftLease(leases.prefix + key, why, namespace) : KV_LEASE;
 }
 
 /** What nothing read, by the beginnings of the keys: a table has them, or so many segments tell. */
