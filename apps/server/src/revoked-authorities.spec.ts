@@ -129,6 +129,14 @@ it('keeps them stopped after a change of settings, a restart, and the deletion o
   expect(await issuing('b')).toEqual([]);
 });
 
+it('stops a CA whose namespace has used up its storage', async () => {
+  const b = await newCa('team/b', 'pki');
+  await world.must('sys/quotas/tenant/team', { max_storage_bytes: 1 });
+  await revoke('pki', b);
+  await world.must('sys/quotas/tenant/team', { max_storage_bytes: -1 });
+  expect(await issuing('team/b')).toEqual([]);
+});
+
 it('stops a CA that is imported after its revocation', async () => {
   await enable('a');
   const { csr } = await write('a/intermediate/generate/internal', { common_name: 'A', ...EC });
