@@ -126,7 +126,7 @@ it("keeps manual edits, and updates another release's policies", async () => {
   assert.deepEqual(steps, []);
   assert.match(warnings.join(), /group project.shop.viewer was edited.*policy project.shop.developer was edited/);
   await assert.rejects(createProject(root, SHOP), /Nothing was changed.*needs an update/);
-  await assert.rejects(applyPlan(root, stale), { kind: 'changed' });
+  await assert.rejects(applyPlan(root, stale), /developer was edited manually/);
   await createProject(root, { ...SHOP, force: true });
   assert.deepEqual((await planProject(root, SHOP)).warnings, []);
 

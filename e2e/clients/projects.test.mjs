@@ -73,7 +73,7 @@ it('reports no success for a held or denied write', async () => {
   for (const [line, reason] of [
     ['create other', /approval collect[^]*run this command again/],
     ['add -role=viewer shop userpass/bob', /waiting for approval, and has not run/],
-    ['delete -yes shop', /permission denied/],
+    ['delete -yes shop', /waiting for approval, and has not run/],
   ]) {
     const output = await run(`project ${line}`, 2, bob);
     assert.match(output, reason);

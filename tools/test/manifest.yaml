@@ -287,6 +287,10 @@ tasks:
       - libs/plugins/secrets/ldap/src/silent-server.spec.ts
       - libs/plugins/shared/ldap-client/src/directory-pool.spec.ts
       - libs/plugins/shared/ldap-client/src/directory.spec.ts
+  specs/overlapping-projects:
+    tier: core
+    seconds: 40
+    specs: [apps/cli/src/project/overlapping-commands.spec.ts]
   specs/postgresql:
     tier: core
     seconds: 94

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { readPemFile, visibleLine } from '@coffer/kernel';
 import { planConnection, planDisconnection } from '@coffer/projects';
-import type { Connection, ConnectionTarget, Plan, SendRequest } from '@coffer/projects';
+import type { Connection, ConnectionTarget, Plan, SendRequest, Step } from '@coffer/projects';
 import type { CommandContext } from '../command.ts';
 import { UsageError } from '../flags.ts';
 import { titledTable } from '../output/table.ts';
@@ -33,7 +33,7 @@ export function connectionTable(connections: readonly Connection[]): string {
   return titledTable(['Connection', 'Reads', 'Branch', 'GitHub environment', 'Auth path'], rows);
 }
 
-const planJson = ({ flags }: CommandContext, { steps, warnings }: Plan): object => ({
+const planJson = ({ flags }: CommandContext, { warnings }: Plan, steps: readonly Step[]): object => ({
   dry_run: flags.bool('dry-run'),
   changes: steps.map(stepJson),
   warnings,
@@ -60,14 +60,14 @@ export async function connect(context: CommandContext, send: SendRequest, name: 
   const token = tokenFile === undefined ? {} : { token_reviewer_jwt: readFileSync(tokenFile, 'utf8').trim() };
   const withToken: SendRequest = (sent) =>
     send(sent.body?.token_reviewer_jwt ? { ...sent, body: { ...sent.body, ...token } } : sent);
-  await runPlan(context, withToken, plan);
-  if (print.value({ ...connectionJson(connection), snippet, ...planJson(context, plan) })) return;
-  if (plan.steps.length === 0 && !flags.bool('dry-run')) print.line('The connection exists. Nothing was changed.');
+  const steps = await runPlan(context, withToken, plan);
+  if (print.value({ ...connectionJson(connection), snippet, ...planJson(context, plan, steps) })) return;
+  if (steps.length === 0 && !flags.bool('dry-run')) print.line('The connection exists. Nothing was changed.');
   print.line(`\n${connectionTable([connection])}\n\n${snippet}`);
 }
 
 export async function disconnect(context: CommandContext, send: SendRequest, name: string): Promise<void> {
   const plan = await planDisconnection(send, name, targetOf(context));
-  await runPlan(context, send, plan);
-  context.print.value(planJson(context, plan));
+  const steps = await runPlan(context, send, plan);
+  context.print.value(planJson(context, plan, steps));
 }

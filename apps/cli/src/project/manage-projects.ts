@@ -40,17 +40,17 @@ export async function create(context: CommandContext, send: SendRequest, name: s
     removeCredentials: grantsOf(flags.texts('remove-credentials')),
     force: flags.bool('force'),
   });
-  await runPlan(context, send, plan);
+  const steps = await runPlan(context, send, plan);
   const isDryRun = flags.bool('dry-run');
   const report = isDryRun ? undefined : await showProject(send, name);
   const warnings = [...new Set([...plan.warnings, ...(report?.warnings ?? [])])];
-  const result = { dry_run: isDryRun, changes: plan.steps.map(stepJson), warnings, unknown: report?.unknown ?? [] };
-  if (print.value({ ...projectJson(plan.project), ...result }) || !report) return;
+  const result = { dry_run: isDryRun, changes: steps.map(stepJson), warnings, unknown: report?.unknown ?? [] };
+  if (print.value({ ...projectJson(report?.project ?? plan.project), ...result }) || !report) return;
   printWarnings(context, [
     ...warnings.slice(plan.warnings.length),
     ...report.unknown.map((text) => `Could not check ${text}.`),
   ]);
-  if (plan.steps.length === 0) return print.line(`The project ${name} exists. Nothing was changed.`);
+  if (steps.length === 0) return print.line(`The project ${name} exists. Nothing was changed.`);
   print.line(`Success! Wrote the project ${name}.`);
   print.line(`  Add a member:        ${program} project add -role=developer ${name} userpass/NAME`);
   print.line(`  Write .coffer.json:  ${program} project init ${name}`);
@@ -109,7 +109,8 @@ export async function deleteProject(context: CommandContext, send: SendRequest, 
   }
   const plan = await planDeletion(send, project);
   const kept = `Its secrets stay in ${project.mount}${name}, with their synced copies.`;
-  const notice = [...plan.steps.map(({ object }) => `  ${object}`), 'Its members lose their roles.', kept];
+  const deletions = plan.steps.filter(({ action }) => action === 'delete');
+  const notice = [...deletions.map(({ object }) => `  ${object}`), 'Its members lose their roles.', kept];
   printWarnings(context, plan.warnings);
   if (!isDryRun)
     await confirm(
@@ -118,7 +119,7 @@ export async function deleteProject(context: CommandContext, send: SendRequest, 
       `Delete the project ${name}?`,
       `This deletes:\n${notice.map(visibleLine).join('\n')}`,
     );
-  await runPlan(context, send, { ...plan, warnings: [] });
-  if (!print.value({ name, dry_run: isDryRun, changes: plan.steps.map(stepJson), warnings: [...plan.warnings, kept] }))
+  const steps = await runPlan(context, send, { ...plan, warnings: [] });
+  if (!print.value({ name, dry_run: isDryRun, changes: steps.map(stepJson), warnings: [...plan.warnings, kept] }))
     print.line(isDryRun ? kept : `Success! Deleted the project ${name}. ${kept}`);
 }

@@ -5,7 +5,11 @@ import { isWithin, stageOf } from '@coffer/secret-files';
 import type { KvPath } from '../commands/kv/kv-mount.ts';
 import { NEVER_HELD } from '../held-requests.ts';
 
-/** The paths of the environments of the project that a path is in; none if no such project can be read. */
+/**
+ * The paths of the environments of the project that a path is in; none if there is no project that the caller may read.
+ *
+ * @throws ApiError for any other failure
+ */
 export async function projectEnvironments(probe: ApiClient, { mount, path }: KvPath): Promise<readonly string[]> {
   const name = path.slice(mount.length).split('/')[0] ?? '';
   if (!isName(name)) return [];
@@ -14,7 +18,8 @@ export async function projectEnvironments(probe: ApiClient, { mount, path }: KvP
     const project = projectOf(name, group?.data as Parameters<typeof projectOf>[1]);
     return project?.mount === mount ? project.environments.map((each) => environmentPath(project, each.name)) : [];
   } catch (error) {
-    if (error instanceof ApiError || error instanceof ProjectError) return [];
+    if (error instanceof ApiError && [403, 404].includes(error.status)) return [];
+    if (error instanceof ProjectError) return [];
     throw error;
   }
 }

@@ -2,8 +2,8 @@
 import { ApiError } from '@coffer/api-client';
 import type { ApiClient } from '@coffer/api-client';
 import { visibleLine } from '@coffer/kernel';
-import { ProjectError, applyPlan, policyPath } from '@coffer/projects';
-import type { Plan, SendRequest, Step } from '@coffer/projects';
+import { ProjectError, applyPlan, conflictError, policyPath } from '@coffer/projects';
+import type { CommandPlan, SendRequest, Step } from '@coffer/projects';
 import type { CommandContext } from '../command.ts';
 import { CommandError, failure } from '../command-error.ts';
 import { UsageError } from '../flags.ts';
@@ -55,13 +55,19 @@ export function printWarnings({ print }: CommandContext, warnings: readonly stri
 
 export const stepJson = ({ action, object, request: { path, body } }: Step): object => ({ action, object, path, body });
 
-/** Applies the plan, or prints its objects for `-dry-run`. It prints nothing in JSON or YAML. @throws ProjectError */
-export async function runPlan(context: CommandContext, send: SendRequest, plan: Plan): Promise<void> {
+/**
+ * Applies the plan, or prints its objects for `-dry-run`. It prints nothing in JSON or YAML.
+ *
+ * @returns the steps that were written, or would be
+ * @throws ProjectError
+ */
+export async function runPlan(context: CommandContext, send: SendRequest, plan: CommandPlan): Promise<readonly Step[]> {
   const { flags, print } = context;
   const line = (text: string): void => (print.format === 'table' ? print.line(text) : undefined);
   printWarnings(context, plan.warnings);
-  if (!flags.bool('dry-run') || plan.conflicts.length > 0)
+  if (!flags.bool('dry-run'))
     return applyPlan(send, plan, ({ action, object }) => line(`${action}d ${visibleLine(object)}`));
+  if (plan.conflicts.length > 0) throw conflictError(plan);
   for (const {
     action,
     object,
@@ -71,4 +77,5 @@ export async function runPlan(context: CommandContext, send: SendRequest, plan: 
     if (body) line(`${typeof body.policy === 'string' ? body.policy : JSON.stringify(body, undefined, 2)}\n`);
   }
   line('Dry run: nothing was changed.');
+  return plan.steps;
 }

@@ -1,4 +1,6 @@
 /* The project commands against a real server, which judges what the generated policies allow. */
+import { ApiClient, ApiError } from '@coffer/api-client';
+import { jest } from '@jest/globals';
 import { coffer, fileWith, jsonOf, realServer, scriptedServer } from '../cli.fixture.ts';
 
 const server = await realServer();
@@ -224,6 +226,54 @@ describe('project connect', () => {
     const added = await coffer('project add -role=approver shop github-actions/acme/shop');
     expect(added).toMatchObject(failure(1, 'is a repository'));
   });
+});
+
+/** Runs a command while the requests that match get this status. */
+async function whileFailing(pattern: RegExp, status: number, line: string): ReturnType<typeof coffer> {
+  const send = Reflect.get(ApiClient.prototype, 'send');
+  const spy = jest.spyOn(ApiClient.prototype, 'send').mockImplementation(function (this: ApiClient, request) {
+    if (!pattern.test(`${request.method} ${request.path}`)) return send.call(this, request);
+    return Promise.reject(new ApiError({ method: request.method, url: request.path, status }, ['injected'], undefined));
+  });
+  return coffer(line).finally(() => spy.mockRestore());
+}
+
+describe('a failed read', () => {
+  const connect = `project connect -dry-run -env=prod -kubernetes=apps/db -kubernetes-host=${provider.url} shop`;
+
+  it.each([
+    [connect, /subkeys\/shop\/prod\/db/, 503],
+    [connect, /metadata\/shop\/prod/, 429],
+    ['project list', /identity\/group\/name$/, 429],
+    ['project create -environments=qa shop', /sys\/dependents/, 503],
+    ['project delete -yes shop', /control-group\/requests/, 500],
+    ['project add -role=viewer shop userpass/new', /userpass\/users/, 503],
+    ['kv export -target=json secret/other', /identity\/group/, 503],
+  ])('stops "%s": %s', async (line, pattern, status) => {
+    expect(await whileFailing(pattern, status, line)).toMatchObject({ ...failure(2, 'injected'), out: '' });
+  });
+
+  it.each([
+    [connect, /subkeys\/shop\/prod\/db/, 403, /may not look at secret\/shop\/prod\/db/],
+    ['project add -role=viewer shop entity/reader', /access\/who/, 503, /Could not check who can change.*injected/],
+    ['project remove -role=viewer shop entity/reader', /access\/of/, 429, /Could not check whether.*injected/],
+  ])('is named by "%s": %s', async (line, pattern, status, warning) => {
+    expect(await whileFailing(pattern, status, line)).toMatchObject({ code: 0, err: expect.stringMatching(warning) });
+  });
+});
+
+it('continues an interrupted deletion, or ends it with -force, and changes nothing else until then', async () => {
+  await must('project create -environments=dev half');
+  const interrupt = () => whileFailing(/DELETE .*viewer/, 403, 'project delete -yes half');
+  expect(await interrupt()).toMatchObject(failure(2, 'injected'));
+  for (const line of ['create -environments=qa half', 'connect -env=dev -kubernetes=a/b half'])
+    expect(await coffer(`project ${line}`)).toMatchObject(failure(2, 'is being deleted'));
+  expect(await must('project show half')).toContain('is being deleted');
+  expect(await must('project create -force half')).toContain('created policy project.half.owner');
+  expect(await jsonOf('project create half')).toMatchObject({ changes: [], warnings: [] });
+  await interrupt();
+  await must('project delete -yes half');
+  expect((await must('list sys/policies/acl')) + (await must('list identity/group/name'))).not.toContain('half');
 });
 
 describe('access review', () => {

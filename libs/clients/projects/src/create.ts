@@ -1,16 +1,24 @@
 import { checksum } from './checksum.ts';
 import { connectionsOf, unboundConnections } from './connect/stored-connections.ts';
 import { holdersOf } from './dependents.ts';
-import { checkEnvironment, checkName, groupPath, invalid, settingsName } from './names.ts';
-import { groupIdPath, nameTaken, planObjects, policyNames, writeStep } from './objects.ts';
-import { mergePlans } from './plan.ts';
-import type { Plan } from './plan.ts';
+import { checkEnvironment, invalid } from './names.ts';
+import { nameTaken, planObjects, policyNames, settingsStep, writeStep } from './objects.ts';
+import { mergePlans, planFailure, savesSettings } from './plan.ts';
+import type { CommandPlan, ConditionalPlan, Plan, Progress, Step } from './plan.ts';
 import { environmentPath } from './project.ts';
 import type { Project } from './project.ts';
 import { optionalRequest, read } from './request.ts';
 import type { SendRequest } from './request.ts';
-import { SETTINGS_VERSION, checkProject, metadataOf, projectOf } from './settings.ts';
-import type { Group } from './settings.ts';
+import {
+  SETTINGS_VERSION,
+  checkProject,
+  deletedMeanwhile,
+  isSameMetadata,
+  metadataOf,
+  readSettings,
+  unfinishedDeletion,
+} from './settings.ts';
+import type { StoredSettings } from './settings.ts';
 
 export const DEFAULT_MOUNT = 'secret/';
 export const DEFAULT_ENVIRONMENTS: readonly string[] = ['dev', 'staging', 'prod'];
@@ -30,11 +38,11 @@ export interface ProjectOptions {
   readonly unprotect?: readonly string[];
   readonly credentials?: readonly CredentialsGrant[];
   readonly removeCredentials?: readonly CredentialsGrant[];
-  /** Overwrites manual edits, changes the mount, and accepts that others already hold a new policy's name. */
+  /** Overwrites manual edits, changes the mount, ends a deletion, and accepts that others hold a new policy's name. */
   readonly force?: boolean;
 }
 
-export interface ProjectPlan extends Plan {
+export interface ProjectPlan extends CommandPlan {
   readonly project: Project;
   readonly exists?: boolean;
 }
@@ -101,45 +109,94 @@ async function existingSecrets(send: SendRequest, project: Project, stored?: Pro
 
 const checksumOf = (project: Project): string => checksum(JSON.stringify(metadataOf(project)));
 
-/** Plans a new project, or changes to an existing one. @throws ProjectError */
-export async function planProject(send: SendRequest, options: ProjectOptions): Promise<ProjectPlan> {
-  checkName('project', options.name);
-  const name = settingsName(options.name);
-  const byName = await read<Group>(send, groupPath(name));
-  const path = byName.data ? groupIdPath(byName.data) : groupPath(name);
-  const found = byName.data ? await read<Group>(send, path) : byName;
-  const stored = projectOf(options.name, found.data);
-  const project = projectWith(stored, options);
-  const before = found.data?.metadata ?? {};
-  const blocked = (conflict: string): ProjectPlan => ({ project, steps: [], conflicts: [conflict], warnings: [] });
-  if (stored && before.coffer_project !== SETTINGS_VERSION)
-    return blocked(`A newer release wrote the project ${project.name}: upgrade this client.`);
+/** Applying such an edit unasked could lift a protection. */
+function manualEdits({ project, metadata, groupName }: StoredSettings): readonly string[] {
+  if (!project || metadata?.checksum === checksumOf(project)) return [];
+  return [`The settings in the group ${groupName} were edited manually.`];
+}
+
+const planRisks = (risks: readonly string[], force = false): Partial<Plan> =>
+  force ? { warnings: risks } : { conflicts: risks.map((text) => `${text} To accept that, use -force.`) };
+
+/** Returns why the stored settings must not be replaced by those of `project`, if so. */
+function obstacleTo(project: Project, settings: StoredSettings, force = false): string | undefined {
+  if (settings.isBeingDeleted && !force) return unfinishedDeletion(project.name);
+  if (settings.project && !settings.isBeingDeleted && settings.metadata?.coffer_project !== SETTINGS_VERSION)
+    return `A newer release wrote the project ${project.name}: upgrade this client.`;
   // Vault Community has no approvals. Only Coffer sends ETags, and they need no further rights.
-  if (found.etag === undefined && project.environments.some(({ isProtected }) => isProtected))
-    return blocked('To protect an environment, the server must be Coffer 0.5.0 or later.');
+  if (settings.found.etag === undefined && project.environments.some(({ isProtected }) => isProtected))
+    return 'To protect an environment, the server must be Coffer 0.5.0 or later.';
+  return undefined;
+}
+
+/** Plans the settings that the options ask for, and the objects that follow from them. */
+async function planChange(send: SendRequest, settings: StoredSettings, options: ProjectOptions): Promise<Plan> {
+  const { project: stored, found } = settings;
+  const { force } = options;
+  const project = projectWith(stored, options);
+  const obstacle = obstacleTo(project, settings, force);
+  if (obstacle) return mergePlans([{ conflicts: [obstacle] }]);
 
   const mount = await planMount(send, project, !stored || options.mount !== undefined);
-  const objects = await planObjects(send, project, stored, options.force);
+  const objects = await planObjects(send, project, stored, { force });
   const added = policyNames(project).filter((policy) => !stored || !policyNames(stored).includes(policy));
   const { holders, unknown } = await holdersOf(send, added);
   const risks = holders.map((text) => `${text} They get its access.`);
   if (stored && stored.mount !== project.mount) risks.push(`The project's secrets stay in ${stored.mount}.`);
-  // Applying such an edit unasked could lift a protection.
-  if (stored && before.checksum !== checksumOf(stored))
-    risks.push(`The settings in the group ${name} were edited manually.`);
-  const metadata = { ...before, ...metadataOf(project), checksum: checksumOf(project) };
-  const isChanged = Object.entries(metadata).some(([key, value]) => before[key] !== value);
-  const plan = mergePlans([
-    found.data && !stored ? nameTaken(`group ${name}`) : {},
+  const metadata = { ...settings.metadata, ...metadataOf(project), checksum: checksumOf(project) };
+  return mergePlans([
+    found.data && !stored ? nameTaken(`group ${settings.groupName}`) : {},
     { conflicts: unboundConnections(project, connectionsOf(project, found.data)) },
     mount,
     // The settings reserve the other names, so that the next run recognizes what an interrupted one wrote.
-    { steps: isChanged ? [writeStep(`group ${name}`, path, found, { metadata })] : [] },
+    { steps: isSameMetadata(metadata, settings.metadata) ? [] : [settingsStep(settings, metadata)] },
     objects,
-    options.force ? { warnings: risks } : { conflicts: risks.map((text) => `${text} To accept that, use -force.`) },
+    planRisks([...risks, ...manualEdits(settings)], force),
     {
       warnings: [...unknown, ...((mount.steps ?? mount.conflicts) ? [] : await existingSecrets(send, project, stored))],
     },
   ]);
-  return { ...plan, project, exists: stored !== undefined };
+}
+
+/**
+ * Once the command's settings are saved, it writes the objects of whatever settings are current. It fails if those no
+ * longer are as it asked, rather than undo the command that changed them.
+ */
+async function planObjectsAgain(
+  send: SendRequest,
+  settings: StoredSettings,
+  project: Project,
+  options: ProjectOptions,
+  unwritten: readonly Step[],
+): Promise<Plan> {
+  const obstacle = obstacleTo(project, settings) ?? manualEdits(settings)[0];
+  if (obstacle) return mergePlans([{ conflicts: [obstacle] }]);
+  const objects = await planObjects(send, project, project, { force: options.force, unwritten });
+  const isAsAsked = isSameMetadata(metadataOf(projectWith(project, options)), metadataOf(project));
+  if (isAsAsked || objects.steps.length > 0) return objects;
+  return mergePlans([
+    { conflicts: [`Another command has changed the project ${project.name} since: run this again.`] },
+  ]);
+}
+
+/** Plans a new project, or changes to an existing one. @throws ProjectError */
+export async function planProject(send: SendRequest, options: ProjectOptions): Promise<ProjectPlan> {
+  const { name } = options;
+  const first = await readSettings(send, name);
+  const exists = first.project !== undefined;
+  const planAgain = async (sendAgain: SendRequest, progress: Progress): Promise<ConditionalPlan> => {
+    const settings = await readSettings(sendAgain, name);
+    const hasSaved = savesSettings(progress.written);
+    const hasExisted = exists || progress.written.some(({ undoPath }) => undoPath) || hasSaved;
+    if (settings.isBeingDeleted || (hasExisted && !settings.project))
+      return planFailure(progress, settings.metadata, deletedMeanwhile(name));
+    const plan =
+      settings.project && hasSaved
+        ? await planObjectsAgain(sendAgain, settings, settings.project, options, progress.steps)
+        : await planChange(sendAgain, settings, options);
+    return { ...plan, settings: settings.metadata };
+  };
+  const plan = await planChange(send, first, options);
+  const project = projectWith(first.project, options);
+  return { ...plan, projectName: name, settings: first.metadata, written: [], planAgain, project, exists };
 }

@@ -1,18 +1,14 @@
-import { findRoles, listConnections, rolePaths } from './connect/stored-connections.ts';
+import { connectionsOf, findRoles, roleDeletions } from './connect/stored-connections.ts';
 import { dependentsOf, holdersOf } from './dependents.ts';
-import { groupPath, policyPath, roleName, rolesOf, settingsName } from './names.ts';
-import { groupIdPath, planObjects, policyNames } from './objects.ts';
-import type { Plan, Step } from './plan.ts';
+import { groupIdPath, groupPath, policyPath, roleName, rolesOf, settingsName } from './names.ts';
+import { planObjects, policyNames, settingsStep } from './objects.ts';
+import { deleteStep, mergePlans, provisional } from './plan.ts';
+import type { CommandPlan, ConditionalPlan } from './plan.ts';
 import type { Project } from './project.ts';
 import { optionalRequest, read } from './request.ts';
 import type { SendRequest } from './request.ts';
-import type { Group } from './settings.ts';
-
-export const deleteStep = (object: string, path: string): Step => ({
-  action: 'delete',
-  object,
-  request: { method: 'DELETE', path },
-});
+import { BEING_DELETED, readSettings } from './settings.ts';
+import type { Group, StoredSettings } from './settings.ts';
 
 /** A caller without `sudo` on the list finds only the requests that they made or may approve. */
 async function pendingRequests(send: SendRequest, project: string): Promise<readonly string[]> {
@@ -26,30 +22,61 @@ async function pendingRequests(send: SendRequest, project: string): Promise<read
     .map((request) => `A pending request for ${request.request_path} needs the project's approvers.`);
 }
 
-/** Deletes no secret, mount, entity or provider's group. The warnings name what depends on the project. */
-export async function planDeletion(send: SendRequest, project: Project): Promise<Plan> {
-  const { name } = project;
-  const policies = policyNames(project);
-  const roles = await findRoles(send, await listConnections(send, project));
-  const steps = rolePaths(roles).map((path) => deleteStep(path, path));
+interface Deletion extends ConditionalPlan {
+  readonly groups: readonly Group[];
+}
+
+async function planSteps(send: SendRequest, stored: StoredSettings): Promise<Deletion> {
+  const { project, metadata: settings, found } = stored;
+  if (!project || !found.data) return { ...mergePlans([]), settings, groups: [] };
+  const steps = [...roleDeletions(await findRoles(send, connectionsOf(project, found.data)))];
   // The workloads' policy only restricts, so it goes last. Groups follow, as owners could otherwise recreate them.
-  for (const policy of policies.toReversed())
-    if ((await read(send, policyPath(policy))).data) steps.push(deleteStep(`policy ${policy}`, policyPath(policy)));
-  // The settings go last, so that the next run finds what an interrupted one left.
-  const groups = [...rolesOf(project).map((role) => roleName(name, role)), settingsName(name)];
-  const isOwn = (object: string): boolean =>
-    groups.some((group) => [group, groupPath(group), policyPath(group)].includes(object)) ||
-    steps.some(({ request }) => request.path === object);
-  const edits = await planObjects(send, project, project);
-  const warnings = [...edits.warnings, ...edits.conflicts, ...(await pendingRequests(send, name))];
-  for (const group of groups) {
-    const { data } = await read<Group>(send, groupPath(group));
-    if (data?.type !== 'internal') continue;
-    steps.push(deleteStep(`group ${group}`, groupIdPath(data)));
-    const others = (await dependentsOf(send, groupIdPath(data))).names.filter((object) => !isOwn(object));
-    if (others.length > 0) warnings.push(`The group ${group} also approves for: ${others.join(', ')}.`);
-    if (data.parent_group_ids?.length) warnings.push(`The members of ${group} also leave its parent groups.`);
+  for (const policy of policyNames(project).toReversed()) {
+    const { data, etag } = await read(send, policyPath(policy));
+    if (data) steps.push(deleteStep(`policy ${policy}`, policyPath(policy), etag));
   }
-  const { holders, unknown } = await holdersOf(send, policies, isOwn);
-  return { steps, conflicts: [], warnings: [...warnings, ...holders, ...unknown] };
+  const groups: Group[] = [];
+  for (const role of rolesOf(project)) {
+    const { data } = await read<Group>(send, groupPath(roleName(project.name, role)));
+    if (data?.type === 'internal') groups.push(data);
+  }
+  for (const group of groups) steps.push(deleteStep(`group ${group.name}`, groupIdPath(group)));
+  // The settings go last, so that the next run finds what an interrupted one left.
+  steps.push(deleteStep(`group ${found.data.name}`, stored.path, found.etag));
+  // The mark stops other commands from adding objects, so only the reads that follow it find them all.
+  const mark = settingsStep(stored, { ...settings, coffer_project: BEING_DELETED });
+  const ordered = stored.isBeingDeleted ? steps : [mark, ...steps.map(provisional)];
+  return { ...mergePlans([{ steps: ordered }]), settings, groups: [...groups, found.data] };
+}
+
+/** Names what depends on the project. */
+async function deletionWarnings(send: SendRequest, project: Project, deletion: Deletion): Promise<readonly string[]> {
+  const names = [...rolesOf(project).map((role) => roleName(project.name, role)), settingsName(project.name)];
+  const isOwn = (object: string): boolean =>
+    names.some((name) => [name, groupPath(name), policyPath(name)].includes(object)) ||
+    deletion.steps.some(({ request }) => request.path === object);
+  const edits = await planObjects(send, project, project);
+  const warnings = [...edits.warnings, ...edits.conflicts, ...(await pendingRequests(send, project.name))];
+  for (const group of deletion.groups) {
+    const others = (await dependentsOf(send, groupIdPath(group))).names.filter((object) => !isOwn(object));
+    if (others.length > 0) warnings.push(`The group ${group.name} also approves for: ${others.join(', ')}.`);
+    if (group.parent_group_ids?.length) warnings.push(`The members of ${group.name} also leave its parent groups.`);
+  }
+  const { holders, unknown } = await holdersOf(send, policyNames(project), isOwn);
+  return [...warnings, ...holders, ...unknown];
+}
+
+/** Deletes no secret, mount, entity or provider's group. @throws ProjectError */
+export async function planDeletion(send: SendRequest, { name }: Pick<Project, 'name'>): Promise<CommandPlan> {
+  const stored = await readSettings(send, name);
+  const deletion = await planSteps(send, stored);
+  const planAgain: CommandPlan['planAgain'] = async (sendAgain) => {
+    const current = await readSettings(sendAgain, name);
+    // A project that was created after this one had gone is not the one to delete.
+    const isSame = current.found.data?.id === stored.found.data?.id;
+    return isSame ? planSteps(sendAgain, current) : { ...mergePlans([]), settings: current.metadata };
+  };
+  const { steps, conflicts, settings } = deletion;
+  const warnings = stored.project ? await deletionWarnings(send, stored.project, deletion) : [];
+  return { projectName: name, settings, steps, conflicts, warnings, written: [], planAgain };
 }

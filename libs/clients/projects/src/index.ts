@@ -1,4 +1,5 @@
 export * from './project.ts';
+export { applyPlan, conflictError, isCurrent } from './apply-plan.ts';
 export type { Connection } from './connect/connection.ts';
 export * from './connect/plan-connection.ts';
 export { listConnections } from './connect/stored-connections.ts';
@@ -7,7 +8,7 @@ export type { CredentialsGrant, ProjectOptions, ProjectPlan } from './create.ts'
 export { planDeletion } from './delete.ts';
 export * from './members.ts';
 export * from './names.ts';
-export * from './plan.ts';
+export type { CommandPlan, Plan, Step } from './plan.ts';
 export * from './request.ts';
 export { listMembers } from './role-groups.ts';
 export type { Member } from './role-groups.ts';

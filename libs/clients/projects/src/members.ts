@@ -7,7 +7,7 @@ import type { Role } from './names.ts';
 import { USER_METHODS } from './policies.ts';
 import type { Project } from './project.ts';
 import { checkProtection } from './protection.ts';
-import { ProjectError, optionalRequest } from './request.ts';
+import { ProjectError, adviceRequest } from './request.ts';
 import type { SendRequest } from './request.ts';
 import { changeMembers, listMembers, readIdentity, readRoleGroup } from './role-groups.ts';
 import type { Member } from './role-groups.ts';
@@ -69,7 +69,7 @@ export async function addMembers(
       project,
       entities.map(({ id }) => id),
     );
-    warnings.push(...protection.warnings);
+    warnings.push(...protection.warnings, ...protection.unknown.map((text) => `Could not check ${text}.`));
     warnings.push(...(await repositoryWarnings(send, protection.groupMembers, connections)));
   }
   return { changed: [...added.values()].map(({ name }) => ({ name, role })), warnings };
@@ -105,8 +105,9 @@ async function directPolicies(send: SendRequest, project: Project, name: string,
   const secrets = project.environments.map((environment) => `${project.mount}data/${project.name}/${environment.name}`);
   for (const path of secrets.flatMap((secret) => [secret, `${secret}/`])) {
     const query = { name: id, path };
-    const report = await optionalRequest<{ rows: Rows }>(send, { method: 'GET', path: 'sys/access/of', query });
-    if (!report?.data) return [`Could not check whether policies outside the project give ${name} access.`];
+    const report = await adviceRequest<{ rows: Rows }>(send, { method: 'GET', path: 'sys/access/of', query });
+    if (!report.data)
+      return [`Could not check whether policies outside the project give ${name} access${report.failure}.`];
     for (const { policy, group } of report.data.rows.flatMap(({ grants }) => grants))
       if (!group?.startsWith(`${settingsName(project.name)}.`)) policies.add(policy);
   }

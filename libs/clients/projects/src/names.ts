@@ -16,6 +16,8 @@ export const roleName = (project: string, role: Role): string => `project.${proj
 /** Connected roles hold this policy beside the reader's, so that an owner cannot use a job as an approver. */
 export const workloadPolicyName = (project: string): string => `project.${project}.workload`;
 export const groupPath = (name: string): string => `identity/group/name/${name}`;
+/** In Vault, a member's exact rules on the names of the project's groups hide an administrator's wider rule. */
+export const groupIdPath = ({ id }: { readonly id: string }): string => `identity/group/id/${id}`;
 export const policyPath = (name: string): string => `sys/policies/acl/${name}`;
 
 export const isName = (text: string): boolean => /^[a-z\d][a-z\d_-]{0,63}$/.test(text);

@@ -1,19 +1,27 @@
 /* Compares a project's policies and groups with those on the server. */
 import { isGenerated, withChecksum } from './checksum.ts';
-import { groupPath, policyPath, roleName, rolesOf, workloadPolicyName } from './names.ts';
+import { groupIdPath, groupPath, policyPath, roleName, rolesOf, workloadPolicyName } from './names.ts';
 import { mergePlans } from './plan.ts';
 import type { Plan, Step } from './plan.ts';
 import { WORKLOAD_RULES, roleRules } from './policies.ts';
 import type { Project } from './project.ts';
 import { read } from './request.ts';
 import type { ProjectResponse, SendRequest } from './request.ts';
-import type { Group } from './settings.ts';
+import type { Group, Metadata, StoredSettings } from './settings.ts';
 
 interface Target {
   readonly name: string;
   /** The stored settings already cover this name. They are written only while it is free. */
   readonly isOwned: boolean;
   readonly force: boolean;
+  /** Another command may be about to write the policy, which a write of even the same text prevents. */
+  readonly mustRewrite: boolean;
+}
+
+export interface ObjectOptions {
+  readonly force?: boolean | undefined;
+  /** The steps that an earlier plan of the same command has left unwritten. */
+  readonly unwritten?: readonly Step[];
 }
 
 export const policyNames = (project: Project): readonly string[] => [
@@ -37,19 +45,34 @@ export const writeStep = (
   request: { method: 'POST', path, body, ifMatch: found.etag },
 });
 
-/** In Vault, a member's exact rules on the names of the project's groups hide an administrator's wider rule. */
-export const groupIdPath = ({ id }: Pick<Group, 'id'>): string => `identity/group/id/${id}`;
+/** The write fails if the settings have changed since they were read. */
+export const settingsStep = ({ groupName, path, found }: StoredSettings, metadata: Metadata): Step => ({
+  ...writeStep(`group ${groupName}`, path, found, { metadata }),
+  savedSettings: metadata,
+});
 
-async function planPolicy(send: SendRequest, { name, isOwned, force }: Target, rules: string): Promise<Partial<Plan>> {
+/** As `writeStep`, for a policy, group or role that must not outlive the settings that cover it. */
+export function ownedObjectStep(
+  object: string,
+  path: string,
+  found: ProjectResponse,
+  body: Record<string, unknown>,
+): Step {
+  const step = writeStep(object, path, found, body);
+  return found.data ? step : { ...step, undoPath: path };
+}
+
+async function planPolicy(send: SendRequest, target: Target, rules: string): Promise<Partial<Plan>> {
+  const { name, isOwned, force, mustRewrite } = target;
   const found = await read<{ policy: string; expiration?: string }>(send, policyPath(name));
   const policy = withChecksum(name, rules);
   // A write keeps an expiration unless it clears it.
   const body = { policy, ...(found.data?.expiration && { ttl: 0 }) };
-  const write = { steps: [writeStep(`policy ${name}`, policyPath(name), found, body)] };
+  const write = { steps: [ownedObjectStep(`policy ${name}`, policyPath(name), found, body)] };
   if (!found.data) return write;
   if (!isOwned) return nameTaken(`policy ${name}`);
   const stored = found.data.policy.trim();
-  if (isGenerated(name, stored) && !found.data.expiration) return stored === policy ? {} : write;
+  if (isGenerated(name, stored) && !found.data.expiration) return stored === policy && !mustRewrite ? {} : write;
   const edited = `The policy ${name} was edited manually`;
   if (force) return { ...write, warnings: [`${edited}. This overwrites it.`] };
   // With the same checksum, the edit started from the rules that are wanted now.
@@ -62,7 +85,7 @@ async function planGroup(send: SendRequest, { name, isOwned, force }: Target): P
   const found = await read<Group>(send, groupPath(name));
   const { data } = found;
   const body = { policies: [name] };
-  if (!data) return { steps: [writeStep(`group ${name}`, groupPath(name), found, body)] };
+  if (!data) return { steps: [ownedObjectStep(`group ${name}`, groupPath(name), found, body)] };
   if (!isOwned || data.type !== 'internal') return nameTaken(`group ${name}`);
   const policies = data.policies?.join(', ') || 'none';
   if (policies === name) return {};
@@ -75,16 +98,22 @@ export async function planObjects(
   send: SendRequest,
   project: Project,
   stored: Project | undefined,
-  force = false,
+  { force = false, unwritten = [] }: ObjectOptions = {},
 ): Promise<Plan> {
   const owned = stored ? policyNames(stored) : [];
-  const target = (name: string): Target => ({ name, isOwned: owned.includes(name), force });
+  const target = (name: string, hasNewRules = false): Target => ({
+    name,
+    isOwned: owned.includes(name),
+    force,
+    mustRewrite: hasNewRules || unwritten.some(({ object }) => object === `policy ${name}`),
+  });
   const plans = [await planPolicy(send, target(workloadPolicyName(project.name)), WORKLOAD_RULES)];
   // The writers' policies come last, because they name the other roles' groups.
   const others = rolesOf(project).filter((role) => role !== 'developer' && role !== 'owner');
   for (const role of [...others, 'developer', 'owner'] as const) {
-    const named = target(roleName(project.name, role));
-    plans.push(...(await Promise.all([planPolicy(send, named, roleRules(project, role)), planGroup(send, named)])));
+    const rules = roleRules(project, role);
+    const named = target(roleName(project.name, role), stored && roleRules(stored, role) !== rules);
+    plans.push(...(await Promise.all([planPolicy(send, named, rules), planGroup(send, named)])));
   }
   return mergePlans(plans);
 }

@@ -1,11 +1,17 @@
-import { ProjectError, request } from './request.ts';
 import type { ProjectRequest, SendRequest } from './request.ts';
+import type { Metadata } from './settings.ts';
 
 export interface Step {
   readonly action: 'create' | 'update' | 'delete';
   /** Such as `policy project.shop.viewer`. */
   readonly object: string;
   readonly request: ProjectRequest;
+  /** The project's settings after this step, if it writes them. */
+  readonly savedSettings?: Metadata;
+  /** It depends on reads that must follow the earlier steps. A preview shows it, and it is planned again to run. */
+  readonly isProvisional?: boolean;
+  /** The path at which to delete the new object, if the settings no longer cover it once it is written. */
+  readonly undoPath?: string;
 }
 
 /** The writes that are still needed. Making a plan writes nothing. */
@@ -16,17 +22,45 @@ export interface Plan {
   readonly warnings: readonly string[];
 }
 
+/** A plan that is valid only while the project has these settings. */
+export interface ConditionalPlan extends Plan {
+  /** Undefined if the project has none. */
+  readonly settings: Metadata | undefined;
+}
+
+/** What a command has written and has yet to write. */
+export interface CommandPlan extends ConditionalPlan {
+  readonly projectName: string;
+  readonly written: readonly Step[];
+  /** Plans from the server's present state. A plan without steps and conflicts means that the command is done. */
+  readonly planAgain: (send: SendRequest, progress: Progress) => Promise<ConditionalPlan>;
+}
+
+export type Progress = Pick<CommandPlan, 'written' | 'steps'>;
+
 export const mergePlans = (plans: readonly Partial<Plan>[]): Plan => ({
   steps: plans.flatMap(({ steps = [] }) => steps),
   conflicts: plans.flatMap(({ conflicts = [] }) => conflicts),
   warnings: [...new Set(plans.flatMap(({ warnings = [] }) => warnings))],
 });
 
-/** Stops at the first write that fails or is held. A new plan then has the remaining steps. @throws ProjectError */
-export async function applyPlan(send: SendRequest, plan: Plan, onDone?: (step: Step) => void): Promise<void> {
-  if (plan.conflicts.length > 0) throw new ProjectError('conflict', `Nothing was changed. ${plan.conflicts.join(' ')}`);
-  for (const step of plan.steps) {
-    await request(send, step.request);
-    onDone?.(step);
-  }
+export const deleteStep = (object: string, path: string, etag?: string): Step => ({
+  action: 'delete',
+  object,
+  request: { method: 'DELETE', path, ifMatch: etag },
+});
+
+export const provisional = (step: Step): Step => ({ ...step, isProvisional: true });
+
+export const savesSettings = (steps: readonly Step[]): boolean =>
+  steps.some(({ savedSettings }) => savedSettings !== undefined);
+
+/**
+ * Plans the end of a command whose project or connection another command has removed. That one may have missed the
+ * object that was created last, so this deletes it first. The earlier ones were written while the settings held.
+ */
+export function planFailure({ written }: Progress, settings: Metadata | undefined, reason: string): ConditionalPlan {
+  const last = written.at(-1);
+  const plan = last?.undoPath ? { steps: [deleteStep(last.object, last.undoPath)] } : { conflicts: [reason] };
+  return { ...mergePlans([plan]), settings };
 }

@@ -1,8 +1,8 @@
+import { applyPlan } from './apply-plan.ts';
 import { isGenerated, withChecksum } from './checksum.ts';
 import { planProject, projectWith } from './create.ts';
 import { rolesOf } from './names.ts';
 import type { Role } from './names.ts';
-import { applyPlan } from './plan.ts';
 import type { Step } from './plan.ts';
 import { roleRules } from './policies.ts';
 import type { SendRequest } from './request.ts';
@@ -112,8 +112,8 @@ describe('writes', () => {
       const steps: Step[] = [{ action: 'create', object: 'a', request: { method: 'POST', path: 'a' } }];
       const done: Step[] = [];
       const applied = applyPlan(
-        () => Promise.resolve(response),
-        { steps, conflicts: [], warnings: [] },
+        ({ method }) => Promise.resolve(method === 'GET' ? { status: 404 } : response),
+        { ...(await planProject(() => Promise.resolve({ status: 404 }), { name })), steps },
         (step) => done.push(step),
       );
       await expect(applied).rejects.toThrow('POST a');

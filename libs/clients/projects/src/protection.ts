@@ -2,7 +2,7 @@
 import { WRITES } from './policies.ts';
 import { environmentPath } from './project.ts';
 import type { Project } from './project.ts';
-import { optionalRequest } from './request.ts';
+import { adviceRequest } from './request.ts';
 import type { SendRequest } from './request.ts';
 
 interface AccessRow {
@@ -27,9 +27,6 @@ interface Protection extends Record<'warnings' | 'unknown', readonly string[]> {
 
 const NAMES_MAX = 10;
 
-const whoCanAccess = async (send: SendRequest, path: string): Promise<Report | undefined> =>
-  (await optionalRequest<Report>(send, { method: 'GET', path: 'sys/access/who', query: { path } }))?.data;
-
 const writesAlone = ({ capabilities, conditions }: AccessRow): boolean =>
   WRITES.some(
     (write) =>
@@ -48,9 +45,14 @@ export async function checkProtection(
   const groupMembers = new Set<string>();
   for (const environment of project.environments.filter(({ isProtected }) => isProtected)) {
     const path = environmentPath(project, environment.name);
-    const report = await whoCanAccess(send, path);
+    const query = { path };
+    const { data: report, failure } = await adviceRequest<Report>(send, {
+      method: 'GET',
+      path: 'sys/access/who',
+      query,
+    });
     if (!report?.folder || report.unknown.some((text) => /within the folder|Your policies hide/.test(text)))
-      unknown.push(`who can change ${path} without approval`);
+      unknown.push(`who can change ${path} without approval${failure}`);
     const rows = report?.rows ?? [];
     for (const { name, grants } of rows) if (grants.some(({ group }) => group)) groupMembers.add(name);
     const wanted = rows.filter((row) => writesAlone(row) && (entityIds?.includes(row.entity_id) ?? true));

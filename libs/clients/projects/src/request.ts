@@ -26,12 +26,18 @@ export type SendRequest = (request: ProjectRequest) => Promise<ProjectResponse>;
 /** Its message is meant for the user. `changed` means that a conditional write lost to another write. */
 export class ProjectError extends Error {
   override readonly name = 'ProjectError';
-  readonly kind: 'invalid' | 'missing' | 'conflict' | 'changed' | 'denied' | 'held' | 'failed';
+  readonly kind: 'invalid' | 'missing' | 'conflict' | 'changed' | 'denied' | 'held' | 'unsupported' | 'failed';
 
   constructor(kind: ProjectError['kind'], message: string) {
     super(message);
     this.kind = kind;
   }
+}
+
+function kindOf(status: number, reason: string): ProjectError['kind'] {
+  if (status === 403) return 'denied';
+  if (status === 404 || status === 405) return 'unsupported';
+  return reason.includes('has changed since it was read') ? 'changed' : 'failed';
 }
 
 /** A read or list of something missing has no `data`. @throws ProjectError for any other failure */
@@ -43,14 +49,16 @@ export async function request<Data>(send: SendRequest, sent: ProjectRequest): Pr
   if (status < 300) return response;
   if (status === 404 && errors.length === 0 && ['GET', 'LIST'].includes(sent.method)) return { status, etag };
   const reason = errors.join('; ').replaceAll(/\s+/g, ' ').trim() || `status ${String(status)}`;
-  const kind = reason.includes('has changed since it was read') ? 'changed' : 'failed';
-  throw new ProjectError(status === 403 ? 'denied' : kind, `${what}: ${reason}`);
+  throw new ProjectError(kindOf(status, reason), `${what}: ${reason}`);
 }
 
 export const read = <Data>(send: SendRequest, path: string): Promise<ProjectResponse<Data>> =>
   request(send, { method: 'GET', path });
 
-/** @returns undefined if the token or the server cannot tell, which the caller must treat as unknown */
+/**
+ * @returns undefined if the token may not send it at once, or the server has no such route
+ * @throws ProjectError for any other failure, such as a rate limit
+ */
 export async function optionalRequest<Data>(
   send: SendRequest,
   sent: ProjectRequest,
@@ -58,7 +66,20 @@ export async function optionalRequest<Data>(
   try {
     return await request<Data>(send, { ...sent, isOptional: true });
   } catch (error) {
-    if (error instanceof ProjectError) return undefined;
+    if (error instanceof ProjectError && ['denied', 'held', 'unsupported'].includes(error.kind)) return undefined;
     throw error;
+  }
+}
+
+/** For advice after a write, which a failure must not hide. The caller must name `failure` in its output. */
+export async function adviceRequest<Data>(
+  send: SendRequest,
+  sent: ProjectRequest,
+): Promise<{ readonly data?: Data | undefined; readonly failure: string }> {
+  try {
+    return { data: (await optionalRequest<Data>(send, sent))?.data, failure: '' };
+  } catch (error) {
+    if (!(error instanceof ProjectError)) throw error;
+    return { failure: ` (${error.message})` };
   }
 }

@@ -1,9 +1,9 @@
-import { checkName, checkPath, groupPath, invalid, projectNamesIn, settingsName } from './names.ts';
+import { checkName, checkPath, groupIdPath, groupPath, invalid, projectNamesIn, settingsName } from './names.ts';
 import type { Project } from './project.ts';
 import { ProjectError, optionalRequest, read } from './request.ts';
-import type { SendRequest } from './request.ts';
+import type { ProjectResponse, SendRequest } from './request.ts';
 
-type Metadata = Readonly<Record<string, string>>;
+export type Metadata = Readonly<Record<string, string>>;
 
 export interface Group {
   readonly id: string;
@@ -25,6 +25,8 @@ export interface Alias {
 
 /** Raise it with a change that an older client must not undo. */
 export const SETTINGS_VERSION = '1';
+/** Takes the place of the version while a project is deleted, so that older clients write nothing either. */
+export const BEING_DELETED = 'deleting';
 /** A group's metadata has up to 64 values of 512 characters. */
 const VALUE_LENGTH_MAX = 512;
 const ENVIRONMENTS_MAX = 32;
@@ -84,6 +86,42 @@ export function projectOf(name: string, group: Pick<Group, 'metadata'> | undefin
   return project;
 }
 
+export const isSameMetadata = (one: Metadata = {}, other: Metadata = {}): boolean =>
+  Object.keys({ ...one, ...other }).every((key) => one[key] === other[key]);
+
+/** The group with a project's settings, as a command needs it that writes them. */
+export interface StoredSettings {
+  readonly groupName: string;
+  /** Where `found` was read. */
+  readonly path: string;
+  readonly found: ProjectResponse<Group>;
+  readonly metadata: Metadata | undefined;
+  /** Undefined if the group is missing, or is not a project's. */
+  readonly project: Project | undefined;
+  readonly isBeingDeleted: boolean;
+}
+
+/** It takes an administrator. @throws ProjectError */
+export async function readSettings(send: SendRequest, name: string): Promise<StoredSettings> {
+  checkName('project', name);
+  const groupName = settingsName(name);
+  const byName = await read<Group>(send, groupPath(groupName));
+  const path = byName.data ? groupIdPath(byName.data) : groupPath(groupName);
+  const found = byName.data ? await read<Group>(send, path) : byName;
+  // The group was deleted between the two reads.
+  if (byName.data && !found.data) return readSettings(send, name);
+  const metadata = found.data?.metadata ?? undefined;
+  const isBeingDeleted = metadata?.coffer_project === BEING_DELETED;
+  return { groupName, path, found, metadata, project: projectOf(name, found.data), isBeingDeleted };
+}
+
+export const deletedMeanwhile = (name: string): string =>
+  `Another command has deleted the project ${name}, or is deleting it.`;
+
+export const unfinishedDeletion = (name: string): string =>
+  `The project ${name} is being deleted. If that has stopped, finish it with "project delete ${name}", ` +
+  `or keep the project with "project create -force ${name}".`;
+
 /** Every member may read it. @throws ProjectError, `missing` if there is no such project */
 export async function readProject(send: SendRequest, name: string): Promise<Project> {
   checkName('project', name);
@@ -107,7 +145,8 @@ export async function listProjects(send: SendRequest, warn?: (warning: string) =
     try {
       projects.push(await readProject(send, name));
     } catch (error) {
-      if (!(error instanceof ProjectError) || error.kind === 'failed') throw error;
+      if (!(error instanceof ProjectError) || !['missing', 'conflict', 'denied', 'held'].includes(error.kind))
+        throw error;
       if (error.kind !== 'missing') warn?.(error.message);
     }
   }

@@ -1,8 +1,8 @@
 import { useState } from 'react';
 import type { ReactElement, ReactNode } from 'react';
 import { useQueryClient } from '@tanstack/react-query';
-import { applyPlan } from '@coffer/projects';
-import type { Plan, Step } from '@coffer/projects';
+import { ProjectError, applyPlan, isCurrent } from '@coffer/projects';
+import type { CommandPlan, SendRequest, Step } from '@coffer/projects';
 import { Question } from '../../parts/question.tsx';
 import { callProjects, refreshProjects } from '../../projects/queries.ts';
 import { RowAction } from '../admin/actions.tsx';
@@ -10,7 +10,7 @@ import { RowAction } from '../admin/actions.tsx';
 interface PlanDialogProps {
   readonly title: string;
   readonly action: string;
-  readonly plan: Plan;
+  readonly plan: CommandPlan;
   /** Returns to the form. */
   readonly back?: () => void;
   readonly applied: () => unknown;
@@ -24,12 +24,17 @@ const textOf = ({ request: { method, path, body } }: Step): string =>
 /** Previews a plan's writes and applies them. After a failed or held write, it continues with that write. */
 export function PlanDialog({ plan, back, applied, children, ...question }: PlanDialogProps): ReactElement {
   const client = useQueryClient();
-  const [done, setDone] = useState(0);
+  const [rest, setRest] = useState(plan);
   const { steps, conflicts, warnings } = plan;
+  const done = rest.written.length;
+  const apply = async (send: SendRequest): Promise<void> => {
+    if (done === 0 && !(await isCurrent(send, plan)))
+      throw new ProjectError('changed', 'The project has changed since this preview. Close it, and start again.');
+    await applyPlan(send, rest, (_, next) => setRest(next));
+  };
   const act = async (): Promise<void> => {
     try {
-      const rest = { ...plan, steps: steps.slice(done) };
-      await callProjects(client, (send) => applyPlan(send, rest, () => setDone((before) => before + 1)));
+      await callProjects(client, apply);
     } finally {
       refreshProjects(client);
     }
@@ -46,12 +51,14 @@ export function PlanDialog({ plan, back, applied, children, ...question }: PlanD
           </p>
         ))}
         {steps.map((step) => (
-          <details key={step.object}>
+          <details key={`${step.action} ${step.object}`}>
             <summary>{`${step.action} ${step.object}`}</summary>
             <pre className="snippet">{textOf(step)}</pre>
           </details>
         ))}
-        <p role="status">{steps.length === 0 ? 'Nothing to change.' : `${done} of ${steps.length} changes made.`}</p>
+        <p role="status">
+          {steps.length === 0 ? 'Nothing to change.' : `${done} of ${done + rest.steps.length} changes made.`}
+        </p>
         {back && <RowAction verb="Back" of="to the form" run={back} />}
       </div>
     </Question>

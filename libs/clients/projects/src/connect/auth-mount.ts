@@ -1,7 +1,8 @@
 import { writeStep } from '../objects.ts';
+import { provisional } from '../plan.ts';
 import type { Plan } from '../plan.ts';
 import { ProjectError, optionalRequest, read } from '../request.ts';
-import type { SendRequest } from '../request.ts';
+import type { ProjectResponse, SendRequest } from '../request.ts';
 import type { Connection } from './connection.ts';
 
 export interface MountOptions extends Pick<Connection, 'type' | 'server'> {
@@ -40,8 +41,11 @@ export async function planAuthMount(
   const server = options.server ?? (isGithub ? GITHUB_ISSUER : undefined);
   const { all, paths } = await authMounts(send, type);
   const trusted = new Map<string, string | undefined>();
+  const configs = new Map<string, ProjectResponse>();
   for (const path of paths.filter((each) => each === (options.authPath ?? each))) {
-    const { data } = await read<Record<string, string>>(send, `auth/${path}/config`);
+    const found = await read<Record<string, string>>(send, `auth/${path}/config`);
+    configs.set(path, found);
+    const { data } = found;
     if (data)
       trusted.set(path, (data.bound_issuer || data.oidc_discovery_url || data.kubernetes_host)?.replace(/\/$/, ''));
   }
@@ -67,9 +71,8 @@ export async function planAuthMount(
   const body = isGithub
     ? { oidc_discovery_url: server, bound_issuer: server, oidc_discovery_ca_pem: caCert, skip_jwks_validation: true }
     : { kubernetes_host: server ?? IN_CLUSTER, kubernetes_ca_cert: caCert, token_reviewer_jwt: reviewerToken };
-  const enable = existing
-    ? []
-    : [writeStep(`auth method ${authPath}/`, `sys/auth/${authPath}`, { status: 404 }, mount)];
+  const enable = writeStep(`auth method ${authPath}/`, `sys/auth/${authPath}`, { status: 404 }, mount);
+  const configure = writeStep(config, config, configs.get(authPath) ?? { status: 404 }, body);
   const warnings = server
     ? []
     : [`Without -kubernetes-host, Coffer must run in the cluster. To change that, write ${config}.`];
@@ -77,7 +80,8 @@ export async function planAuthMount(
     authPath,
     isMounted: existing !== undefined,
     warnings,
-    steps: [...enable, writeStep(config, config, { status: 404 }, body)],
+    // Only the paths of an enabled mount have ETags.
+    steps: existing ? [configure] : [enable, provisional(configure)],
   };
 }
 

@@ -1,6 +1,6 @@
+import { applyPlan } from '../apply-plan.ts';
 import { planProject } from '../create.ts';
 import { planDeletion } from '../delete.ts';
-import { applyPlan } from '../plan.ts';
 import type { SendRequest } from '../request.ts';
 import { rolePath } from './connection.ts';
 import { planConnection, planDisconnection } from './plan-connection.ts';
@@ -51,8 +51,11 @@ describe('a connection', () => {
   });
 
   it.each([1, 2, 3, 4])('completes after %d writes, and keeps its branch', async (count) => {
-    const first = await plan({ branch: 'live' });
-    await applyPlan(send, { ...first, steps: first.steps.slice(0, count) });
+    let writes = 0;
+    const interrupt = (): void => {
+      if (++writes === count) throw new Error('interrupted');
+    };
+    await expect(applyPlan(send, await plan({ branch: 'live' }), interrupt)).rejects.toThrow('interrupted');
     expect(objects.get(await connect())).toMatchObject({ bound_claims: { ref: 'refs/heads/live' } });
     expect(await plan()).toMatchObject({ steps: [], conflicts: [], warnings: [] });
   });
@@ -101,10 +104,7 @@ describe('a connection', () => {
     const roles = [await connect({ name: 'a-b/c' }), await connect({ name: 'a/b-c' })];
     await applyPlan(send, await planDisconnection(send, 'shop', { ...PROD, name: 'a-b/c' }));
     expect(roles.map((role) => objects.has(role))).toEqual([false, true]);
-    await applyPlan(
-      send,
-      await planDeletion(send, { name: 'shop', mount: 'secret/', environments: [{ name: 'prod', isProtected: true }] }),
-    );
+    await applyPlan(send, await planDeletion(send, { name: 'shop' }));
     expect(roles.map((role) => objects.has(role))).toEqual([false, false]);
   });
 });

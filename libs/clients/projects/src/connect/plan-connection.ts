@@ -1,20 +1,26 @@
 import { checksum } from '../checksum.ts';
-import { deleteStep } from '../delete.ts';
-import { checkEnvironment, checkName, groupPath, invalid, settingsName } from '../names.ts';
-import { groupIdPath, nameTaken, writeStep } from '../objects.ts';
-import { mergePlans } from '../plan.ts';
-import type { Plan, Step } from '../plan.ts';
+import { checkEnvironment, invalid, settingsName } from '../names.ts';
+import { nameTaken, ownedObjectStep, settingsStep } from '../objects.ts';
+import { mergePlans, planFailure, savesSettings } from '../plan.ts';
+import type { CommandPlan, ConditionalPlan, Plan, Progress, Step } from '../plan.ts';
 import type { Project } from '../project.ts';
 import { ProjectError, read } from '../request.ts';
 import type { SendRequest } from '../request.ts';
-import { projectOf } from '../settings.ts';
-import type { Group } from '../settings.ts';
+import { deletedMeanwhile, isSameMetadata, readSettings, unfinishedDeletion } from '../settings.ts';
+import type { StoredSettings } from '../settings.ts';
 import { planAuthMount } from './auth-mount.ts';
 import type { MountOptions } from './auth-mount.ts';
 import { admitsPullRequests, checkConnection, checkUrl, editedFields, roleFields, rolePath } from './connection.ts';
 import type { Connection } from './connection.ts';
 import { podTemplate, secretsAt, workflowJob } from './snippets.ts';
-import { connectionsOf, findRoles, isProtected, metadataKey, rolePaths, roleWarnings } from './stored-connections.ts';
+import {
+  connectionsOf,
+  findRoles,
+  isProtected,
+  metadataKey,
+  roleDeletions,
+  roleWarnings,
+} from './stored-connections.ts';
 import type { FoundRole } from './stored-connections.ts';
 
 export type ConnectionTarget = Pick<Connection, 'type' | 'name' | 'environment'> & Pick<MountOptions, 'authPath'>;
@@ -29,40 +35,38 @@ export interface ConnectOptions
   readonly force?: boolean;
 }
 
-export interface ConnectionPlan extends Plan {
+export interface ConnectionPlan extends CommandPlan {
   readonly connection: Connection;
   /** YAML to paste. Its first line is a comment that says where. */
   readonly snippet: string;
 }
 
-interface Settings {
-  readonly project: Project;
-  readonly isCoffer: boolean;
-  readonly matches: readonly FoundRole[];
-  /** Sets or removes metadata. The write fails if an environment has been protected since the read. */
-  readonly save: (changes: Record<string, string | undefined>) => readonly Step[];
+/** @throws ProjectError unless the project exists, and has the environment */
+function projectFor(target: ConnectionTarget, name: string, { project }: StoredSettings): Project {
+  if (!project) throw new ProjectError('missing', `There is no project ${name}.`);
+  checkEnvironment('env', project, target.environment);
+  return project;
 }
 
-async function readSettings(send: SendRequest, name: string, target: ConnectionTarget): Promise<Settings> {
-  checkName('project', name);
-  checkConnection(target);
-  const { data: group } = await read<Group>(send, groupPath(settingsName(name)));
-  const found = group && (await read<Group>(send, groupIdPath(group)));
-  const project = projectOf(name, found?.data);
-  if (!group || !found || !project) throw new ProjectError('missing', `There is no project ${name}.`);
-  checkEnvironment('env', project, target.environment);
-  const same = connectionsOf(project, found.data).filter(
+/** Returns the listed connections of the target, with their roles. */
+async function findMatches(
+  send: SendRequest,
+  { project, found }: StoredSettings,
+  target: ConnectionTarget,
+): Promise<readonly FoundRole[]> {
+  const same = (project ? connectionsOf(project, found.data) : []).filter(
     (each) => each.type === target.type && each.name === target.name && each.environment === target.environment,
   );
-  const matches = (await findRoles(send, same)).filter(({ connection }, at) =>
+  return (await findRoles(send, same)).filter(({ connection }, at) =>
     [undefined, connection.authPath, same[at]?.authPath].includes(target.authPath),
   );
-  const before = found.data?.metadata ?? {};
-  const save: Settings['save'] = (changes) =>
-    Object.entries(changes).some(([key, value]) => before[key] !== value)
-      ? [writeStep(`group ${group.name}`, groupIdPath(group), found, { metadata: { ...before, ...changes } })]
-      : [];
-  return { project, isCoffer: found.etag !== undefined, matches, save };
+}
+
+/** Sets or removes metadata. The write fails if an environment has been protected since the read. */
+function saveSteps(settings: StoredSettings, changes: Record<string, string | undefined>): readonly Step[] {
+  const entries = Object.entries({ ...settings.metadata, ...changes });
+  const metadata = Object.fromEntries(entries.filter((entry): entry is [string, string] => entry[1] !== undefined));
+  return isSameMetadata(metadata, settings.metadata) ? [] : [settingsStep(settings, metadata)];
 }
 
 function planRole(project: Project, wanted: Connection, found: FoundRole, force = false): Partial<Plan> {
@@ -70,13 +74,13 @@ function planRole(project: Project, wanted: Connection, found: FoundRole, force 
   const fields = roleFields(project, wanted);
   if (found.data && !editedFields(project, wanted, found.data)) return {};
   const edits = found.data && !force ? roleWarnings(project, found) : [];
-  if (edits.length === 0) return { steps: [writeStep(path, path, { ...found, status: 200 }, fields)] };
+  if (edits.length === 0) return { steps: [ownedObjectStep(path, path, { ...found, status: 200 }, fields)] };
   return editedFields(project, found.connection, fields) ? { conflicts: edits } : { warnings: edits };
 }
 
 async function instructions(
   send: SendRequest,
-  { project, isCoffer }: Pick<Settings, 'project' | 'isCoffer'>,
+  { project, isCoffer }: { readonly project: Project; readonly isCoffer: boolean },
   connection: Connection,
   options: ConnectOptions,
 ): Promise<Pick<ConnectionPlan, 'snippet' | 'warnings'>> {
@@ -96,29 +100,28 @@ async function instructions(
   if (connection.type === 'github')
     return { warnings, snippet: workflowJob(project, connection, { address, namespace, isCoffer }) };
   const path = `${project.name}/${connection.environment}`;
-  const secrets = await secretsAt(send, project.mount, path);
+  const { secrets, hidden } = await secretsAt(send, project.mount, path);
   const unusable = secrets.find((each) => /[?\p{C}\p{Zl}\p{Zp}]/u.test(each));
   if (unusable) throw invalid('env', unusable, 'cannot be read by a template: rename that secret');
   if (secrets.length === 0) {
     secrets.push(`${project.mount}data/${path}`);
     warnings.push(`You can see no secret in ${project.mount}${path}. The pod starts only if that secret exists.`);
   }
+  for (const key of hidden)
+    warnings.push(`You may not look at ${project.mount}${key}, so the template may lack secrets from there.`);
   return { warnings, snippet: podTemplate(connection, secrets, publicAddress, namespace) };
 }
 
-/** Lets a repository or service account read an environment. @throws ProjectError */
-export async function planConnection(
+/** Plans the auth mount, the role and the entry in the settings. */
+async function planRoleAndSettings(
   send: SendRequest,
-  projectName: string,
+  settings: StoredSettings,
+  project: Project,
   options: ConnectOptions,
-): Promise<ConnectionPlan> {
-  const { type, name, environment, caCert, namespace } = options;
+): Promise<Plan & { readonly connection: Connection }> {
+  const { type, name, environment } = options;
   const address = options.publicAddress ?? options.address;
-  checkUrl('public-address', address);
-  if (namespace?.includes('{{')) throw invalid('namespace', namespace, 'would be read as an expression');
-  if (caCert?.includes('-----BEGIN CERTIFICATE-----') === false)
-    throw new ProjectError('invalid', `${type}-ca-cert: expected a certificate in PEM`);
-  const { project, isCoffer, matches, save } = await readSettings(send, projectName, options);
+  const matches = await findMatches(send, settings, options);
   const [found, second] = matches;
   if (second) throw invalid('auth-path', name, 'is connected through several auth mounts: choose one');
   const stored = found?.connection;
@@ -137,17 +140,58 @@ export async function planConnection(
   const audience = stored?.audience ?? (type === 'github' ? address : 'vault');
   const connection = { type, name, environment, branch, githubEnvironment, server, authPath, role, audience };
 
-  const current = found ?? {
-    connection,
-    ...(isMounted && (await read<Record<string, unknown>>(send, rolePath(connection)))),
-  };
+  const current: FoundRole = found?.data
+    ? found
+    : { connection, ...(isMounted && (await read<Record<string, unknown>>(send, rolePath(connection)))) };
   const ofRole =
     !found && current.data ? nameTaken(`role ${role}`) : planRole(project, connection, current, options.force);
-  const settings = { steps: save({ [metadataKey(connection)]: JSON.stringify(connection) }) };
-  const { snippet, warnings } = await instructions(send, { project, isCoffer }, connection, options);
+  const ofSettings = { steps: saveSteps(settings, { [metadataKey(connection)]: JSON.stringify(connection) }) };
   // After an interruption, the settings list every role, and no restriction that a role lacks.
-  const ordered = found ? [mount, ofRole, settings] : [settings, mount, ofRole];
-  return { ...mergePlans([...ordered, { warnings }]), connection, snippet };
+  return { ...mergePlans(found ? [mount, ofRole, ofSettings] : [ofSettings, mount, ofRole]), connection };
+}
+
+/** Lets a repository or service account read an environment. @throws ProjectError */
+export async function planConnection(
+  send: SendRequest,
+  projectName: string,
+  options: ConnectOptions,
+): Promise<ConnectionPlan> {
+  const { type, caCert, namespace } = options;
+  checkUrl('public-address', options.publicAddress ?? options.address);
+  if (namespace?.includes('{{')) throw invalid('namespace', namespace, 'would be read as an expression');
+  if (caCert?.includes('-----BEGIN CERTIFICATE-----') === false)
+    throw new ProjectError('invalid', `${type}-ca-cert: expected a certificate in PEM`);
+  checkConnection(options);
+  const first = await readSettings(send, projectName);
+  const project = projectFor(options, projectName, first);
+  if (first.isBeingDeleted) throw new ProjectError('conflict', unfinishedDeletion(projectName));
+  const { connection, ...plan } = await planRoleAndSettings(send, first, project, options);
+  const key = metadataKey(connection);
+  const changed = `Another command has changed or removed the connection of ${options.name} since: run this again.`;
+
+  const planAgain = async (sendAgain: SendRequest, progress: Progress): Promise<ConditionalPlan> => {
+    const settings = await readSettings(sendAgain, projectName);
+    const { metadata } = settings;
+    if (!settings.project || settings.isBeingDeleted)
+      return planFailure(progress, metadata, deletedMeanwhile(projectName));
+    const wasListed = first.metadata?.[key] !== undefined || savesSettings(progress.written);
+    if (wasListed && metadata?.[key] === undefined) return planFailure(progress, metadata, changed);
+    const again = await planRoleAndSettings(sendAgain, settings, projectFor(options, projectName, settings), options);
+    // The caller shows the first plan's connection and snippet, so no other may be written.
+    const conflicts = JSON.stringify(again.connection) === JSON.stringify(connection) ? [] : [changed];
+    return { ...mergePlans([again, { conflicts }]), settings: metadata };
+  };
+  const isCoffer = first.found.etag !== undefined;
+  const { snippet, warnings } = await instructions(send, { project, isCoffer }, connection, options);
+  const whole = mergePlans([plan, { warnings }]);
+  return { ...whole, projectName, settings: first.metadata, written: [], planAgain, connection, snippet };
+}
+
+/** Plans to delete the roles, and then their entries in the settings. */
+function planRemoval(settings: StoredSettings, roles: readonly FoundRole[]): ConditionalPlan {
+  const removed = Object.fromEntries(roles.map(({ connection }) => [metadataKey(connection), undefined]));
+  const steps = [...roleDeletions(roles), ...saveSteps(settings, removed)];
+  return { ...mergePlans([{ steps }]), settings: settings.metadata };
 }
 
 /** Keeps the auth mount, which others may use. @throws ProjectError */
@@ -155,11 +199,18 @@ export async function planDisconnection(
   send: SendRequest,
   projectName: string,
   target: ConnectionTarget,
-): Promise<Plan> {
-  const { matches, save } = await readSettings(send, projectName, target);
-  if (matches.length === 0)
-    return mergePlans([{ warnings: [`${target.name} is not connected to ${target.environment}.`] }]);
-  const settings = save(Object.fromEntries(matches.map(({ connection }) => [metadataKey(connection), undefined])));
-  const warnings = ['Tokens that were already issued stay valid until they expire, by default within an hour.'];
-  return { steps: [...rolePaths(matches).map((path) => deleteStep(path, path)), ...settings], conflicts: [], warnings };
+): Promise<CommandPlan> {
+  checkConnection(target);
+  const first = await readSettings(send, projectName);
+  projectFor(target, projectName, first);
+  const matches = await findMatches(send, first, target);
+  const connections = matches.map(({ connection }) => connection);
+  // An overlapping "connect" may have created a role after it was read here, and before its entry was removed.
+  const planAgain = async (sendAgain: SendRequest): Promise<ConditionalPlan> =>
+    planRemoval(await readSettings(sendAgain, projectName), await findRoles(sendAgain, connections));
+  const warning =
+    matches.length === 0
+      ? `${target.name} is not connected to ${target.environment}.`
+      : 'Tokens that were already issued stay valid until they expire, by default within an hour.';
+  return { ...planRemoval(first, matches), warnings: [warning], projectName, written: [], planAgain };
 }

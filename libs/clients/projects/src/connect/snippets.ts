@@ -37,23 +37,31 @@ steps:
       coffer run -recursive -path=${environmentPath(project, environment)} -- ./deploy.sh`;
 }
 
-/** The API paths of the secret and of those below it, as `run -recursive` reads them. */
-export async function secretsAt(send: SendRequest, mount: string, path: string): Promise<string[]> {
-  const exists = async (key: string): Promise<string[]> =>
-    (await optionalRequest(send, { method: 'GET', path: `${mount}subkeys/${key}` }))?.data
-      ? [`${mount}data/${key}`]
-      : [];
-  const below = async (folder: string): Promise<string[]> => {
-    const listed = await optionalRequest<{ keys: string[] }>(send, {
-      method: 'LIST',
-      path: `${mount}metadata/${folder}`,
-    });
-    const found: string[] = [];
-    for (const key of listed?.data?.keys ?? [])
-      found.push(...(await (key.endsWith('/') ? below : exists)(folder + key)));
-    return found;
+export interface FoundSecrets {
+  /** API paths. */
+  readonly secrets: string[];
+  /** The secrets and folders that the caller may not look at, below the mount. */
+  readonly hidden: string[];
+}
+
+/** Finds the secret and those below it, as `run -recursive` reads them. @throws ProjectError */
+export async function secretsAt(send: SendRequest, mount: string, path: string): Promise<FoundSecrets> {
+  const found: FoundSecrets = { secrets: [], hidden: [] };
+  const visit = async (key: string): Promise<void> => {
+    const isFolder = key.endsWith('/');
+    const response = await optionalRequest<{ keys?: string[] }>(
+      send,
+      isFolder
+        ? { method: 'LIST', path: `${mount}metadata/${key}` }
+        : { method: 'GET', path: `${mount}subkeys/${key}` },
+    );
+    if (!response) found.hidden.push(key);
+    else if (isFolder) for (const name of response.data?.keys ?? []) await visit(key + name);
+    else if (response.data) found.secrets.push(`${mount}data/${key}`);
   };
-  return [...(await exists(path)), ...(await below(`${path}/`))];
+  await visit(path);
+  await visit(`${path}/`);
+  return found;
 }
 
 export function podTemplate(

@@ -1,6 +1,8 @@
 /* The project's settings list its connections, so that members can see them and no other role is taken over. */
 import { checksum } from '../checksum.ts';
 import { checkPath, groupPath, settingsName } from '../names.ts';
+import { deleteStep } from '../plan.ts';
+import type { Step } from '../plan.ts';
 import type { Project } from '../project.ts';
 import { ProjectError, read } from '../request.ts';
 import type { SendRequest } from '../request.ts';
@@ -72,5 +74,7 @@ export const unboundConnections = (project: Project, connections: readonly Conne
         `Pull requests of ${name} can read ${environment}. Bind a branch first: "project connect -env=${environment} -github=${name} -branch=main ${project.name}".`,
     );
 
-export const rolePaths = (roles: readonly FoundRole[]): readonly string[] =>
-  roles.flatMap(({ connection, data }) => (data ? rolePath(connection) : []));
+export const roleDeletions = (roles: readonly FoundRole[]): readonly Step[] =>
+  roles.flatMap(({ connection, data, etag }) =>
+    data ? deleteStep(rolePath(connection), rolePath(connection), etag) : [],
+  );
