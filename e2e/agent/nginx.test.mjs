@@ -118,9 +118,9 @@ describe('nginx beside the agent', () => {
       t.diagnostic(`${served.size} certificates served, ${RESTARTS} restarts`);
     });
 
-  it('exits with 1 after a failed reload, if it runs once and failures are fatal', async () => {
+  it('exits with 1 after a failed reload, if it runs once', async () => {
     writeFileSync(at('nginx.pid'), 'invalid');
-    const agent = startAgent('pkiCert', '', 'exit_after_auth = true\ntemplate_config { exit_on_retry_failure = true }');
+    const agent = startAgent('pkiCert', '', 'exit_after_auth = true');
     await eventually('the agent has exited', () => !agent.alive);
     assert.match(agent.log, /the template command failed/);
     assert.equal(await agent.end(), 1);

@@ -1,7 +1,7 @@
 /** Settings and files that people bring from Vault's agent and proxy, beside a real server. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { after, before, describe, it } from 'node:test';
 import { Agents, readThrough } from '../harness/agents.mjs';
 import { call, cleanEnvironment, startDevServer } from '../harness/cluster.mjs';
@@ -58,6 +58,41 @@ describe("Vault's agent and proxy settings", () => {
     );
     assert.equal(agents.read('command'), 'done\n');
     assert.match(agent.log, /^\(int\) 7$/m);
+  });
+
+  it('fails each run with exit_after_auth until the command has succeeded, and then does not repeat it', async () => {
+    const command = `echo run >> ${agents.at('runs')}; test -e ${agents.at('repaired')}`;
+    const config = `exit_after_auth = true
+      ${agents.autoAuth('once')}
+      template { contents = "a" destination = "${agents.at('a')}" command = "${command}" }
+      template { contents = "b" destination = "${agents.at('b')}" command = "${command}" }`;
+    async function runOnce() {
+      const agent = agents.start([coffer, 'agent'], 'once', config);
+      await agents.until(agent, 'its end', () => !agent.alive);
+      return agent.end();
+    }
+    assert.deepEqual([await runOnce(), await runOnce()], [1, 1]);
+    agents.write('repaired', '');
+    assert.deepEqual([await runOnce(), await runOnce()], [0, 0]);
+    assert.equal(agents.read('runs'), 'run\n'.repeat(3));
+    assert.ok(!existsSync(agents.at('.b.coffer-command')));
+  });
+
+  it('keeps a file and starts no program while a key is missing, and fails if it is stopped early', async () => {
+    const contents = JSON.stringify(READ.replace('.pw', '.removed'));
+    const file = `exit_after_auth = true
+      template { contents = ${contents} destination = "${agents.write('good', 'old')}" }`;
+    const variable = `env_template "PW" { contents = ${contents} }
+      exec { command = ["touch", "${agents.at('started')}"] }`;
+    for (const [name, config, code] of [
+      ['file', file, 1],
+      ['variable', variable, 0],
+    ]) {
+      const agent = agents.start([coffer, 'agent'], name, `${agents.autoAuth(name)}\n${config}`);
+      await agents.until(agent, 'the failure', () => /has no key \W+removed/.test(agent.log));
+      assert.equal(await agent.end('SIGTERM'), code);
+    }
+    assert.deepEqual([agents.read('good'), agents.read('started')], ['old', undefined]);
   });
 
   it('kills a command after command_timeout, and goes on after a template with error_fatal = false', async () => {

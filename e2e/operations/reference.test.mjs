@@ -167,7 +167,8 @@ describe('beside OpenBao', { skip: reference === undefined && 'COFFER_REFERENCE 
     const [theirs, own] = [reference, coffer].map((program, number) => {
       const fileOf = (name) => at(`agent-${number}/${name}`);
       const templates = Object.entries(TEMPLATES).map(
-        ([name, text]) => `template { contents = ${JSON.stringify(text)} destination = "${fileOf(name)}" }`,
+        ([name, text]) =>
+          `template { contents = ${JSON.stringify(text)} destination = "${fileOf(name)}" error_on_missing_key = false }`,
       );
       const method = `auto_auth { method "token_file" { config = { token_file_path = "${at('token')}" } } }`;
       writeFileSync(at('agent.hcl'), [method, ...templates].join('\n'));

@@ -121,7 +121,8 @@ for (const { title, program, startServer } of PAIRS)
         .filter(({ text }) => text);
       const templates = vectors.map(
         ({ template }, at) =>
-          `template { source = "${agents.write(`${at}.tpl`, template)}" destination = "${agents.at(`${at}.out`)}" }`,
+          `template { source = "${agents.write(`${at}.tpl`, template)}" destination = "${agents.at(`${at}.out`)}"
+            error_on_missing_key = false }`,
       );
       const agent = agents.start(
         [program, 'agent'],

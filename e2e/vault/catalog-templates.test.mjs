@@ -81,7 +81,8 @@ describe('templates on Consul and Nomad', { skip: skipWithout(vault) || (!consul
   async function renderedBy(program, name) {
     const stanzas = TEMPLATES.map(
       (text, at) =>
-        `template { source = "${agents.write(`${at}.tpl`, text)}" destination = "${agents.at(`${name}-${at}`)}" }`,
+        `template { source = "${agents.write(`${at}.tpl`, text)}" destination = "${agents.at(`${name}-${at}`)}"
+          error_on_missing_key = false }`,
     );
     const config = ['exit_after_auth = true', agents.autoAuth(name), ...stanzas].join('\n');
     const agent = agents.start([program, 'agent'], name, config);

@@ -91,6 +91,16 @@ it.each([
   expect(names(injected(annotations).spec?.initContainers)).toEqual(expected);
 });
 
+it.each([
+  [{}, undefined],
+  [{ 'error-on-missing-key-db.txt': 'true' }, true],
+  [{ 'error-on-missing-key-db.txt': 'false' }, false],
+])('gives the agent error_on_missing_key only as %j says', (annotations, expected) => {
+  const [init] = injected(annotations).spec?.initContainers ?? [];
+  const { template } = configOf(init) as { template: { error_on_missing_key?: boolean }[] };
+  expect(template.map((each) => each.error_on_missing_key)).toEqual([expected]);
+});
+
 it('has the agent log in by the role, and write the file', () => {
   const [init, stays] = injected({}).spec?.initContainers ?? [];
   const template = {

@@ -49,7 +49,10 @@ function fileOf(annotations: Annotations, name: string): SecretFile {
       right_delimiter: own('agent-template-right-delim') || '}}',
       ...present('command', own('agent-inject-command')),
       ...present('perms', own('agent-inject-perms')),
-      ...(annotations.truth(`error-on-missing-key-${name}`) && { error_on_missing_key: true }),
+      // The agent's default is neither true nor false.
+      ...(own('error-on-missing-key') !== '' && {
+        error_on_missing_key: annotations.truth(`error-on-missing-key-${name}`),
+      }),
     },
   };
 }

@@ -40,6 +40,9 @@ function amountOf(quantity) {
 function configOf(text) {
   const config = JSON.parse(text);
   for (const template of config.template ?? []) template.destination = posix.normalize(template.destination);
+  // Vault's injector leaves it out, as it is the default of Vault's agent.
+  for (const template of config.template ?? [])
+    if (template.error_on_missing_key === false) delete template.error_on_missing_key;
   for (const [name, value] of Object.entries(config.telemetry ?? {}))
     if (value === false) delete config.telemetry[name];
   config.template?.sort((a, b) => (JSON.stringify(a) < JSON.stringify(b) ? -1 : 1));

@@ -39,7 +39,7 @@ export async function runAgent(kind: AgentKind, context: CommandContext): Promis
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGQUIT'] as const)
     process.on(signal, () => {
       log.info('shutdown requested', { signal });
-      agent.stop(0);
+      agent.interrupt();
     });
   process.on('SIGHUP', () => reload(agent, load, agentLog));
   await sendMetrics(kind, config, { log, metrics });

@@ -9,7 +9,11 @@ const FLAGS: readonly FlagSpec[] = [
     value: 'string',
     help: 'Path of a configuration file, or of a directory of them. This can be given several times.',
   },
-  { name: 'exit-after-auth', kind: 'bool', help: 'Exit with code 0 once the token and all templates are written.' },
+  {
+    name: 'exit-after-auth',
+    kind: 'bool',
+    help: 'Exit once the token and all templates are written: with code 0, or 1 if a command of a template failed.',
+  },
   {
     name: 'log-level',
     kind: 'text',

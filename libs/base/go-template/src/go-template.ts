@@ -24,6 +24,11 @@ export interface TemplateOptions {
 export interface TemplateWorld {
   readonly functions?: Iterable<readonly [string, TemplateFunction]>;
   readonly missingKey?: MissingKey;
+  /**
+   * Makes it an error to print a missing key, or to give it to a function without `acceptsMissing`. The advice ends the
+   * error's message. Go has no such mode.
+   */
+  readonly rejectsMissing?: { readonly advice: string } | undefined;
   /** Bounds the work; a template of somebody else's needs one. */
   readonly budget?: TextBudget;
 }
@@ -60,14 +65,15 @@ export class GoTemplate {
    * @throws TemplateError with the place where it failed
    */
   run(dot: Value, world: TemplateWorld = {}, template = ''): string {
-    const { functions = [], missingKey = 'default', budget = templateBudget(TEXT_MAX) } = world;
+    const { functions = [], missingKey = 'default', rejectsMissing, budget = templateBudget(TEXT_MAX) } = world;
     const texts: string[] = [];
     const nodes = this.#templates.get(template);
     if (!nodes) throw new TemplateError(`template ${JSON.stringify(fromBytesText(template))} not defined`, this.#name);
     const run: Run = {
       templates: this.#templates,
-      functions: new Map([...builtins(budget), ...functions]),
+      functions: new Map([...builtins(budget, rejectsMissing !== undefined), ...functions]),
       missingKey,
+      rejectsMissing,
       budget,
       write: (text) => void texts.push(text),
       fail: (reason, { at, end }, cause) => {

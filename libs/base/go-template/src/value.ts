@@ -80,6 +80,8 @@ export interface TemplateFunction {
   readonly rest?: ParameterType;
   /** Without it a function gets a `SizedInt` as a bigint, and a `TypedNil` as null. */
   readonly seesTypes?: boolean;
+  /** It tests its arguments or chooses among them, so it may get a `MissingValue`, as null. */
+  readonly acceptsMissing?: boolean;
   /** @throws TemplateError */
   run(...given: readonly Value[]): Value;
 }
@@ -115,6 +117,20 @@ export class TypedNil {
   }
 }
 
+/**
+ * What a map gives for a key that it lacks, in a run that `rejectsMissing`. A template may test it, or replace it with
+ * a default, but not print it.
+ */
+export class MissingValue extends TypedNil {
+  /** Undefined if the template computed it: it may then be a secret. */
+  readonly key: string | undefined;
+
+  constructor(key?: string) {
+    super('interface {}');
+    this.key = key;
+  }
+}
+
 /** A function as a value, for `call`. */
 export class GoFunction {
   readonly type: string;
@@ -147,6 +163,12 @@ export const untyped = (value: Value): Value =>
 export const isList = (value: Value): value is GoList => Array.isArray(value);
 export const isMap = (value: Value): value is GoMap => value instanceof Map;
 export const zeroOf = (map: GoMap): Value => (map instanceof TypedMap ? ZEROS[map.memberType] : null);
+/** A map with members of one type has a zero that can be printed. */
+export const missingIn = (map: GoMap, key?: string): Value => zeroOf(map) ?? new MissingValue(key);
+export const acceptingMissing = (declared: TemplateFunction): TemplateFunction => ({
+  ...declared,
+  acceptsMissing: true,
+});
 export const keyTypeOf = (map: GoMap): string => (map instanceof TypedMap ? map.keyType : 'string');
 
 /** The type as Go names it. */

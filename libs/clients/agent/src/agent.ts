@@ -14,6 +14,7 @@ import { followChanges } from './secrets/change-feed.ts';
 import { Sink } from './sinks/sink.ts';
 import { AgentTemplate } from './templates/agent-template.ts';
 import { TemplateFile } from './templates/template-file.ts';
+import type { CommandWatch } from './templates/template-file.ts';
 import { TemplateRunner } from './templates/template-runner.ts';
 import type { Rendered } from './templates/template-runner.ts';
 import type { WorkloadApi } from './workload/workload-api.ts';
@@ -99,7 +100,7 @@ export class Agent {
             bodies,
             ownToken: () => this.#token,
             refused: (token) => this.#auth?.doubt(token),
-            quit: () => this.stop(0),
+            quit: () => this.interrupt(),
           }),
         ),
     );
@@ -130,6 +131,15 @@ export class Agent {
   /** Ends all. A second call changes nothing. */
   stop(code: number): void {
     this.#code.resolve(code);
+  }
+
+  /** Ends on request. That is a failure for an agent that runs once, as it would have exited if it were done. */
+  interrupt(): void {
+    this.stop(this.#runsOnce ? 1 : 0);
+  }
+
+  get #runsOnce(): boolean {
+    return this.#config.exitAfterAuth && !this.#child;
   }
 
   /**
@@ -174,8 +184,14 @@ export class Agent {
   }
 
   #targets({ templates, envTemplates, templateSettings }: AgentConfig): readonly Rendered[] {
-    const failed = (): void => void (this.#hasCommandFailed = true);
-    const files = templates.map((template) => new TemplateFile(template, templateSettings, this.#world, failed));
+    const commands: CommandWatch = {
+      runsOnce: this.#runsOnce,
+      onFailure: () => void (this.#hasCommandFailed = true),
+      onSuccess: async (key) => {
+        for (const file of files) if (file.command?.key === key) await file.confirmCommand();
+      },
+    };
+    const files = templates.map((template) => new TemplateFile(template, templateSettings, this.#world, commands));
     const restart = (): Promise<void> => {
       // The program starts when all variables are there, and anew when one changes.
       if (this.#areTemplatesDone) this.#child?.startSoon();
@@ -231,9 +247,10 @@ export class Agent {
   }
 
   #endIfDone(): void {
-    if (!this.#config.exitAfterAuth || !this.#isTokenWritten || !this.#areTemplatesDone || this.#child) return;
-    this.#world.log.info('all sinks and templates are written; exiting because exit_after_auth is set');
-    this.stop(this.#hasCommandFailed && this.#config.templateSettings.exitsOnRetryFailure ? 1 : 0);
+    if (!this.#runsOnce || !this.#isTokenWritten || !this.#areTemplatesDone) return;
+    if (this.#hasCommandFailed) this.#world.log.error('exiting with 1 because a template command failed');
+    else this.#world.log.info('all sinks and templates are written; exiting because exit_after_auth is set');
+    this.stop(this.#hasCommandFailed ? 1 : 0);
   }
 
   async #close(): Promise<void> {

@@ -2,11 +2,11 @@ import type { TextBudget } from '@coffer/kernel';
 import { printed, shown } from '../format/print.ts';
 import { NO_FLAGS } from '../format/flags.ts';
 import { formatted } from '../format/printf.ts';
-import { isTrue } from '../value.ts';
+import { acceptingMissing, isTrue } from '../value.ts';
 import type { TemplateFunction } from '../value.ts';
 import { called } from './call.ts';
 import { COMPARISONS } from './comparison.ts';
-import { ELEMENTS } from './elements.ts';
+import { ELEMENTS, INDEX_WITH_MISSING } from './elements.ts';
 import { ESCAPERS } from './escapers.ts';
 
 /** `and` and `or` do not evaluate all their arguments: the engine has them itself. */
@@ -14,10 +14,10 @@ const OWN_FUNCTIONS = ['and', 'or'];
 
 /** The functions that every template has. @see https://pkg.go.dev/text/template#hdr-Functions */
 const PLAIN: Readonly<Record<string, TemplateFunction>> = {
-  ...COMPARISONS,
+  ...Object.fromEntries(Object.entries(COMPARISONS).map(([name, compare]) => [name, acceptingMissing(compare)])),
   ...ELEMENTS,
   ...ESCAPERS,
-  not: { parameters: ['any'], run: (value) => !isTrue(value) },
+  not: { parameters: ['any'], acceptsMissing: true, run: (value) => !isTrue(value) },
   print: { parameters: [], rest: 'any', seesTypes: true, run: (...values) => printed(values) },
   println: {
     parameters: [],
@@ -30,8 +30,11 @@ const PLAIN: Readonly<Record<string, TemplateFunction>> = {
 
 export const BUILTIN_NAMES: readonly string[] = [...Object.keys(PLAIN), ...OWN_FUNCTIONS, 'printf'];
 
-export const builtins = (budget: TextBudget): readonly (readonly [string, TemplateFunction])[] => [
-  ...Object.entries(PLAIN),
+export const builtins = (
+  budget: TextBudget,
+  rejectsMissing: boolean,
+): readonly (readonly [string, TemplateFunction])[] => [
+  ...Object.entries(rejectsMissing ? { ...PLAIN, index: INDEX_WITH_MISSING } : PLAIN),
   [
     'printf',
     {

@@ -1,6 +1,6 @@
 import { TemplateError } from '../template-error.ts';
-import { NamedText, isList, isMap, keyTypeOf, typeOf, zeroOf } from '../value.ts';
-import type { GoList, TemplateFunction, Value } from '../value.ts';
+import { NamedText, isList, isMap, keyTypeOf, missingIn, typeOf, untyped, zeroOf } from '../value.ts';
+import type { GoList, GoMap, TemplateFunction, Value } from '../value.ts';
 
 /** @param last the largest that is accepted */
 function indexOf(value: Value, last: number): number {
@@ -10,12 +10,13 @@ function indexOf(value: Value, last: number): number {
   return Number(value);
 }
 
-function elementOf(item: Value, index: Value): Value {
-  if (item === null || item === undefined) throw new TemplateError('index of nil pointer');
+/** @param missing gives the value for a key that a map lacks */
+function elementOf(item: Value, index: Value, missing: (map: GoMap) => Value): Value {
+  if (untyped(item) === null || item === undefined) throw new TemplateError('index of nil pointer');
   if (isMap(item)) {
     const keyType = keyTypeOf(item);
     if (typeOf(index) !== keyType) throw new TemplateError(`value has type ${typeOf(index)}; should be ${keyType}`);
-    return item.get(index) ?? zeroOf(item);
+    return item.has(index) ? (item.get(index) ?? zeroOf(item)) : missing(item);
   }
   const text = item instanceof NamedText ? item.text : item;
   if (typeof text !== 'string' && !isList(text)) throw new TemplateError(`can't index item of type ${typeOf(item)}`);
@@ -23,14 +24,17 @@ function elementOf(item: Value, index: Value): Value {
   return typeof text === 'string' ? BigInt(text.charCodeAt(at)) : text[at];
 }
 
-const index: TemplateFunction = {
+const indexWith = (missing: (map: GoMap) => Value): TemplateFunction => ({
   parameters: ['any'],
   rest: 'any',
   run(item, ...indexes) {
     if (item === undefined || item === null) throw new TemplateError('index of untyped nil');
-    return indexes.reduce(elementOf, item);
+    return indexes.reduce<Value>((inner, index) => elementOf(inner, index, missing), item);
   },
-};
+});
+
+/** `index` for a run that `rejectsMissing`. */
+export const INDEX_WITH_MISSING = indexWith(missingIn);
 
 /** A part of a list with all that lay behind it: another `slice` reaches as far, as in Go. */
 const ROOMS = new WeakMap<GoList, GoList>();
@@ -68,4 +72,4 @@ const len: TemplateFunction = {
   },
 };
 
-export const ELEMENTS: Readonly<Record<string, TemplateFunction>> = { index, slice, len };
+export const ELEMENTS: Readonly<Record<string, TemplateFunction>> = { index: indexWith(zeroOf), slice, len };

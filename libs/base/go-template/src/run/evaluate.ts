@@ -1,7 +1,7 @@
 import { applied, countMistake, isOfType, typeAt } from '../functions/call.ts';
 import type { Command, Operand, Pipeline } from '../parse/tree.ts';
 import { TemplateError } from '../template-error.ts';
-import { GoStruct, TypedNil, isMap, isTrue, keyTypeOf, typeOf, zeroOf } from '../value.ts';
+import { GoStruct, MissingValue, TypedNil, isMap, isTrue, keyTypeOf, missingIn, typeOf, zeroOf } from '../value.ts';
 import type { GoMap, ParameterType, TemplateFunction, Value } from '../value.ts';
 import type { Run, Scope } from './run.ts';
 
@@ -13,6 +13,13 @@ interface Given {
 }
 
 const NOTHING: Given = { operands: [], piped: [] };
+
+/** @throws TemplateError if the value is that of a missing key */
+export function requirePresent(value: Value, at: Pick<Operand, 'at' | 'end'>, run: Run): void {
+  if (!(value instanceof MissingValue)) return;
+  const key = value.key === undefined ? 'such key' : `key ${JSON.stringify(value.key)}`;
+  run.fail(`the map has no ${key} (${run.rejectsMissing?.advice ?? ''})`, at);
+}
 
 /** The value of a pipeline; its variables are set. @throws TemplateError */
 export function pipelineValue(pipeline: Pipeline, dot: Value, scope: Scope, run: Run): Value {
@@ -79,6 +86,11 @@ interface Site {
 }
 
 function fieldsOf(value: Value, operand: Operand & { readonly names: readonly string[] }, site: Site): Value {
+  const { rejectsMissing, missingKey } = site.run;
+  // In Go, `(.a).b` and `$a.b` have no value if `a` has none, whereas `.a.b` fails.
+  const hasNoFields = value === undefined || value instanceof MissingValue;
+  if (rejectsMissing && missingKey !== 'error' && hasNoFields && operand.names.length > 0)
+    return value ?? new MissingValue(operand.names[0]);
   return operand.names.reduce<Value>(
     (receiver, name, at) =>
       fieldOf(receiver, name, operand, at === operand.names.length - 1 ? site : { ...site, given: NOTHING }),
@@ -116,6 +128,7 @@ function fieldOf(receiver: Value, name: string, operand: Operand, site: Site): V
 
 function missing(map: GoMap, name: string, operand: Operand, run: Run): Value {
   if (run.missingKey === 'error') run.fail(`map has no entry for key ${JSON.stringify(name)}`, operand);
+  if (run.rejectsMissing) return missingIn(map, name);
   return run.missingKey === 'zero' ? zeroOf(map) : undefined;
 }
 
@@ -149,15 +162,21 @@ function shortCircuit(name: 'and' | 'or', operand: Operand, site: Site): Value {
   return piped.length > 0 ? piped[0] : value;
 }
 
+const withoutMissing = (value: Value): Value => (value instanceof MissingValue ? null : value);
+
 function call(name: string, declared: TemplateFunction, operand: Operand, site: Site): Value {
   const { given, run } = site;
   const mistake = countMistake(declared, given.operands.length + given.piped.length);
   if (mistake !== undefined) run.fail(`wrong number of args for ${name}: ${mistake}`, operand);
   const values = given.operands.map((argument, at) => argumentValue(argument, typeAt(declared, at), site));
   for (const piped of given.piped) values.push(fitting(piped, typeAt(declared, values.length), operand, run));
+  const absent = values.find((value) => value instanceof MissingValue);
+  if (!declared.acceptsMissing) requirePresent(absent, operand, run);
   run.budget.spend(values.reduce<number>((sum, value) => sum + (typeof value === 'string' ? value.length : 1), 0));
   try {
-    return applied(declared, values);
+    const result = applied(declared, absent ? values.map(withoutMissing) : values);
+    // A choice among missing keys is missing too.
+    return absent ? (result ?? absent) : result;
   } catch (error) {
     if (!(error instanceof TemplateError)) throw error;
     return run.fail(`error calling ${name}: ${error.reason}`, operand, error);
@@ -186,6 +205,7 @@ const emptyOf = (type: ParameterType): Value =>
 
 function fitting(value: Value, type: ParameterType, operand: Operand, run: Run): Value {
   if (isOfType(value, type)) return value;
+  requirePresent(value, operand, run);
   if (value === undefined) return emptyOf(type) ?? run.fail(`invalid value; expected ${type}`, operand);
   const found = value === null ? 'interface {}' : typeOf(value);
   return run.fail(`wrong type for value; expected ${type}; got ${found}`, operand);

@@ -11,6 +11,8 @@ export interface Run {
   readonly templates: Templates;
   readonly functions: ReadonlyMap<string, TemplateFunction>;
   readonly missingKey: MissingKey;
+  /** See `TemplateWorld`. */
+  readonly rejectsMissing: { readonly advice: string } | undefined;
   readonly budget: TextBudget;
   readonly write: (text: string) => void;
   /** Fails at an operand, or at a node. @throws TemplateError */

@@ -1,8 +1,8 @@
 import type { Branches, Node, Pipeline } from '../parse/tree.ts';
-import { GoIterator, SizedInt, isList, isMap, isTrue, sortedEntries, typeOf } from '../value.ts';
+import { GoIterator, MissingValue, SizedInt, isList, isMap, isTrue, sortedEntries, typeOf } from '../value.ts';
 import type { GoList, Value } from '../value.ts';
 import { printed } from '../format/print.ts';
-import { pipelineValue } from './evaluate.ts';
+import { pipelineValue, requirePresent } from './evaluate.ts';
 import type { Run, Scope } from './run.ts';
 
 /** Templates that call templates: Go allows 100,000, which no stack of JavaScript holds. */
@@ -28,6 +28,7 @@ function step(node: Node, dot: Value, scope: Scope, run: Run): Left {
     case 'action': {
       const value = pipelineValue(node.pipeline, dot, scope, run);
       if (node.pipeline.variables.length === 0) {
+        requirePresent(value, node.pipeline, run);
         const text = value === undefined || value === null ? '<no value>' : printed([value]);
         run.budget.spend(text.length);
         run.write(text);
@@ -81,7 +82,7 @@ function range(node: Branches, dot: Value, scope: Scope, run: Run): Left {
 
 /** Errors name types, where Go shows the value: it may be a secret. */
 function* turns(value: Value, node: Branches, run: Run): Iterable<readonly [Value, Value]> {
-  if (value === undefined || value === null) return;
+  if (value === undefined || value === null || value instanceof MissingValue) return;
   if (isList(value)) for (const [index, element] of value.entries()) yield [BigInt(index), element];
   else if (isMap(value)) yield* sortedEntries(value);
   else {

@@ -43,7 +43,8 @@ export interface TemplateSource {
   readonly contents?: string;
   readonly left?: string;
   readonly right?: string;
-  readonly failsOnMissingKey: boolean;
+  /** True rejects every use of a missing key, and false none. By default, it may be tested but not printed. */
+  readonly failsOnMissingKey?: boolean | undefined;
   /** Functions that it may not use; `*` stands for any text. */
   readonly denied: readonly string[];
   /** `error_fatal = false`: its errors do not end the agent, whatever `exit_on_retry_failure` says. */

@@ -77,7 +77,7 @@ function readSource(reader: BlockReader, block: Block, what: string): TemplateSo
     ...optional('right', reader.text('right_delimiter')),
     ...optional('sandboxPath', reader.text('sandbox_path')),
     ...(reader.bool('error_fatal') === false ? { toleratesErrors: true } : {}),
-    failsOnMissingKey: reader.bool('error_on_missing_key') ?? false,
+    ...optional('failsOnMissingKey', reader.bool('error_on_missing_key')),
     denied: [...(reader.texts('function_denylist') ?? []), ...(reader.texts('function_blacklist') ?? [])],
   };
 }

@@ -64,9 +64,24 @@ describe('reads and lists of a template', () => {
 
   it.each([
     [404, { message: 'no route' }, 'not a list'],
+    [404, { errors: ['no handler for route "kv/a"'] }, 'no handler for route'],
+    [200, { data: null, wrap_info: { token: 'pending' } }, 'needs approval'],
     [403, { errors: ['permission denied'] }, 'permission denied'],
   ])('does not take %d with %j for an empty folder', async (status, body, message) => {
     server.answer = () => ({ status, body });
     await expect(listQuery('kv/a').ask(new ApiClient(server.world().settings))).rejects.toThrow(message);
+  });
+
+  it('does not list the wrong path when the lookup of the mount is rate limited', async () => {
+    server.answer = ({ request }) =>
+      request.includes('/sys/')
+        ? { status: 429, body: { errors: ['rate limit'] } }
+        : { status: 404, body: { data: null } };
+    await expect(listQuery('kv/a').ask(new ApiClient(server.world().settings))).rejects.toThrow('rate limit');
+  });
+
+  it('does not take a read that waits for approval for a secret without keys', async () => {
+    server.answer = () => ({ body: { data: null, wrap_info: { token: 'pending' } } });
+    await expect(readQuery('kv/a').ask(new ApiClient(server.world().settings))).rejects.toThrow('needs approval');
   });
 });

@@ -53,6 +53,9 @@ export function readQuery(text: string): Query {
   };
 }
 
+/** A template cannot wait for approval, and each retry would store another request. Vault ignores this header. */
+const NO_APPROVAL_REQUEST = { 'X-Coffer-Approval': 'check' };
+
 interface Fetched {
   /** Also that of a 404. */
   readonly answer: ApiResponse | undefined;
@@ -72,8 +75,11 @@ function firstExisting(
     let answer: ApiResponse | undefined;
     for (const candidate of left) {
       try {
-        answer = await client.send({ method: 'GET', path: await candidate.find(client), query: candidate.query });
+        const path = await candidate.find(client);
+        answer = await client.send({ method: 'GET', path, query: candidate.query, headers: NO_APPROVAL_REQUEST });
         left = [candidate];
+        if (answer?.wrap_info && !answer.data)
+          throw new MissingSecret(`${path} needs approval, or is only given wrapped`);
         return { answer, isFound: true };
       } catch (error) {
         const skipped = candidate === left.at(-1) ? [404] : [400, 403, 404, 405];
@@ -124,7 +130,9 @@ export function listQuery(text: string): Query {
     ask: async (client) => {
       const { answer } = await get(client);
       const keys = answer?.data?.keys ?? [];
-      // An empty folder is a 404. That of a load balancer has another body, and must not empty a file.
+      // An empty folder is a 404 without errors. That of a missing mount or a load balancer must not empty a file.
+      if (Array.isArray(answer?.errors) && answer.errors.length > 0)
+        throw new MissingSecret(`${place()} cannot be listed: ${answer.errors.join('; ')}`);
       if (!answer || !(Array.isArray(answer.errors) || 'data' in answer) || !Array.isArray(keys))
         throw new MissingSecret(`the response for ${place()} is not a list of secrets`);
       return { value: keys.map((key) => toBytesText(String(key))), answer, isStored: true };
@@ -153,7 +161,7 @@ function kvPlace(
       return known();
     } catch (error) {
       // A token that may not ask may read the secret all the same. It may also be the next token that is answered.
-      if (error instanceof ApiError && error.status < 500) return path;
+      if (error instanceof ApiError && [400, 403, 405].includes(error.status)) return path;
       throw error;
     }
   };

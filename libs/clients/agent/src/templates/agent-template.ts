@@ -15,6 +15,7 @@ import type { Functions } from './functions/define.ts';
 import { ELSEWHERE_FUNCTIONS } from './functions/elsewhere.ts';
 import { ENCODING_FUNCTIONS } from './functions/encoding.ts';
 import { machineFunctions } from './functions/machine.ts';
+import { MISSING_KEY_ADVICE, withTestsOfMissingKeys } from './functions/missing-keys.ts';
 import { NUMBER_FUNCTIONS } from './functions/numbers.ts';
 import { secretFunctions } from './functions/secrets.ts';
 import type { Look } from './functions/secrets.ts';
@@ -34,7 +35,7 @@ export interface Rendering {
   readonly used: ReadonlySet<string>;
 }
 
-const STATIC: Functions = {
+const STATIC: Functions = withTestsOfMissingKeys({
   ...ELSEWHERE_FUNCTIONS,
   ...COLLECTION_FUNCTIONS,
   ...ENCODING_FUNCTIONS,
@@ -42,7 +43,7 @@ const STATIC: Functions = {
   ...NUMBER_FUNCTIONS,
   ...SPRIG_FUNCTIONS,
   ...TEXT_FUNCTIONS,
-};
+});
 
 /** Where a template writes to, which its certificates are looked for in. */
 export interface AgentTemplatePlace {
@@ -99,6 +100,7 @@ export class AgentTemplate {
     const world = {
       functions: [] as (readonly [string, TemplateFunction])[],
       missingKey: this.#source.failsOnMissingKey ? ('error' as const) : ('zero' as const),
+      rejectsMissing: this.#source.failsOnMissingKey === false ? undefined : { advice: MISSING_KEY_ADVICE },
     };
     const execute = (name: string, dot: Value): Value => this.#template.run(dot, world, name);
     const wait = (): void => void (isWhole = false);
