@@ -119,6 +119,17 @@ it.each(['StatefulSet/app', 'Service/app', 'Service/app-internal', 'ConfigMap/ap
   },
 );
 
+it('does not report a cluster as ready or backed up that it no longer checks', async () => {
+  const spec = { backup: SCHEDULE };
+  const world = await running(spec);
+  world.pods = [];
+  const reasons = await world.look({ ...spec, configMapName: 'missing' });
+  expect(reasons).toEqual({ Accepted: 'ConfigMissing', Ready: 'NotChecked', BackedUp: 'NotChecked' });
+  expect(world.status.conditions?.map(({ status }) => status)).toEqual(['False', 'Unknown', 'Unknown']);
+  world.pods = [pod('app-0', 'serves')];
+  expect(await world.look(spec)).toMatchObject({ Accepted: 'Followed', Ready: 'AllServe' });
+});
+
 it('neither asks nor deletes a pod that only has its labels', async () => {
   const world = new World();
   world.pods = [pod('stranger', 'serves', { owner: 'other', revision: 'old' })];

@@ -74,7 +74,7 @@ export class VaultServices {
       const refusal = refusalOf(error);
       if (!refusal) throw error;
       const others = (service.status?.conditions ?? []).filter(({ type }) => type !== refusal.type);
-      await this.#tell(service, {}, [refusal, ...others]);
+      await this.#tell(service, {}, [refusal, ...others.map((each) => withoutEvidence(each, refusal))]);
       return REST_MS;
     }
   }
@@ -206,6 +206,13 @@ const lockedOut = (place: Place): Finding => ({
   reason: 'TokenRefused',
   message: `the operator has no valid token and cannot manage members or backups: put a root token into Secret ${namesOf(place).initialKeys}, as root-token, until the operator has created its own`,
 });
+
+/** A refusal ends a look early, so what an earlier look found out about the cluster may no longer hold. */
+function withoutEvidence(former: Finding, refusal: Finding): Finding {
+  if (former.type !== 'Ready' && former.type !== 'BackedUp') return former;
+  const message = `not checked while ${refusal.type} is False`;
+  return { type: former.type, status: 'Unknown', reason: 'NotChecked', message };
+}
 
 const runningImages = (members: readonly Member[]): readonly string[] =>
   members.filter(({ state }) => state !== 'silent').map(({ pod }) => pod.spec?.containers[0]?.image ?? '');
