@@ -74,7 +74,7 @@ it('warns before a promotion hides a folder', async () => {
   for (const path of ['dev', 'staging/db']) await put(`blog/web/${path}`, { A: 'a' });
   await open('secret/blog/web/');
   await press('Promote A to Staging');
-  await see('hides the folder of the same name');
+  await see('has the name of a folder');
   await press('Cancel');
 });
 

@@ -4,7 +4,7 @@ import type { FlagSpec } from '../flags.ts';
 export const RECURSIVE_FLAG: FlagSpec = {
   name: 'recursive',
   kind: 'bool',
-  help: 'Use the secret at a path and all secrets below it. By default, those below are used only if there is no such secret.',
+  help: 'Use the secret at a path and all secrets below it. If both exist, this must be set to true or false.',
 };
 
 export const REFERENCE_FLAGS: readonly FlagSpec[] = [

@@ -10,6 +10,9 @@ const server = await scriptedServer();
 const INVALID_TOKEN: Scripted = [403, { errors: ['invalid token'] }];
 let secrets: ProgramSecrets;
 let warnings: string[];
+/** The names in the folder at the watched path. */
+let below: string[];
+beforeEach(() => void (below = []));
 
 /** Responds with each in turn, and then keeps the last. */
 const inTurn =
@@ -19,7 +22,7 @@ const inTurn =
 
 function watch(path: string, type: string, respond: (request: Received) => Scripted, env = {}): void {
   server.routes[`GET sys/internal/ui/mounts/${path}`] = { data: { path: path.replace(/\/.*/, '/'), type } };
-  server.routes[`GET ${path}`] = respond;
+  server.routes[`GET ${path}`] = (request) => (request.query.list ? { data: { keys: below } } : respond(request));
   server.routes['GET auth/token/lookup-self'] = { data: { ttl: 0 } };
   warnings = [];
   const client = new ApiClient(clientSettings(parseFlags([], []).flags, process.env, 'first'));
@@ -41,6 +44,16 @@ it('keeps the values through failed reads, warns once, and returns the next chan
   watch('kv/app', 'kv', inTurn(old, old, DENIED, DENIED, old, changed));
   expect(await next()).toEqual({ A: '2' });
   expect(warnings).toEqual([expect.stringContaining('The program keeps its current values')]);
+});
+
+it("keeps a folder's values while a new secret has its path", async () => {
+  const missing: Scripted = [404, { errors: [] }];
+  below = ['db'];
+  server.routes['GET sys/internal/ui/mounts/kv/app/db'] = { data: { path: 'kv/', type: 'kv' } };
+  server.routes['GET kv/app/db'] = inTurn({ data: { A: '1' } }, { data: { A: '2' } });
+  watch('kv/app', 'kv', inTurn(missing, { data: { B: 'hiding' } }, missing));
+  expect(await next()).toEqual({ A: '2' });
+  expect(warnings).toEqual([expect.stringContaining('both a secret and a folder')]);
 });
 
 it('counts an added and a removed variable as changes', () => {

@@ -28,7 +28,6 @@ export class ProgramSecrets {
   readonly #helper: CommandContext['helper'] | undefined;
   #wake = new AbortController();
   #isClosed = false;
-  #isFirstRead = true;
   readonly #warnOnce = withoutRepeats((text) => this.#warn(text));
 
   constructor(context: Pick<CommandContext, 'client' | 'probe' | 'print' | 'helper' | 'env'>, options: RunOptions) {
@@ -45,9 +44,7 @@ export class ProgramSecrets {
   /** @throws CommandError */
   read(): Promise<Variables> {
     this.#cache.evict((secret) => secret.isStatic || this.#expiring.has(secret));
-    const options = this.#isFirstRead ? this.#options : { ...this.#options, looksForFolders: false };
-    this.#isFirstRead = false;
-    return readVariables(options, this.#cache, this.#warnOnce);
+    return readVariables(this.#options, this.#cache, this.#warnOnce);
   }
 
   /**

@@ -16,7 +16,7 @@ async function read(stored: Record<string, Record<string, string>>, sources: Par
   warnings = [];
   const defaults = { paths: ['app'], variables: [], resolvesReferences: true, allowed: [] };
   return Object.fromEntries(
-    await readVariables({ ...defaults, ...sources }, { get, list }, (text) => warnings.push(text)),
+    await readVariables({ ...defaults, ...sources }, { get, list, childrenOf: list }, (text) => warnings.push(text)),
   );
 }
 
@@ -30,8 +30,8 @@ describe('a path', () => {
 
   it('is both only by a setting', async () => {
     const stored = { app: { C: 'c' }, ...folder };
-    expect(await read(stored, { looksForFolders: true })).toEqual({ C: 'c' });
-    expect(warnings.join()).toContain('both a secret and a folder');
+    await expect(read(stored)).rejects.toThrow('both a secret and a folder');
+    expect(await read(stored, { isRecursive: false })).toEqual({ C: 'c' });
     expect(await read(stored, { isRecursive: true })).toEqual({ A: 'web', B: 'b', C: 'c' });
   });
 

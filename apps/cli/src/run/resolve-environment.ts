@@ -1,12 +1,12 @@
 import { referencesIn } from '@coffer/secret-files';
 import { withoutSlashes } from '@coffer/kernel';
-import { bothLayouts, readPath } from './environment-path.ts';
+import { readPath } from './environment-path.ts';
 import { environmentResolver } from './references.ts';
 import type { Resolver, Secret } from './references.ts';
 import type { VariableSources } from './run-options.ts';
 import type { SecretCache } from './secret-cache.ts';
 
-export type SecretReader = Pick<SecretCache, 'get' | 'list'>;
+export type SecretReader = Pick<SecretCache, 'get' | 'list' | 'childrenOf'>;
 
 /** Reads the paths of `run` or `kv export`. @throws CommandError */
 export async function resolveEnvironment(
@@ -15,10 +15,12 @@ export async function resolveEnvironment(
   warn: (text: string) => void,
 ): Promise<Resolver> {
   const members: Secret[] = [];
+  const named = sources.paths.map(withoutSlashes);
   for (const path of sources.paths) {
     const found = await readPath(path, sources.isRecursive, {
       read: (each) => secrets.get(each, true),
       list: (each) => secrets.list(each),
+      hidesSecrets: async (each) => (await secrets.childrenOf(each)).some((child) => !named.includes(child)),
       warn,
     });
     warnOfDuplicates(found, warn);
@@ -26,10 +28,6 @@ export async function resolveEnvironment(
   }
   for (const { path } of referencesIn(Object.fromEntries(sources.variables)))
     if (path !== undefined) await secrets.get(path, true);
-  const named = sources.paths.map(withoutSlashes);
-  for (const { path, isKv } of sources.looksForFolders ? members : [])
-    if (isKv && named.includes(path) && (await secrets.list(path, true))?.some((each) => !named.includes(each)))
-      warn(bothLayouts(path));
   return environmentResolver(members, sources, secrets, warn);
 }
 

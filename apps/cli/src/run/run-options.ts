@@ -3,7 +3,7 @@ import { DryClient } from '../dry-run.ts';
 import { UsageError } from '../flags.ts';
 import type { Project, ProjectEnvironment } from '../project/project-file.ts';
 import { unapprovedVariables } from '../project/saved-logins.ts';
-import { looksForFolders, recursiveOption } from './environment-path.ts';
+import { recursiveOption } from './environment-path.ts';
 import type { VariableRules } from './protected-variables.ts';
 
 /** Where the variables come from. */
@@ -11,8 +11,6 @@ export interface VariableSources extends ProjectEnvironment, VariableRules {
   readonly resolvesReferences: boolean;
   readonly referenceScope?: Project['referenceScope'];
   readonly isRecursive?: boolean | undefined;
-  /** Whether to warn of a secret that is also a folder. */
-  readonly looksForFolders?: boolean;
 }
 
 export interface RunOptions extends VariableSources {
@@ -70,7 +68,6 @@ export function variableSources(
     ...variableRules(context),
     referenceScope: referenceScope(context),
     isRecursive: recursiveOption(context),
-    looksForFolders: looksForFolders(context),
   };
 }
 

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { jest } from '@jest/globals';
 import { DENIED, HELD, coffer, fileWith, home, scriptedServer } from '../cli.fixture.ts';
+import type { Scripted } from '../cli.fixture.ts';
 
 const server = await scriptedServer();
 const OUTPUT = join(home, 'output');
@@ -164,5 +165,35 @@ describe('a signal', () => {
   it('revokes the credentials despite -keep-leases and the exit code 0', async () => {
     expect((await signalled('-keep-leases -path=db/creds/app', 'SIGTERM')).code).toBe(0);
     expect(routes()).toContain(REVOKE);
+  });
+});
+
+describe('a secret that is also a folder', () => {
+  beforeEach(() => {
+    const list: Scripted = { data: { keys: ['db'] } };
+    serve('kv/app/db', 'kv', { data: { C: 'db' } });
+    server.routes['GET kv/app'] = ({ query }) => (query.list ? list : { data: { A: 'app' } });
+  });
+
+  it('starts nothing, also without a terminal', async () => {
+    const err = expect.stringContaining('both a secret and a folder');
+    expect(await run('-path=kv/app')).toMatchObject({ code: 2, err, printed: undefined });
+  });
+
+  it.each([
+    ['-recursive', 'app db'],
+    ['-recursive=false', 'app'],
+    ['-path=kv/app/db', 'app db'],
+  ])('is used as %s says', async (flag, printed) => {
+    expect(await run(`-path=kv/app ${flag}`, 'echo "$A $C"')).toMatchObject({ code: 0, printed });
+  });
+
+  it.each([
+    [403, 0],
+    [429, 2],
+    [503, 2],
+  ])('is ruled out by a list with the status %d only if that is a denial', async (status, code) => {
+    server.routes['GET kv/app'] = ({ query }) => (query.list ? [status, { errors: ['no'] }] : { data: { A: 'app' } });
+    expect(await run('-path=kv/app')).toMatchObject({ code });
   });
 });

@@ -6,7 +6,7 @@ import { isValidPath } from '@coffer/secret-files';
 import { CommandError } from '../command-error.ts';
 import type { CommandContext } from '../command.ts';
 import { isKvMount, kvApiPath } from '../commands/kv/kv-mount.ts';
-import { NoSecret, isInvalidToken, listBelow, readFailure } from './environment-path.ts';
+import { NoSecret, isInvalidToken, listBelow, listChildren, readFailure } from './environment-path.ts';
 
 export interface ReadSecret {
   readonly path: string;
@@ -32,6 +32,8 @@ export class SecretCache {
   readonly #mounts = new Map<string, FoundMount>();
   readonly #secrets = new Map<string, ReadSecret>();
   readonly #accessKeys = new Map<string, ApiResponse>();
+  /** Secrets that had nothing below them. What is added there later takes no variable from a running program. */
+  readonly #childless = new Set<string>();
   #dynamicRead: Promise<ReadSecret> | undefined;
   #isClosed = false;
 
@@ -68,6 +70,7 @@ export class SecretCache {
       if (this.#needsLogin(error))
         throw new LoginNeeded(`Error reading ${path}: the token is missing, expired or revoked. Run "coffer login".`);
       if (!(error instanceof ApiError) || error.status !== 404) throw readFailure(`Error reading ${path}`, error);
+      this.#childless.delete(path);
       const hasData = mount?.version === 2 && path.startsWith(`${mount.mount}data/`);
       const hint = error.body?.data ? ': its current version is deleted' : hasData ? ': leave out "data/"' : '';
       throw new NoSecret(error.body?.data ? 'deleted' : 'missing', `No value found at ${path}${hint}`);
@@ -75,8 +78,17 @@ export class SecretCache {
   }
 
   /** See `listBelow`. */
-  list(path: string, isShallow = false): Promise<readonly string[] | undefined> {
-    return listBelow(this.#clients.probe, path, isShallow);
+  list(path: string): Promise<readonly string[] | undefined> {
+    return listBelow(this.#clients.probe, path);
+  }
+
+  /** See `listChildren`. It spends no use of a token that has few. @param path of a secret that `get` has returned */
+  async childrenOf(path: string): Promise<readonly string[]> {
+    const mount = this.#mounts.get(path);
+    if (!mount || !isKvMount(mount) || mount.hasUseLimit || this.#childless.has(path)) return [];
+    const children = await listChildren(this.#clients.probe, { ...mount, path });
+    if (children.length === 0) this.#childless.add(path);
+    return children;
   }
 
   useToken(token: string): void {

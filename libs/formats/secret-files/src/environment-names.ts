@@ -21,5 +21,5 @@ export const stageOf = (name: string): Stage | undefined => PATTERNS.find(([, pa
 export const isWithin = (path: string, environment: string): boolean => `${path}/`.startsWith(`${environment}/`);
 
 export const HIDES_FOLDER =
-  'This secret hides the folder of the same name: without -recursive, "coffer run" reads no secret below it. ' +
-  'With -recursive, those secrets override its keys.';
+  'This secret has the name of a folder, so "coffer run" fails for its path until -recursive is true or false. ' +
+  "With -recursive, the folder's secrets override its keys.";

@@ -16,6 +16,8 @@ const STORED: Record<string, object | null> = {
   'a/api': { A: '1' },
   'a/web': { B: '2' },
   'b/api': { A: '3' },
+  both: { A: 'secret' },
+  'both/db': { B: 'below' },
   'twice/api': { A: '1' },
   'twice/web': { A: '2' },
   'ci/app/prd': { A: '7' },
@@ -159,6 +161,15 @@ it.each([
   };
   await expect(kv(`promote -all ${line}`, { environments })).rejects.toThrow(message);
 });
+
+it.each(['export -target=json kv/both', 'diff kv/both kv/dev', 'promote -all kv/both kv/new'])(
+  '%s needs to be told whether it means the secret or also the folder',
+  async (line) => {
+    await expect(kv(line)).rejects.toThrow('both a secret and a folder');
+    const { out, writes } = await kv(line, { recursive: false });
+    expect(out + JSON.stringify(writes)).not.toMatch(/\bB\b/);
+  },
+);
 
 it('warns of hiding a folder from programs without the project file', async () => {
   expect((await kv('promote -keys=N kv/dev kv/a', { recursive: true })).err).toContain('both a secret and a folder');

@@ -4,7 +4,7 @@ import type { CommandContext } from '../../../command.ts';
 import { UsageError } from '../../../flags.ts';
 import { withoutRepeats } from '../../../output/without-repeats.ts';
 import type { ProjectEnvironment } from '../../../project/project-file.ts';
-import { bothLayouts, listBelow, looksForFolders, readPath, recursiveOption } from '../../../run/environment-path.ts';
+import { listBelow, listChildren, readPath, recursiveOption } from '../../../run/environment-path.ts';
 import { projectEnvironment } from '../../../run/run-options.ts';
 import { isKvMount } from '../kv-mount.ts';
 import type { KvPath } from '../kv-mount.ts';
@@ -22,6 +22,8 @@ export interface Environment {
 export interface Root extends KvPath {
   /** Whether the user wrote it with a trailing slash. */
   readonly hasSlash: boolean;
+  /** All paths of its environment, if it is part of one in the project file. */
+  readonly namedPaths?: readonly string[];
 }
 
 export const warningsTo = ({ print }: CommandContext): ((text: string) => void) =>
@@ -45,11 +47,12 @@ export async function locateEnvironment(
   rejectUnsupportedFlags(context);
   const { paths, variables } = projectEnvironment(context, argument);
   const roots: Root[] = [];
+  const namedPaths = paths.map(withoutSlashes);
   for (const given of paths) {
     const path = withoutSlashes(given);
     const mount = await findMount(context.probe, path);
     // A read of another engine could issue credentials.
-    if (isKvMount(mount)) roots.push({ ...mount, path, hasSlash: given.endsWith('/') });
+    if (isKvMount(mount)) roots.push({ ...mount, path, hasSlash: given.endsWith('/'), namedPaths });
     else warningsTo(context)(`${path} is not in a KV mount, so it is left out.`);
   }
   return { label: argument, isNamed: true, roots, variables };
@@ -64,14 +67,11 @@ export async function readRoot(
   const { flags, probe } = context;
   const isOfOneSecret = Boolean(flags.int('version')) || flags.has('cas');
   if (isOfOneSecret && flags.bool('recursive')) throw new UsageError('-version and -cas conflict with -recursive.');
-  const warn = warningsTo(context);
   const isRecursive = recursiveOption(context) ?? (root.hasUseLimit && !root.hasSlash ? false : undefined);
-  const secrets = await readPath(root.path + (root.hasSlash ? '/' : ''), !isOfOneSecret && isRecursive, {
+  return readPath(root.path + (root.hasSlash ? '/' : ''), !isOfOneSecret && isRecursive, {
     read: async (path) => present(await read({ ...root, path })),
     list: (path) => listBelow(probe, path),
-    warn,
+    hidesSecrets: async () => (await listChildren(probe, root)).some((child) => !root.namedPaths?.includes(child)),
+    warn: warningsTo(context),
   });
-  if (secrets[0]?.path === root.path && looksForFolders(context) && (await listBelow(probe, root.path, true))?.length)
-    warn(bothLayouts(root.path));
-  return secrets;
 }

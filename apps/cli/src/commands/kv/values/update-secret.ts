@@ -6,7 +6,8 @@ import type { Values } from '@coffer/secret-files';
 import type { CommandContext } from '../../../command.ts';
 import { CommandError, withErrorPrefix } from '../../../command-error.ts';
 import { UsageError } from '../../../flags.ts';
-import { bothLayouts, listBelow, recursiveOption } from '../../../run/environment-path.ts';
+import { bothLayouts, listChildren, recursiveOption } from '../../../run/environment-path.ts';
+import type { KvPath } from '../kv-mount.ts';
 import { inspectSecret, mayPatch } from './inspect-secret.ts';
 import { printKeys, reportKeys } from './key-report.ts';
 import type { KeyReport } from './key-report.ts';
@@ -172,8 +173,18 @@ export async function updateSecret(context: CommandContext, argument: string, in
     return await updateSecrets(context, [{ stored, incoming }], false);
   } finally {
     // This comes last, so that it cannot spend the token's last use before the write.
-    const mayHideFolder = stored.state === 'missing' && recursiveOption(context) !== false;
-    if (mayHideFolder && (await listBelow(context.probe, stored.path, true))?.length)
-      context.print.error(`WARNING! ${bothLayouts(stored.path)}`);
+    if (stored.state === 'missing') await adviseOfFolder(context, stored.at);
+  }
+}
+
+/** Says if other commands now need to be told how to read the new secret's path. */
+async function adviseOfFolder(context: CommandContext, secret: KvPath): Promise<void> {
+  if (secret.hasUseLimit || recursiveOption(context) === false) return;
+  try {
+    if ((await listChildren(context.probe, secret)).length > 0)
+      context.print.error(`WARNING! ${bothLayouts(secret.path)}`);
+  } catch (error) {
+    // The outcome of the write must not be hidden, and readers make this check themselves.
+    if (!(error instanceof CommandError)) throw error;
   }
 }
