@@ -27,7 +27,11 @@ export class Release {
     this.#cluster = cluster;
   }
 
-  /** Runs Helm. An installation gets plain HTTP, unless it sets TLS. @returns {Promise<{code: number, stdout: string, stderr: string}>} */
+  /**
+   * Runs Helm. An installation gets plain HTTP, unless it sets TLS.
+   *
+   * @returns {Promise<{code: number, stdout: string, stderr: string}>}
+   */
   helm(verb, ...args) {
     const choice = ['install', 'template'].includes(verb) ? [PLAIN_HTTP] : [];
     return this.#cluster.run('helm', ['-n', 'vault', verb, ...choice, ...args]);

@@ -3,8 +3,8 @@ import { API_VERSION, COFFER_VERSION, parseTruth } from '@coffer/kernel';
 import type { ListenerSettings } from './settings.ts';
 
 /**
- * The version that every listener reports in place of the cluster's own. `+coffer.X.Y.Z` stays first in the metadata, where released clients look
- * for it, and Terraform's provider finds `ent` anywhere in the metadata.
+ * The version that every listener reports in place of the cluster's own. `+coffer.X.Y.Z` stays first in the metadata,
+ * where released clients look for it, and Terraform's provider finds `ent` anywhere in the metadata.
  *
  * @param configured `reported_version`
  * @throws ConfigError

@@ -55,7 +55,7 @@ export interface ImportOptions {
 }
 
 export interface RunOptions {
-  /** The source has stopped serving, and a cut-over is to follow. Only then may mounts that are not staged get leases. */
+  /** The source has stopped, and a cut-over follows. Only then may mounts that are not staged get leases. */
   readonly cutsOver?: boolean;
 }
 

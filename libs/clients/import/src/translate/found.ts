@@ -118,7 +118,7 @@ export interface Left {
   readonly remedy?: string;
   /** It has no use here. */
   readonly unneeded?: true;
-  /** It is not known to stop anything that the source served, so only the report has it, and no cut-over waits for it. */
+  /** It is not known to stop anything that the source served, so it is only reported, and no cut-over waits. */
   readonly notice?: true;
   /** Replaces `left` in the status, which must not name secrets, nor list objects by the hundred. */
   readonly category?: string;
