@@ -577,7 +577,9 @@ describe('catch-ups that fail or overlap', { skip: skipWithout(vault) }, () => {
       /shared\/ \(kv\) +type name "generic" +1 .*Terraform would replace it/,
       /Imported with warnings in db\/ \(database\):\n(.*\n)? +db\/roles\/app: .*creation_statements/,
     ])
-      await ends(0, running, row);
+      await ends(2, running, row);
+    for (const path of ['unsupported', 'shared']) await must(source, 'DELETE', `sys/mounts/${path}`);
+    await ends(0, start(await save()));
   });
 
   it('stops a suspended import once a newer one has begun', async () => {
