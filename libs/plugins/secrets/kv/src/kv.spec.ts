@@ -4,8 +4,11 @@ import type { OpenEngine } from '@coffer/testing';
 import { KvEngine } from './kv.engine.ts';
 
 describeEngine('kv version 1', new KvEngine());
-// A secret of another server has versions.
-describeEngine('kv version 2', new KvEngine(), { options: { version: '2' }, unanswered: ['import/:path*'] });
+// A secret of another server has versions, and only a version that exists can be undeleted.
+describeEngine('kv version 2', new KvEngine(), {
+  options: { version: '2' },
+  unanswered: ['import/:path*', 'undelete/:path*'],
+});
 
 const openV1 = (): Promise<OpenEngine> => openEngine(new KvEngine());
 const openV2 = (): Promise<OpenEngine> => openEngine(new KvEngine(), { options: { version: '2' } });
@@ -149,7 +152,11 @@ describe('KV version 2', () => {
     await engine.update('undelete/app', { versions: [2] });
     expect(await valueOf(engine, 'app')).toEqual({ a: 2 });
     await engine.update('destroy/app', { versions: '1' });
-    await engine.update('undelete/app', { versions: [1] });
+    await engine.delete('data/app');
+    await expect(engine.update('undelete/app', { versions: [2, 1] })).rejects.toThrow('version 1 is destroyed');
+    await expect(engine.update('undelete/app', { versions: [2, 3] })).rejects.toThrow('version 3 does not exist');
+    await expect(engine.update('undelete/typo', { versions: [1] })).rejects.toThrow('version 1 does not exist');
+    expect(await engine.read('data/app')).toMatchObject({ status: 404 });
     expect(await engine.read('data/app', { version: 1 })).toMatchObject({
       status: 404,
       data: { data: null, metadata: { destroyed: true } },

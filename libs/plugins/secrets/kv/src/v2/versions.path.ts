@@ -2,7 +2,7 @@ import { badRequest, confirmedMs, definePath, field, returns, trustedMs } from '
 import type { RequestContext } from '@coffer/sdk';
 import type { Kv2 } from './kv2.ts';
 import { deletedNow, withVersions } from './author.ts';
-import { configOf, deletionMs, isGone, keyRecords } from './records.ts';
+import { configOf, deletionMs, isGone, keyRecords, versionOf } from './records.ts';
 import type { KeyRecord, VersionRecord } from './records.ts';
 import { tellVersions } from './tell.ts';
 import { deleteData } from './version-store.ts';
@@ -20,6 +20,19 @@ const fields = {
   versions: field.commaInts('Version numbers.'),
 };
 
+/** @throws RequestError for a version that an undeletion cannot bring back */
+function rejectUnrecoverable(key: KeyRecord | undefined, versions: readonly number[]): void {
+  for (const version of versions) {
+    const record = key && versionOf(key, version);
+    if (record && !record.destroyed) continue;
+    const state = record ? 'is destroyed' : 'does not exist';
+    throw badRequest(
+      `versions: nothing was undeleted, since version ${String(version)} ${state}. ` +
+        'Name only versions that are deleted, or restore the secret from a snapshot with "coffer kv restore"',
+    );
+  }
+}
+
 /** Changes the named versions of a key that exist. */
 async function changeVersions(
   engine: Kv2,
@@ -32,6 +45,7 @@ async function changeVersions(
   if (!versions || versions.length === 0) throw badRequest('No version number provided');
   const { view } = context;
   const key = await keyRecords.get(view, path);
+  if (operation === 'undelete') rejectUnrecoverable(key, versions);
   if (!key) return;
   const named = new Set(versions);
   const changed = key.versions.map((record) =>
