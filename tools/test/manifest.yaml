@@ -621,6 +621,7 @@ tasks:
 
   engines/aws-federation: { tier: rotating, seconds: 5, needs: [netns] }
   engines/database: { tier: core, seconds: 40, needs: [postgresql] }
+  engines/database-pooler: { tier: rotating, seconds: 10, needs: [pgbouncer, postgresql] }
   engines/database-sessions: { tier: rotating, seconds: 30, needs: [mariadb, postgresql] }
   engines/verified-tls: { tier: rotating, seconds: 45, needs: [mariadb, netns, openssl, postgresql, releases] }
   engines/killed-makers:

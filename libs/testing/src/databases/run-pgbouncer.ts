@@ -13,14 +13,22 @@ export interface RunningPgbouncer {
 /** Few, so that clients have to share them. */
 const SERVER_CONNECTIONS = 4;
 
-/** Starts one that lends a connection of the server for a transaction. */
-export async function runPgbouncer(server: RunningPostgresql): Promise<RunningPgbouncer> {
+/**
+ * Starts one that lends a connection of the server for a transaction.
+ *
+ * @param superuser with it, PgBouncer looks up and checks the passwords of all users. Otherwise it trusts `coffer`
+ */
+export async function runPgbouncer(
+  server: RunningPostgresql,
+  superuser?: { readonly name: string; readonly password: string },
+): Promise<RunningPgbouncer> {
   const user = unprivilegedUser('postgres');
   const folder = ownFolder('pgbouncer', user);
   const port = await freePort();
   const settings = join(folder, 'pgbouncer.ini');
   const users = join(folder, 'users.txt');
-  writeFileSync(users, '"coffer" ""\n');
+  writeFileSync(users, `"${superuser?.name ?? 'coffer'}" "${superuser?.password ?? ''}"\n`);
+  const auth = superuser ? `auth_type = scram-sha-256\nauth_user = ${superuser.name}` : 'auth_type = trust';
   writeFileSync(
     settings,
     `[databases]
@@ -29,7 +37,7 @@ postgres = host=127.0.0.1 port=${String(server.port)} dbname=postgres
 listen_addr = 127.0.0.1
 listen_port = ${String(port)}
 unix_socket_dir =
-auth_type = trust
+${auth}
 auth_file = ${users}
 pool_mode = transaction
 default_pool_size = ${String(SERVER_CONNECTIONS)}

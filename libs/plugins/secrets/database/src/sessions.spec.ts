@@ -249,7 +249,8 @@ describe('an incident', () => {
       remaining: expect.stringContaining('may still be valid'),
     });
     failure = undefined;
-    expect([await externalSessions.terminate(database, 'app', signal), open.size]).toEqual([{}, 0]);
+    const limit = { unknown: expect.stringContaining('cannot see a connection pooler') };
+    expect([await externalSessions.terminate(database, 'app', signal), open.size]).toEqual([limit, 0]);
     expect(await externalSessions.terminate(database, 'gone', signal)).toEqual({ unknown: 'the role was deleted' });
   });
 

@@ -1,5 +1,5 @@
 import { RequestError, statementsOf } from '@coffer/sdk';
-import type { ExternalSessions, RequestContext } from '@coffer/sdk';
+import type { ExternalSessions, RequestContext, SessionFinding } from '@coffer/sdk';
 import { connectionNamed, driverTypeOf } from './connection.ts';
 import type { Connection } from './connection.ts';
 import type { Database } from './database.ts';
@@ -108,6 +108,17 @@ export async function removeWithSessions(
   database.mount.log.warn(warning);
 }
 
+/**
+ * A pooler checks a password only at login. Its clients outlive the server's sessions, and work again once anybody has
+ * logged in with the new password. A dynamic user is not affected, since it is dropped.
+ */
+function poolerFinding(username: string, { isPooled }: ServerSessions): SessionFinding {
+  const remedy = `disconnect the pooler's clients of "${username}" (restart PgBouncer, or use KILL and RESUME)`;
+  const known = 'a connection pooler keeps clients that logged in with the leaked password';
+  const unseen = 'the database has none, but Coffer cannot see a connection pooler that only applications use';
+  return isPooled ? { remaining: `${known}: ${remedy}` } : { unknown: `${unseen}. If there is one, ${remedy}` };
+}
+
 export const externalSessions: ExternalSessions<Database> = {
   async terminate(database, name, signal) {
     const role = await staticRoles.get(database.mount.view, name);
@@ -115,14 +126,16 @@ export const externalSessions: ExternalSessions<Database> = {
     const { dbName, username, password } = role;
     const connection = await connectionNamed(database.mount.view, dbName);
     if (!canTerminate(connection)) return { unknown: unsupported(connection) };
+    let finding: SessionFinding = {};
     const work = async (sessions: ServerSessions): Promise<void> => {
       await terminateAll(sessions, await sessions.identify({ names: [username] }));
+      finding = poolerFinding(username, sessions);
     };
     const own = { ...connection, details: { ...connection.details, username, password } };
     try {
       if (own.details.self_managed) await database.askAnew(own, signal, (one, until) => one.withSessions(until, work));
       else await database.ask(dbName, connection, signal, (driver, until) => driver.withSessions(until, work));
-      return {};
+      return finding;
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
       return { remaining: `${remainingOf(connection, username, error)}. Then respond again` };

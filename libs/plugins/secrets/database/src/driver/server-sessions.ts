@@ -18,6 +18,8 @@ export interface ServerSessions {
   /** Asks the server to terminate them, and gives it 20 ms. */
   terminate(ids: readonly number[], users: readonly string[]): Promise<void>;
   ofDroppedUsers(): Promise<readonly number[]>;
+  /** Whether the asking session is known to pass through a connection pooler. */
+  readonly isPooled?: boolean;
 }
 
 /** Sessions stay open for a reason that concerns one user. Other refusals mean that the connection lacks rights. */

@@ -16,10 +16,13 @@ const OF_USERS = 'FROM pg_stat_activity WHERE usesysid = ANY($1::oid[]) AND pid 
 export async function sessionsOf(client: Client): Promise<ServerSessions> {
   const pids = async (text: string, ...values: readonly unknown[]): Promise<readonly number[]> =>
     (await client.query<{ pid: number }>(text, [...values])).rows.map(({ pid }) => pid);
+  const [ownPid] = await pids('SELECT pid FROM pg_stat_activity WHERE pid = pg_backend_pid()');
   // Some compatible servers have the view, but leave it empty.
-  if ((await pids('SELECT pid FROM pg_stat_activity WHERE pid = pg_backend_pid()')).length === 0)
-    throw new DatabaseFailure('refused', 'the server does not list its sessions');
+  if (ownPid === undefined) throw new DatabaseFailure('refused', 'the server does not list its sessions');
+  // A pooler greets its clients with a process ID of its own making.
+  const { processID } = client as Client & { readonly processID?: number | null };
   return {
+    isPooled: processID !== ownPid,
     async identify({ names, mayLock }) {
       const { rows } = await client.query<{ oid: string; rolname: string }>(ROLES, [names]);
       for (const { rolname } of mayLock ? rows : [])
