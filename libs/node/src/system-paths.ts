@@ -100,7 +100,16 @@ export function systemPaths(
   const mounts = (): NodeServices['mounts'] => services().mounts;
   const hasServingSites = (): boolean => node.performanceMode?.() === 'primary';
   const managedKeys = (): NodeServices['managedKeys'] => services().managedKeys;
-  const mountDeps = { mounts, managedKeys, hasServingSites, plugins: parts.plugins, version: node.version, systemTtl };
+  const leases = (): NodeServices['leases'] => services().leases;
+  const mountDeps = {
+    mounts,
+    leases,
+    managedKeys,
+    hasServingSites,
+    plugins: parts.plugins,
+    version: node.version,
+    systemTtl,
+  };
   const readers = {
     router: () => services().router,
     namespaces: () => services().namespaces,

@@ -8,6 +8,7 @@ import type { EventSender } from './events.ts';
 import type { ExternalPlugins } from './external-plugins.ts';
 import type {
   BatchTokenLeases,
+  LeaseConfirmation,
   LeaseManager,
   LeasesByHolder,
   LeasesByToken,
@@ -26,6 +27,7 @@ import type { TenantQuotas } from './tenant-quotas.ts';
 import type {
   TokenBelongings,
   TokenLineage,
+  TokenTrees,
   TokenRenewer,
   TokenStore,
   TokenTaker,
@@ -54,9 +56,15 @@ export interface KnownParts {
   readonly policies: PolicyStore;
   readonly quotas: Quotas;
   readonly mounts: Mounts;
-  readonly leases: LeaseManager & LeasesByToken & LeasesByHolder & BatchTokenLeases & TokensByPath & SessionTermination;
+  readonly leases: LeaseManager &
+    LeaseConfirmation &
+    LeasesByToken &
+    LeasesByHolder &
+    BatchTokenLeases &
+    TokensByPath &
+    SessionTermination;
   readonly sync: SecretsSync & OwnedObjects;
   readonly tenantQuotas: TenantQuotas;
-  readonly tokens: TokenStore & TokenTaker & TokenLineage & TokenRenewer & TokenRoles & TokenWithdrawals;
+  readonly tokens: TokenStore & TokenTaker & TokenLineage & TokenTrees & TokenRenewer & TokenRoles & TokenWithdrawals;
   readonly wrapping: Wrapping & WrappingImport & TokenBelongings;
 }

@@ -80,6 +80,29 @@ export interface SessionTermination {
   markBatchLeasesOfEntity(entityId: string): Promise<void>;
 }
 
+/** The tokens that one request revokes. */
+export interface RevokedTokens {
+  /** That of the request. */
+  readonly namespace: NamespaceRef;
+  /** What the request names, such as an accessor. A repetition has the same subject, but finds no tokens. */
+  readonly subject: string;
+  readonly saltedIds: readonly string[];
+  /** Their children become orphans. */
+  readonly keepsChildren?: boolean;
+}
+
+/** For requests that ask for a confirmation: see `wantsConfirmation`. */
+export interface LeaseConfirmation {
+  /**
+   * Calls `revoke`, and then waits until the leases of the tokens and of their descendants are revoked.
+   *
+   * @throws RequestError `bad-request` that names the leases whose credentials may still be valid
+   */
+  confirmRevocation<T>(tokens: RevokedTokens, revoke: () => Promise<T>): Promise<T>;
+  /** The salted IDs of the tokens that `revokePrefix` would end, without their children. */
+  tokensOfPrefix(namespace: NamespaceRef, prefix: string): Promise<readonly string[]>;
+}
+
 /** Finds service tokens by the path that issued them. */
 export interface TokensByPath {
   /** Yields pages of their salted IDs. @param prefix ends with `/` */

@@ -248,6 +248,12 @@ export interface TokenSummary
   readonly creator: string;
 }
 
+/** Finds what the revocation of a token would end. */
+export interface TokenTrees {
+  /** Yields the salted ID, and those of the token's children and their descendants. Orphans are not among them. */
+  treeOf(saltedId: string): AsyncIterable<string>;
+}
+
 /** Finds what a token has created, without an audit log. */
 export interface TokenLineage {
   /**

@@ -6,8 +6,18 @@ import { decideLease, refuseUnlisted } from '@coffer/core-engine-host';
 import { formatAllows, idIn, keyPages, namespaceIdOf, pauseOf, rejectIfPaused } from '@coffer/core-records';
 import { DueQueue } from '@coffer/core-scheduler';
 import { timed, ttlBucket } from '@coffer/metrics';
-import type { BatchTokenLeases, LeaseEntry, LeaseManager, LiveMount, TokenEntry, TokenLease } from '@coffer/core-api';
+import type {
+  BatchTokenLeases,
+  LeaseConfirmation,
+  LeaseEntry,
+  LeaseManager,
+  LiveMount,
+  TokenEntry,
+  TokenLease,
+} from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
+import { ConfirmedRevocations } from './confirmed-revocations.ts';
+import type { ConfirmedRevocationDeps } from './confirmed-revocations.ts';
 import { ExpiredLeases } from './expired-leases.ts';
 import { LeaseRevoker } from './lease-revoker.ts';
 import type { LeaseRevokerDeps } from './lease-revoker.ts';
@@ -33,7 +43,7 @@ import { renewSecret } from './secret-calls.ts';
 import { dismissUnconfirmed, unconfirmedBelow, unconfirmedIn, unconfirmedOf } from './unconfirmed-revocations.ts';
 import { RevocationIndex } from './revocation-index.ts';
 
-export interface LeaseServiceDeps extends LeaseRevokerDeps, LeaseSurveyDeps {
+export interface LeaseServiceDeps extends LeaseRevokerDeps, LeaseSurveyDeps, ConfirmedRevocationDeps {
   /** `TokenStore.saltedIdOf`. */
   readonly saltedIdOf: (token: Secret<string>) => string;
 }
@@ -64,6 +74,7 @@ async function storedBatchToken(tx: Transaction, token: TokenEntry): Promise<Lea
 export class LeaseService implements LeaseManager {
   readonly indexes: Readonly<Record<'failing' | 'irrevocable' | 'unconfirmed', RevocationIndex>>;
   readonly #deps: LeaseServiceDeps;
+  readonly #confirmed: ConfirmedRevocations;
   readonly #due: DueQueue;
   readonly #revoker: LeaseRevoker;
   readonly #survey: LeaseSurvey;
@@ -74,6 +85,7 @@ export class LeaseService implements LeaseManager {
   constructor(deps: LeaseServiceDeps) {
     this.#deps = deps;
     this.#revoker = new LeaseRevoker(deps);
+    this.#confirmed = new ConfirmedRevocations(deps, (namespace, id) => this.revoke(namespace, id, { sync: true }));
     this.#survey = new LeaseSurvey(deps);
     this.indexes = {
       failing: new RevocationIndex(deps, failingOf),
@@ -288,12 +300,35 @@ export class LeaseService implements LeaseManager {
     await this.#revoker.revokeNow(name, options.force ?? false);
   }
 
-  /** Also below the one spelling of the prefix: leases bear the names of paths as the router folds them. */
+  confirmRevocation: LeaseConfirmation['confirmRevocation'] = (tokens, revoke) => this.#confirmed.run(tokens, revoke);
+
+  /** Leases bear the names of paths as the router folds them. */
+  #spellingsOf(namespace: NamespaceRef, prefix: string): ReadonlySet<string> {
+    return new Set([prefix, this.#deps.router().route(namespace, prefix)?.spelledPath ?? prefix]);
+  }
+
+  /** See `LeaseConfirmation`. */
+  async tokensOfPrefix(namespace: NamespaceRef, prefix: string): Promise<readonly string[]> {
+    const saltedIds = [...(await this.tokensOfLease(namespace, prefix))];
+    for (const spelling of this.#spellingsOf(namespace, prefix)) {
+      const below = `${withoutEndSlashes(spelling)}/`;
+      // Other paths issue only wrapping tokens, which have no leases.
+      if (!below.startsWith('auth/')) continue;
+      for await (const page of this.tokensBelow(namespace, below, REVOKED_AT_ONCE)) saltedIds.push(...page);
+    }
+    return saltedIds;
+  }
+
+  /** The salted ID of the token whose own lease this is; none for the lease of a secret. */
+  async tokensOfLease(namespace: NamespaceRef, id: string): Promise<readonly string[]> {
+    const lease = await this.get(namespace, id);
+    return lease && !lease.secret ? [lease.saltedTokenId] : [];
+  }
+
   async revokePrefix(namespace: NamespaceRef, prefix: string, options: RevokeOptions): Promise<readonly string[]> {
-    const spelled = this.#deps.router().route(namespace, prefix)?.spelledPath ?? prefix;
     const warnings: string[] = [];
     const revoke = async (): Promise<void> => {
-      for (const each of new Set([prefix, spelled])) {
+      for (const each of this.#spellingsOf(namespace, prefix)) {
         await this.#revokeBelow(namespace, each, options);
         if (options.force) await dismissUnconfirmed(this.#deps, namespace, each);
         else warnings.push(...(await unconfirmedBelow(this.#deps.backend, namespace, each)));

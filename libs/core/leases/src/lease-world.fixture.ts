@@ -80,6 +80,7 @@ export function leaseWorld(store = new TestStore(), irrevocableSecondsMax?: numb
     clock,
     random: systemRandom,
     log: silentLog,
+    treeOf: (id) => ReadableStream.from([id]),
     endToken: (id) => {
       endedTokens.push(id);
       return Promise.resolve();

@@ -39,6 +39,7 @@ export const leases = definePart({
       irrevocableSecondsMax: context.settings.irrevocableLeaseSecondsMax,
       endToken: (saltedId) => tokens().revokeTree(saltedId),
       hasToken: async (saltedId) => (await tokens().revocable.bySaltedId(saltedId)) !== undefined,
+      treeOf: (saltedId) => tokens().treeOf(saltedId),
       saltedIdOf: (token) => tokens().saltedIdOf(token),
     }),
   start: (service) => service.start(),

@@ -8,6 +8,7 @@ import {
   listResponse,
   returns,
   samePaths,
+  wantsConfirmation,
 } from '@coffer/sdk';
 import type { DataOf, OtherPaths, PathDeclaration, RequestContext, ResponseWith, Warn } from '@coffer/sdk';
 import type { LeaseEntry } from '@coffer/core-api';
@@ -79,8 +80,16 @@ const revoke = async (
   },
   { request, warn }: RequestContext,
 ): Promise<ResponseWith | undefined> => {
-  await leases.revoke(request.namespace, idOf(fields), { sync: fields.sync });
-  const warning = await leases.revocationWarning(request.namespace, idOf(fields));
+  const { namespace } = request;
+  const id = idOf(fields);
+  const end = (): Promise<void> => leases.revoke(namespace, id, { sync: fields.sync });
+  if (fields.sync && wantsConfirmation(request))
+    await leases.confirmRevocation(
+      { namespace, subject: id, saltedIds: await leases.tokensOfLease(namespace, id) },
+      end,
+    );
+  else await end();
+  const warning = await leases.revocationWarning(namespace, id);
   return revoked(fields.sync, warning ? [warning] : [], warn);
 };
 
@@ -91,9 +100,13 @@ const revokePrefix = async (
   force: boolean,
   { request, warn }: RequestContext,
 ): Promise<ResponseWith | undefined> => {
+  const { namespace } = request;
   // What is dropped is gone with the answer, as in Vault: later attempts would not know that they may drop it.
-  const warnings = await leases.revokePrefix(request.namespace, prefix, { sync: sync || force, force });
-  return revoked(sync || force, warnings, warn);
+  const end = (): Promise<readonly string[]> => leases.revokePrefix(namespace, prefix, { sync: sync || force, force });
+  if (force || !sync || !wantsConfirmation(request)) return revoked(sync || force, await end(), warn);
+  const saltedIds = await leases.tokensOfPrefix(namespace, prefix);
+  const tokens = { namespace, subject: withoutEndSlashes(prefix), saltedIds };
+  return revoked(true, await leases.confirmRevocation(tokens, end), warn);
 };
 
 const both = (name: string): readonly string[] => [name, `leases/${name}`];

@@ -22,6 +22,8 @@ export interface StoredLease extends LeaseEntry {
   readonly tokenEnded?: true | undefined;
   /** Somebody has ended it, as opposed to its own TTL or that of its token. */
   readonly wasRevoked?: true;
+  /** The hashed subjects of the token revocations that wait for its end: see `ConfirmedRevocations`. */
+  readonly awaitedBy?: readonly string[];
 }
 
 /** Whether a lease that is due has merely run out of time. */
@@ -127,3 +129,9 @@ export function batchTokenKeys({ batchToken, namespace, id }: StoredLease): read
   const byOwner = owners.map((owner) => `${BATCH_OWNER_KEYS}${owner}/${namespace.id}/${id}`);
   return [tokenKey(batchToken.saltedId, namespace.id, id), ...byOwner];
 }
+
+/** Below this lie the names of the leases that the revocation of a subject waits for. */
+export const awaitedBy = (subject: string): string => `sys/expire/awaited/${subject}/`;
+
+export const awaitedKeys = ({ awaitedBy: subjects = [], namespace, id }: StoredLease): readonly string[] =>
+  subjects.map((subject) => `${awaitedBy(subject)}${namespace.id}/${id}`);

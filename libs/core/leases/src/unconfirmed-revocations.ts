@@ -21,6 +21,9 @@ export function putUnconfirmed(tx: Transaction, { namespaceId, id }: LeaseName, 
   tx.put(keyOf(namespaceId, id), Buffer.from(warning));
 }
 
+export const hasUnconfirmed = async (reader: Reader, { namespaceId, id }: LeaseName): Promise<boolean> =>
+  (await reader.get(keyOf(namespaceId, id))) !== undefined;
+
 /** The warning of one lease. */
 export async function unconfirmedOf(reader: Reader, namespace: NamespaceRef, id: string): Promise<string | undefined> {
   const stored = await reader.get(keyOf(namespace.id, id));

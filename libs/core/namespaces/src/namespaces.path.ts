@@ -1,7 +1,8 @@
 import type { CoreRemoval } from '@coffer/core-api';
 import { coreContext, sudoDecision } from '@coffer/core-authorizer';
-import { badRequest, definePath, field, returns } from '@coffer/sdk';
+import { badRequest, definePath, field, returns, wantsConfirmation } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext } from '@coffer/sdk';
+import { awaitDeletion } from './await-deletion.ts';
 import { namespaceListPath } from './namespace-list.path.ts';
 import { nameIn } from './namespace-name.ts';
 import type { NamespaceService } from './namespace-service.ts';
@@ -89,7 +90,12 @@ const onePath: PathDeclaration<NamespaceService> = definePath('namespaces/:path+
       const { request, nowMs } = context;
       const name = await auditedName(context, fields.path);
       const status = await namespaces.end(request.namespace, name, nowMs);
-      return status ? { data: { status } } : { warnings: ['requested namespace does not exist'] };
+      if (!status) return { warnings: ['requested namespace does not exist'] };
+      if (wantsConfirmation(request)) {
+        const { clock } = coreContext(context).mount.context;
+        await awaitDeletion(async () => namespaces.get(request.namespace, name), clock, request.signal);
+      }
+      return { data: { status } };
     },
   },
 });

@@ -52,11 +52,21 @@ export function render(request: Asked, outcome: Outcome): MaybePromise<Rendered>
     }
     case 'answered': {
       const { etag } = outcome;
-      const rendered = renderAnswer(request, outcome);
-      if (etag === undefined) return rendered;
-      return whenReady(rendered, (ready) => ({ ...ready, headers: { ...ready.headers, 'x-coffer-etag': etag } }));
+      let rendered = renderAnswer(request, outcome);
+      if (etag !== undefined) rendered = withHeader(rendered, 'x-coffer-etag', etag);
+      if (mayAccessRemain(outcome)) rendered = withHeader(rendered, 'x-coffer-access-may-remain', 'true');
+      return rendered;
     }
   }
+}
+
+const withHeader = (rendered: MaybePromise<Rendered>, name: string, value: string): MaybePromise<Rendered> =>
+  whenReady(rendered, (ready) => ({ ...ready, headers: { ...ready.headers, [name]: value } }));
+
+/** This detail also goes into a header, since most revocations have no body. */
+function mayAccessRemain({ warnings, details, response }: Answered): boolean {
+  if (warnings.length === 0) return false;
+  return [...(details ?? []), ...(response?.details ?? [])].some(({ type }) => type === 'access-may-remain');
 }
 
 /** Never the code itself: errors that must look alike, such as a lockout and a wrong password, differ in it. */

@@ -1,7 +1,7 @@
 import { prefixOf } from '@coffer/core-router';
 import type { MountEntry, Mounts } from '@coffer/core-api';
 import { asFolder } from '@coffer/kernel';
-import { ROOT_NAMESPACE, badRequest, definePath, field } from '@coffer/sdk';
+import { ROOT_NAMESPACE, badRequest, definePath, field, wantsConfirmation } from '@coffer/sdk';
 import type { NamespaceRef, OtherPath, PathLookup, RequestContext, ResponseOf } from '@coffer/sdk';
 import { DATABASE_KIND, catalogView, readEntry } from './catalog.ts';
 import { kindOf, pluginFields } from './plugin-catalog.path.ts';
@@ -98,7 +98,8 @@ async function reloadPlugin(
   const isDatabase = mayBeDatabase && (await readEntry(catalogView(context), DATABASE_KIND, name)).versions.length > 0;
   if (isDatabase) service.reloadDatabases(name, isRoot ? undefined : namespace);
   else if (entries.length === 0) {
-    if (context.isLegacy?.('error-statuses') && !(await isInCatalog(service, name, context)))
+    const rejectsUnknown = wantsConfirmation(context.request) || context.isLegacy?.('error-statuses');
+    if (rejectsUnknown && !(await isInCatalog(service, name, context)))
       throw badRequest(`plugin not found in the catalog: "${name}"`);
     context.warn('no plugins were reloaded');
   }

@@ -56,6 +56,8 @@ export const FEATURE_FORMATS = {
   tokenSources: 8,
   /** Every node rejects a request whose protections would be ignored. */
   ignoredProtections: 8,
+  /** Leases are indexed by the revocations that wait for them. An older node would leave the entries behind. */
+  awaitedLeases: 8,
 } as const;
 
 /** Whether all nodes and sites support a feature. Ask in the transaction that would write its records. */

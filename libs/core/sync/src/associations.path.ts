@@ -3,7 +3,16 @@ import { TAKE_OVER } from '@coffer/core-api';
 import type { CoreRemoval, CoreRequestContext } from '@coffer/core-api';
 import { coreContext } from '@coffer/core-authorizer';
 import { asFolder, backoffMs, sleep, trustedMs } from '@coffer/kernel';
-import { ROOT_NAMESPACE, RequestError, badRequest, definePath, field, returns, schema } from '@coffer/sdk';
+import {
+  ROOT_NAMESPACE,
+  RequestError,
+  badRequest,
+  definePath,
+  field,
+  returns,
+  schema,
+  wantsConfirmation,
+} from '@coffer/sdk';
 import type { FieldValues, Infer, PathDeclaration, ResponseOf } from '@coffer/sdk';
 import { SecretBusy } from '@coffer/secret-store';
 import {
@@ -141,6 +150,12 @@ async function outcome(
     updatedMs: nowMs,
     verifiedMs,
   };
+  const [failure] = current.failures;
+  if (wantsConfirmation(context.request) && (failure ?? isUnsettled(current)))
+    throw badRequest(
+      `the change is stored, but the destination is not updated: ${failure?.message ?? paused ?? 'it is slow'}. ` +
+        'Sync keeps trying: see "coffer sync status"',
+    );
   const rows: Rows = {};
   addRows(rows, { target, association: current, mount: mountOf(service.deps, target), config: stored });
   if (isUnsettled(current)) context.warn(paused ?? 'the destination has not been updated yet: sync continues');

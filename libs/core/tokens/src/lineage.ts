@@ -106,6 +106,15 @@ export class Lineage {
         }
   }
 
+  /** See `TokenTrees`. */
+  async *treeOf(saltedId: string): AsyncGenerator<string> {
+    const found = new Set([saltedId]);
+    for (const parent of found) {
+      yield parent;
+      for await (const child of this.#idsBelow(childrenOf(parent))) found.add(child);
+    }
+  }
+
   async *formerCreators(): AsyncGenerator<TokenSummary> {
     for await (const id of this.#idsBelow(SUMMARY_KEYS)) {
       const summary = await this.summary(id);

@@ -534,6 +534,10 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer, Tok
     return timed(this.#deps, 'token.revoke', () => this.#revocations.revoke(saltedId, 'revoked'));
   }
 
+  treeOf(saltedId: string): AsyncIterable<string> {
+    return this.lineage.treeOf(saltedId);
+  }
+
   revokeOrphan(saltedId: string): Promise<void> {
     return this.#revocations.revoke(saltedId, 'orphaned');
   }

@@ -63,7 +63,7 @@ export const tokens = definePart({
   stop: (service) => service.stop(),
   conditions: [rootTokenCheck],
   paths: [...batchKeyPaths, uiSessionPath],
-  mount: (service, { activity, policies, identity, router, wrapping, log }) => ({
+  mount: (service, { activity, policies, identity, leases, router, wrapping, log }) => ({
     table: 'auth',
     path: 'token/',
     type: 'token',
@@ -74,6 +74,7 @@ export const tokens = definePart({
       activity,
       policies,
       identity,
+      leases,
       router,
       wrapping,
       log: log.named('core').named('tokens'),

@@ -1,7 +1,7 @@
 import { isInEffect } from '@coffer/core-records';
 import { DEFAULT_CONFIG, encodeActivationToken, otherSites } from '@coffer/replication';
 import type { PerformanceConfig, ReplicationConfig } from '@coffer/replication';
-import { badRequest, definePath, field, returns } from '@coffer/sdk';
+import { badRequest, definePath, field, returns, wantsConfirmation } from '@coffer/sdk';
 import type { FieldValues, FollowUp, PathDeclaration, Response } from '@coffer/sdk';
 import { issuedActivation } from './issued-activation.ts';
 import type { NodeReplication } from './node-replication.ts';
@@ -184,6 +184,7 @@ export const primaryPaths = (available: Available): readonly PathDeclaration<unk
         .map((peer) => `"${peer.id}"`)
         .join(', ');
       const warning = `nothing was revoked: no secondary or unused token has the ID "${id}". Known IDs: ${known || 'none'}`;
+      if (wantsConfirmation(context.request)) throw badRequest(warning);
       return { warnings: [warning] };
     },
   }),

@@ -7,6 +7,13 @@ export const DETAILS_HEADER = 'x-coffer-details';
 export const wantsDetails = ({ headers }: Partial<Pick<Request, 'headers'>>): boolean =>
   headers?.[DETAILS_HEADER] === 'true';
 
+/**
+ * With `X-Coffer-Confirm: true`, a request fails where Vault's clients need a success although the work is only queued,
+ * or its object is unknown.
+ */
+export const wantsConfirmation = ({ headers }: Partial<Pick<Request, 'headers'>>): boolean =>
+  headers?.['x-coffer-confirm'] === 'true';
+
 /** An error or a warning for programs, which then need not parse its text. It must reveal no more than the text. */
 export interface Detail {
   readonly type: string;

@@ -17,7 +17,7 @@ import { lostTokensAndLeases } from './tokens-and-leases.ts';
 const DERIVED = [
   ...['parent', 'elsewhere', 'revoking', 'created', 'summary', 'due', 'cleanup'].map((index) => `sys/token/${index}/`),
   'sys/token/expiry-watermarks',
-  ...['due', 'away', 'token', 'failing', 'irrevocable', 'batch-owner', 'unconfirmed'].map(
+  ...['due', 'away', 'token', 'failing', 'irrevocable', 'batch-owner', 'awaited', 'unconfirmed'].map(
     (index) => `sys/expire/${index}/`,
   ),
   'sys/wrapping/response/',

@@ -1,6 +1,6 @@
 import { JudgedTurns } from '@coffer/core-authorizer';
-import { badRequest, definePath, field, returns } from '@coffer/sdk';
-import type { PathDeclaration, Response } from '@coffer/sdk';
+import { badRequest, definePath, field, returns, wantsConfirmation } from '@coffer/sdk';
+import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { operationTokenField } from './operation-token-field.ts';
 import { raftConfigurationResponse } from './responses.ts';
 
@@ -221,7 +221,9 @@ export function raftPaths(raft: RaftOperations): readonly PathDeclaration<unknow
   return [
     configurationPath(raft),
     joinPath(raft),
-    changePath('remove-peer', 'Removes a node from the cluster.', (id) => turns.take(() => raft.removePeer(id))),
+    changePath('remove-peer', 'Removes a node from the cluster.', (id, context) =>
+      turns.take(() => removePeer(raft, id, context)),
+    ),
     changePath('promote', 'Promotes a non-voter to a voter.', (id) => turns.take(() => raft.promotePeer(id))),
     changePath('demote', 'Demotes a voter to a non-voter.', (id) => turns.take(() => raft.demotePeer(id))),
     addressPath(raft),
@@ -231,10 +233,20 @@ export function raftPaths(raft: RaftOperations): readonly PathDeclaration<unknow
 }
 
 /** A change of one member, named by `server_id`. */
+/** A mistyped ID cannot be told from that of a removed node. Vault's clients repeat a removal, so they succeed. */
+async function removePeer(raft: RaftOperations, serverId: string, { request }: RequestContext): Promise<void> {
+  if (wantsConfirmation(request)) {
+    const ids = raft.configuration().servers.map(({ nodeId }) => nodeId);
+    if (!ids.includes(serverId))
+      throw badRequest(`server_id: nothing was removed: "${serverId}" is not among the members, ${ids.join(', ')}`);
+  }
+  await raft.removePeer(serverId);
+}
+
 function changePath(
   name: string,
   synopsis: string,
-  change: (serverId: string) => Promise<void>,
+  change: (serverId: string, context: RequestContext) => Promise<void>,
 ): PathDeclaration<unknown> {
   return definePath(`storage/raft/${name}`, {
     fields: { server_id: field.string('ID of the node.', { default: '' }), ...operationTokenField },
@@ -244,9 +256,9 @@ function changePath(
     update: {
       summary: synopsis.replace(/\.$/, ''),
       response: returns.empty,
-      handler: async (_: unknown, fields): Promise<undefined> => {
+      handler: async (_: unknown, fields, context): Promise<undefined> => {
         if (fields.server_id === '') throw badRequest('no server id provided');
-        await change(fields.server_id);
+        await change(fields.server_id, context);
       },
     },
   });

@@ -1,10 +1,10 @@
 import { UUID, withEndSlash } from '@coffer/kernel';
-import { badRequest, definePath, field, returns } from '@coffer/sdk';
+import { badRequest, definePath, field, returns, wantsConfirmation } from '@coffer/sdk';
 import type { DataOf, FieldValues, PathDeclaration, PluginInfo, RequestContext, SinceFormat } from '@coffer/sdk';
 import { hasRootToken, hasSudo } from '@coffer/core-authorizer';
 import { runningVersion } from '@coffer/core-engine-host';
 import { checkSourceId } from '@coffer/core-records';
-import type { MountEntry, PluginSource } from '@coffer/core-api';
+import type { LeaseConfirmation, MountEntry, PluginSource } from '@coffer/core-api';
 import { mountData, readTuning, rejectProtectionsInOptions, unknownInLockout } from './mount-data.ts';
 import { mountRemoval } from './mount-removal.ts';
 import { NOUNS, findMount, servingMount, tuneFields, tunePath } from './mount-tuning.path.ts';
@@ -14,6 +14,7 @@ import { mountResponse, mountsResponse } from './responses.ts';
 
 export interface MountPathDeps extends TuningDeps {
   readonly plugins: PluginSource;
+  readonly leases: () => LeaseConfirmation;
   /** Whether performance replication is enabled. */
   readonly hasServingSites?: () => boolean;
 }
@@ -170,12 +171,24 @@ function mountPath(pattern: string, table: 'secret' | 'auth', deps: MountPathDep
       summary: `Disable the ${noun}`,
       removes: (_: unknown, { path }, { namespace }) => mountRemoval(deps.mounts(), { table, namespace, path }),
       response: returns.empty,
-      handler: async (_: unknown, fields, context): Promise<undefined> => {
-        await deps.mounts().disable(table, context.request.namespace, fields.path, context.warn);
-        return undefined;
-      },
+      handler: (_: unknown, fields, context) => disable(table, deps, fields.path, context),
     },
   });
+}
+
+/** The end of an auth method's tokens only queues the revocation of their leases, unless the client asks to wait. */
+async function disable(
+  table: 'secret' | 'auth',
+  deps: MountPathDeps,
+  path: string,
+  { request, warn }: RequestContext,
+): Promise<undefined> {
+  const { namespace } = request;
+  const remove = async (): Promise<undefined> => void (await deps.mounts().disable(table, namespace, path, warn));
+  if (table !== 'auth' || !wantsConfirmation(request)) return remove();
+  const subject = `auth/${withEndSlash(path)}`;
+  const saltedIds = await deps.leases().tokensOfPrefix(namespace, subject);
+  return deps.leases().confirmRevocation({ namespace, subject, saltedIds }, remove);
 }
 
 const shown = (entry: MountEntry, { mounts, version }: MountPathDeps): DataOf<typeof mountResponse> =>

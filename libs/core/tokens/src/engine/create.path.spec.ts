@@ -17,6 +17,7 @@ function engineWorld() {
   const engine = createTokenEngine({
     wrapping: () => ({ adopt: () => undefined }),
     tokens: () => w.tokens,
+    leases: () => ({ confirmRevocation: (_, revoke) => revoke() }),
     activity: () => ({ lastUseMs: () => undefined }),
     policies: () => ({
       narrows: () => Promise.resolve(false),

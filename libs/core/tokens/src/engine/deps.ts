@@ -1,5 +1,5 @@
 import type { Log } from '@coffer/kernel';
-import type { Activity, Identity, PolicyStore, Router, WrappingImport } from '@coffer/core-api';
+import type { Activity, Identity, LeaseConfirmation, PolicyStore, Router, WrappingImport } from '@coffer/core-api';
 import type { TokenService } from '../token-service.ts';
 
 /** What the paths below `auth/token/` ask of the core; functions, since the engine is declared before they are made. */
@@ -11,6 +11,7 @@ export interface TokenEngineDeps {
     Identity,
     'entity' | 'linkedIds' | 'entityForLogin' | 'followLogin' | 'isBarred' | 'policiesOf' | 'resolve'
   >;
+  readonly leases: () => Pick<LeaseConfirmation, 'confirmRevocation'>;
   readonly router: () => Router;
   readonly wrapping: () => WrappingImport;
   readonly log: Log;

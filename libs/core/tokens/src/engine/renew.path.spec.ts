@@ -19,6 +19,7 @@ function renewalWorld() {
   const engine = createTokenEngine({
     wrapping: () => ({ adopt: () => undefined }),
     tokens: () => w.tokens,
+    leases: () => ({ confirmRevocation: (_, revoke) => revoke() }),
     activity: () => ({ lastUseMs: () => undefined }),
     policies: () => ({
       narrows: () => Promise.resolve(false),

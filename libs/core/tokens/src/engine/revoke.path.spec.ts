@@ -12,6 +12,7 @@ function revoking() {
   const { tokens, identity, router, transactor, create } = world();
   const paths = revokePaths({
     tokens: () => tokens,
+    leases: () => ({ confirmRevocation: (_, revoke) => revoke() }),
     activity: () => ({ lastUseMs: () => undefined }),
     policies: () => ({
       narrows: () => Promise.resolve(false),

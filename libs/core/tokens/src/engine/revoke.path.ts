@@ -1,8 +1,8 @@
 import { Secret } from '@coffer/kernel';
 import { coreContext, hasSudo } from '@coffer/core-authorizer';
 import { namespaceIdOf } from '@coffer/core-records';
-import type { TokenEntry } from '@coffer/core-api';
-import { ROOT_NAMESPACE, RequestError, badRequest, definePath, field, returns } from '@coffer/sdk';
+import type { RevokedTokens, TokenEntry } from '@coffer/core-api';
+import { ROOT_NAMESPACE, RequestError, badRequest, definePath, field, returns, wantsConfirmation } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, ResponseWith } from '@coffer/sdk';
 import { isLeadLost } from '../lead-lost.ts';
 import type { TokenEngineDeps } from './deps.ts';
@@ -28,6 +28,21 @@ const isForeign = (id: string, { request: { namespace } }: RequestContext): bool
 /** Opt-in: programs that revoke their token on exit may rely on Vault's 400 to keep a shared batch token valid. */
 const batch = field.bool('Revoke the token even if it is a batch token.', { default: false, sinceFormat: 5 });
 
+/** Calls `revoke`. If the client asks for it, also waits for the leases of the tokens. */
+function withLeases(
+  deps: TokenEngineDeps,
+  { request }: RequestContext,
+  tokens: Omit<RevokedTokens, 'namespace'>,
+  revoke: () => Promise<void>,
+): Promise<void> {
+  if (!wantsConfirmation(request)) return revoke();
+  return deps.leases().confirmRevocation({ ...tokens, namespace: request.namespace }, revoke);
+}
+
+/** A token that has ended, or whose revocation is under way, is waited for. */
+const revokeTree = (deps: TokenEngineDeps, context: RequestContext, subject: string, saltedId: string): Promise<void> =>
+  withLeases(deps, context, { subject, saltedIds: [saltedId] }, () => deps.tokens().revokeTree(saltedId));
+
 async function revokeBatch(deps: TokenEngineDeps, entry: TokenEntry, context: RequestContext): Promise<ResponseWith> {
   const { namespace, saltedId, expiresMs, keyVersion, issuer } = entry;
   if (keyVersion === undefined)
@@ -38,7 +53,12 @@ async function revokeBatch(deps: TokenEngineDeps, entry: TokenEntry, context: Re
     .tokens()
     .batchRevocations.revoke(coreContext(context).transaction, namespace, saltedId, expiresMs);
   const warnings = ['leases that this token obtained before the upgrade to 0.4.0 are not revoked: revoke them by ID'];
-  return { afterCommit: () => revokeLeases().then(() => (issuer === undefined ? { warnings } : undefined)) };
+  return {
+    afterCommit: async () => {
+      await withLeases(deps, context, { subject: saltedId, saltedIds: [saltedId] }, revokeLeases);
+      return issuer === undefined ? { warnings } : undefined;
+    },
+  };
 }
 
 async function revoke(
@@ -54,8 +74,8 @@ async function revoke(
   if (entry?.type === 'batch' && allowsBatch) return revokeBatch(deps, entry, context);
   if (!isHere(entry, text, context)) return undefined;
   if (entry) refuseBatch(entry, 'revoked');
-  // One that has ended, or whose revocation is under way, is waited for.
-  await deps.tokens().revokeTree(deps.tokens().saltedIdOf(token));
+  const saltedId = deps.tokens().saltedIdOf(token);
+  await revokeTree(deps, context, saltedId, saltedId);
   return undefined;
 }
 
@@ -68,10 +88,33 @@ async function revokeSelf(
   try {
     return await revoke(deps, own, allowsBatch, context);
   } catch (cause) {
+    // A failed handler runs again if its token has changed, and would then report only that the token is invalid.
+    if (wantsConfirmation(context.request) && cause instanceof RequestError && cause.code === 'bad-request')
+      return { afterCommit: () => Promise.reject(cause) };
     // The next active node finishes it, and would refuse another try as that of a revoked token.
     const hasBegun = isLeadLost(cause) && !(await deps.tokens().lookup(new Secret(own)));
     throw hasBegun ? new RequestError('in-doubt', undefined, { cause }) : cause;
   }
+}
+
+async function revokeAccessor(
+  deps: TokenEngineDeps,
+  accessor: string,
+  context: RequestContext,
+): Promise<ResponseWith | undefined> {
+  if (accessor === '') throw badRequest('missing accessor');
+  if (isForeign(accessor, context)) throw badRequest(`accessor: ${ELSEWHERE}`);
+  const saltedId = await deps.tokens().saltedIdBy(accessor);
+  if (saltedId === undefined) {
+    // An earlier request may have ended the token, but not its leases.
+    await withLeases(deps, context, { subject: accessor, saltedIds: [] }, () => Promise.resolve());
+    return NO_TOKEN;
+  }
+  const stored = await deps.tokens().revocable.bySaltedId(saltedId);
+  const entry = stored ?? (await deps.tokens().expiredByJump(saltedId));
+  if (!isHere(entry, saltedId, context)) return NO_TOKEN;
+  await revokeTree(deps, context, accessor, saltedId);
+  return entry ? undefined : NO_TOKEN;
 }
 
 export function revokePaths(deps: TokenEngineDeps): readonly PathDeclaration<null>[] {
@@ -113,7 +156,9 @@ export function revokePaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
           const entry = await deps.tokens().lookupToRevoke(new Secret(token), context.request);
           if (!entry || !isOfNamespace(entry, context)) throw badRequest('token to revoke not found');
           refuseBatch(entry, 'revoked');
-          await deps.tokens().revokeOrphan(entry.saltedId);
+          const { saltedId } = entry;
+          const tokens = { subject: saltedId, saltedIds: [saltedId], keepsChildren: true };
+          await withLeases(deps, context, tokens, () => deps.tokens().revokeOrphan(saltedId));
         },
       },
     }),
@@ -125,18 +170,7 @@ export function revokePaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
       update: {
         summary: 'Revoke a token',
         response: returns.empty,
-        handler: async (_: null, { accessor }, context) => {
-          if (accessor === '') throw badRequest('missing accessor');
-          if (isForeign(accessor, context)) throw badRequest(`accessor: ${ELSEWHERE}`);
-          const saltedId = await deps.tokens().saltedIdBy(accessor);
-          if (saltedId === undefined) return NO_TOKEN;
-          const stored = await deps.tokens().revocable.bySaltedId(saltedId);
-          const entry = stored ?? (await deps.tokens().expiredByJump(saltedId));
-          if (!isHere(entry, saltedId, context)) return NO_TOKEN;
-          // As by its text: one that has ended, or whose revocation is under way, is waited for.
-          await deps.tokens().revokeTree(saltedId);
-          return entry ? undefined : NO_TOKEN;
-        },
+        handler: (_: null, { accessor }, context) => revokeAccessor(deps, accessor, context),
       },
     }),
   ];

@@ -1,0 +1,113 @@
+import { hash } from 'node:crypto';
+import type { RevokedTokens } from '@coffer/core-api';
+import { formatAllows, keyPages } from '@coffer/core-records';
+import { inParallel, shortList } from '@coffer/kernel';
+import { badRequest } from '@coffer/sdk';
+import type { NamespaceRef } from '@coffer/sdk';
+import { StorageError } from '@coffer/storage';
+import type { ParsingBackend, Transactor } from '@coffer/storage';
+import { putLease } from './lease-writer.ts';
+import { awaitedBy, idKey, leaseNameOf, leasesOfToken, parseLease } from './records.ts';
+import type { LeaseName } from './records.ts';
+import { hasUnconfirmed } from './unconfirmed-revocations.ts';
+
+export interface ConfirmedRevocationDeps {
+  readonly backend: ParsingBackend;
+  readonly transactor: Transactor;
+  /** Whether the token exists and is valid. */
+  readonly hasToken: (saltedTokenId: string) => Promise<boolean>;
+  /** `TokenTrees.treeOf`. */
+  readonly treeOf: (saltedTokenId: string) => AsyncIterable<string>;
+}
+
+const PAGE = 32;
+const NAMED_MAX = 10;
+
+/**
+ * The end of a token only queues the revocation of its leases. This waits for them, for a client that asks.
+ *
+ * The tokens are gone when that client repeats a failed request, so the leases that it waits for are indexed under
+ * the request's subject. Otherwise the repetition would find nothing, and succeed.
+ */
+export class ConfirmedRevocations {
+  readonly #deps: ConfirmedRevocationDeps;
+  readonly #revokeNow: (namespace: NamespaceRef, id: string) => Promise<void>;
+
+  constructor(deps: ConfirmedRevocationDeps, revokeNow: (namespace: NamespaceRef, id: string) => Promise<void>) {
+    this.#deps = deps;
+    this.#revokeNow = revokeNow;
+  }
+
+  /** See `LeaseConfirmation.confirmRevocation`. */
+  async run<T>(revoked: RevokedTokens, revoke: () => Promise<T>): Promise<T> {
+    const subject = hash('sha256', `${revoked.namespace.id}/${revoked.subject}`);
+    // Listed before as well as after: by then, the queue may have ended a lease without a confirmation.
+    const earlier = new Map<string, readonly LeaseName[]>();
+    for (const token of await this.#tokensOf(revoked)) earlier.set(token, await this.#listed(leasesOfToken(token)));
+    const result = await revoke();
+    const leases = new Map<string, LeaseName>();
+    const add = (names: readonly LeaseName[]): void => {
+      for (const name of names) leases.set(idKey(name.namespaceId, name.id), name);
+    };
+    for (const [token, names] of earlier) {
+      // A token that the request has left valid keeps its leases.
+      if (await this.#deps.hasToken(token)) continue;
+      add(names);
+      add(await this.#listed(leasesOfToken(token)));
+    }
+    await this.#index([...leases.values()], subject);
+    add(await this.#listed(awaitedBy(subject)));
+    const remaining: string[] = [];
+    await inParallel(leases.values(), async (name) => {
+      if (!(await this.#end(name))) remaining.push(name.id);
+    });
+    if (remaining.length === 0) return result;
+    throw badRequest(
+      `the tokens are revoked, but the credentials of these leases may still be valid: ` +
+        `${shortList(remaining.sort(), NAMED_MAX)}. "coffer lease revoke LEASE_ID" shows the cause, and tries again`,
+    );
+  }
+
+  async #tokensOf({ saltedIds, keepsChildren }: RevokedTokens): Promise<ReadonlySet<string>> {
+    if (keepsChildren) return new Set(saltedIds);
+    const tokens = new Set<string>();
+    for (const root of saltedIds) {
+      if (tokens.has(root)) continue;
+      for await (const token of this.#deps.treeOf(root)) tokens.add(token);
+    }
+    return tokens;
+  }
+
+  async #listed(prefix: string): Promise<readonly LeaseName[]> {
+    const names: LeaseName[] = [];
+    for await (const keys of keyPages(this.#deps.backend, prefix, PAGE))
+      names.push(...keys.map((key) => leaseNameOf(key, prefix)));
+    return names;
+  }
+
+  async #index(names: readonly LeaseName[], subject: string): Promise<void> {
+    for (let start = 0; start < names.length; start += PAGE)
+      await this.#deps.transactor.run(async (tx) => {
+        if (!(await formatAllows(tx, 'awaitedLeases'))) return;
+        for (const { namespaceId, id } of names.slice(start, start + PAGE)) {
+          const lease = await tx.getParsed(idKey(namespaceId, id), parseLease);
+          if (!lease || lease.awaitedBy?.includes(subject)) continue;
+          putLease(tx, { ...lease, awaitedBy: [...(lease.awaitedBy ?? []), subject] }, lease);
+        }
+      });
+  }
+
+  /** @returns whether the credential is known to be gone */
+  async #end(name: LeaseName): Promise<boolean> {
+    const { backend } = this.#deps;
+    const lease = await backend.getParsed(idKey(name.namespaceId, name.id), parseLease);
+    try {
+      if (lease) await this.#revokeNow(lease.namespace, lease.id);
+    } catch (error) {
+      if (error instanceof StorageError) throw error;
+      // The failure is logged and stored. It may name a server, which the holder of a token must not learn.
+      return false;
+    }
+    return !(await hasUnconfirmed(backend, name));
+  }
+}
