@@ -6,7 +6,7 @@ import { it } from 'node:test';
 import { linkRegion, prepare, read, startRegion } from './regions.mjs';
 import { DR, caughtUp } from '../harness/sites.mjs';
 
-it('every command that withdraws access prints the warning once, on standard error', async (t) => {
+it('every command that withdraws access prints the warning once, and exits with 2', async (t) => {
   const a = await startRegion({});
   const b = await startRegion({ auditFolder: a.cluster.folder });
   t.after(() => b.stop().then(() => a.stop()));
@@ -33,9 +33,10 @@ it('every command that withdraws access prints the warning once, on standard err
     'namespace lock -format=json team',
   ]) {
     const { code, stdout, stderr } = await cli(a, command);
-    assert.deepEqual([code, stderr.match(warning)?.length], [0, 1], `${command}: ${stderr}`);
-    assert.match(stdout, /^(Success! .*|All revocation .*|\{[^]*\})\n$/);
+    assert.deepEqual([code, stderr.match(warning)?.length], [2, 1], `${command}: ${stderr}`);
+    assert.match(stdout, /^(Success! .*\n|\{[^]*\}\n)?$/);
   }
+  assert.equal((await cli(a, `token revoke -sync=false ${token}`)).code, 0);
   assert.equal((await read(b, { token })).status, 200);
   const response = await cli(a, `incident respond -yes ${leaked}`);
   assert.match(response.stdout, /^Revoked access may still work on other sites:\n.*"b"/, response.stderr);

@@ -72,7 +72,7 @@ export interface Received {
 }
 
 /** The body of a response with the status 200, or a status and a body. */
-export type Scripted = object | readonly [status: number, body?: object];
+export type Scripted = object | readonly [status: number, body?: object | boolean];
 
 export interface ScriptedServer {
   readonly url: string;
@@ -97,7 +97,7 @@ export async function scriptedServer(): Promise<ScriptedServer> {
       scripted.received.push(received);
       const found = scripted.routes[route] ?? [404, { errors: [] }];
       const result = typeof found === 'function' ? (found(received) as Scripted) : found;
-      const [status, content] = (Array.isArray(result) ? result : [200, result]) as [number, object?];
+      const [status, content] = (Array.isArray(result) ? result : [200, result]) as [number, unknown?];
       response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(content));
     });
   }).listen(0, '127.0.0.1');

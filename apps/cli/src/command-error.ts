@@ -1,5 +1,5 @@
 import { ApiError, ConnectionError } from '@coffer/api-client';
-import type { DeniedOperation } from '@coffer/api-client';
+import type { ApiResponse, DeniedOperation } from '@coffer/api-client';
 
 /** A failure with its own exit code. */
 export class CommandError extends Error {
@@ -29,4 +29,18 @@ export function failure(what: string, error: unknown, code = 2): unknown {
   return error instanceof ApiError || error instanceof ConnectionError
     ? new CommandError(`${what}: ${error.message}`, code, error instanceof ApiError ? error.denied : undefined)
     : error;
+}
+
+/** Whether the server says that nothing is there. The 404 of a proxy or of an unknown route does not. */
+export const isNotFound = (error: unknown): error is ApiError & { readonly body: ApiResponse } =>
+  error instanceof ApiError && error.status === 404 && error.body !== undefined && error.errors.length === 0;
+
+/** @returns undefined if the server says that nothing is there @throws all other errors */
+export async function unlessNotFound<T>(work: Promise<T>): Promise<T | undefined> {
+  try {
+    return await work;
+  } catch (error) {
+    if (isNotFound(error)) return undefined;
+    throw error;
+  }
 }

@@ -44,7 +44,7 @@ const SELF_REPORTING: readonly string[] = [
 
 /**
  * Whether a command prints nothing more once one of its requests is held, except the wrapping token. It would take that
- * token for the response, and report a success, an empty result or a wrong error. Its exit code is not affected.
+ * token for the response, and report a success, an empty result or a wrong error.
  */
 export const isMutedWhenHeld = (command: string): boolean => !SELF_REPORTING.includes(command);
 

@@ -15,7 +15,7 @@ import type { Connection } from './connection.ts';
 import { DryClient, DryRun } from './dry-run.ts';
 import { UsageError, parseFlags, settingsFirst, trailingFlags } from './flags.ts';
 import type { FlagValues } from './flags.ts';
-import { approvalHeaders, howToCollect, isMutedWhenHeld } from './held-requests.ts';
+import { approvalHeaders } from './held-requests.ts';
 import { commandHelp, flagsOf, groupHelp, programHelp } from './help.ts';
 import { addressSetting } from './hints/address-hint.ts';
 import { RequestHints } from './hints/request-hints.ts';
@@ -23,6 +23,7 @@ import { SetupError, clientSettings, fromEnvironment } from './http-flags.ts';
 import { argumentLosses } from './lossy-arguments.ts';
 import { Printer } from './output/printer.ts';
 import { lazyTokenHelper } from './token-helper.ts';
+import { UnfinishedWork, confirmationHeaders } from './unfinished-work.ts';
 import { unknownCommand } from './unknown-command.ts';
 import type { Format } from './output/printer.ts';
 import { processStreams } from './output/streams.ts';
@@ -48,7 +49,7 @@ interface Session {
  *
  * @param argv what follows the program's name
  * @param called how it was called: under the name `vault` it speaks of itself so
- * @returns the exit code: 0; 1 for mistakes of the caller; 2 for what the server refuses; 127 for unknown commands
+ * @returns the exit code: 0; 1 for mistakes of the caller; 2 for what the server has not done; 127 for unknown commands
  */
 export async function main(argv: readonly string[], called: string): Promise<number> {
   const program = basename(called) === 'vault' ? 'vault' : 'coffer';
@@ -179,24 +180,24 @@ async function runParsed(
     : { settings: clientSettings(parseFlags([], []).flags, {}, undefined), helper: lazyTokenHelper(env) };
   const { helper, project, warning } = connection;
   if (warning !== undefined) print.error(`WARNING! ${warning}`);
-  const { address, headers = [], namespace } = connection.settings;
+  const { address, headers = [] } = connection.settings;
   const reason = flags.text('reason');
+  const own = [...approvalHeaders(reason), ...(session.dry ? [] : confirmationHeaders(command.name, flags))];
   const settings: ClientSettings = {
     ...connection.settings,
-    headers: session.dry && !reason ? headers : [...approvalHeaders(reason), ...headers],
+    headers: session.dry && !reason ? headers : [...own, ...headers],
     onWarnings: (warnings) => print.warn(warnings),
     onRequest: hints.observer(address, addressSetting(flags, env) ?? (project && `"address" in ${project.file}`)),
-    onHeld: (held) => {
-      print.held(held.accessor, howToCollect(session.program, held, namespace));
-      if (isMutedWhenHeld(command.name)) print.mute();
-    },
   };
-  const probe = new ApiClient(settings);
+  const unfinished = new UnfinishedWork(command.name, session.program, print);
+  const clientWith = (chosen: ClientSettings): ApiClient =>
+    new ApiClient({ ...chosen, ...unfinished.observers(chosen) });
+  const probe = clientWith(settings);
   const client = session.dry ? new DryClient(probe, session.dry, session.program) : probe;
   try {
-    return await command.run({
+    const code = await command.run({
       client,
-      probe: command.http ? new ApiClient({ ...settings, wrapTtl: undefined }) : probe,
+      probe: command.http ? clientWith({ ...settings, wrapTtl: undefined }) : probe,
       helper,
       project,
       flags,
@@ -206,11 +207,11 @@ async function runParsed(
       env,
       readInput: standardInput(flags.bool('non-interactive')),
     });
+    return unfinished.finish(code);
   } catch (error) {
     if (!print.isMuted) throw error;
-    // It follows from the missing response, and the user has been told why that is missing.
-    if (error instanceof CommandError) return error.code;
-    return error instanceof ApiError || error instanceof ConnectionError ? 2 : 1;
+    // It follows from the missing response, and the user is told why that is missing.
+    return unfinished.finish(2);
   } finally {
     print.flushWarnings();
   }

@@ -96,6 +96,9 @@ async function read(
     };
   } catch (error) {
     if (!(error instanceof ApiError) || ![400, 403, 404, 405].includes(error.status)) throw error;
-    return { data: error.status === 404 ? error.body?.data : undefined, isUnreadable: error.status !== 404 };
+    return {
+      data: error.status === 404 ? error.body?.data : undefined,
+      isUnreadable: error.status !== 404 || !error.body,
+    };
   }
 }

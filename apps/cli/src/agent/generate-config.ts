@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { hclText } from '@coffer/config';
 import { withoutSlashes } from '@coffer/kernel';
 import type { CommandContext } from '../command.ts';
-import { CommandError, withErrorPrefix } from '../command-error.ts';
+import { CommandError, unlessNotFound, withErrorPrefix } from '../command-error.ts';
 import { cleanPath, orMissing } from '../commands/generic.ts';
 import { kvApiPath, locateKv } from '../commands/kv/kv-mount.ts';
 import { reason } from '../key-values.ts';
@@ -80,7 +80,7 @@ async function templatesFor(context: CommandContext, path: string): Promise<read
 async function keysBelow(context: CommandContext, folder: string): Promise<readonly string[]> {
   const answer = await withErrorPrefix(
     `Error: could not list ${folder}`,
-    orMissing(context.client.send({ method: 'GET', path: folder, query: { list: 'true' } })),
+    unlessNotFound(context.client.send({ method: 'GET', path: folder, query: { list: 'true' } })),
   );
   const found: string[] = [];
   for (const name of (answer?.data?.keys ?? []) as readonly string[])

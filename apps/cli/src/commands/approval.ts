@@ -3,7 +3,7 @@ import type { ApiResponse } from '@coffer/api-client';
 import type { Data } from '@coffer/api-types';
 import { visibleLine } from '@coffer/kernel';
 import type { Command, CommandContext } from '../command.ts';
-import { CommandError, failure, withErrorPrefix } from '../command-error.ts';
+import { CommandError, failure, isNotFound, withErrorPrefix } from '../command-error.ts';
 import { DETAILS_HEADERS } from '../details.ts';
 import { NEVER_HELD } from '../held-requests.ts';
 import type { Review, Summary } from './approval-text.ts';
@@ -19,9 +19,6 @@ function send(
   const body = { accessor: args[0]?.trim(), ...more };
   return client.send({ method: 'POST', path: `sys/control-group/${action}`, body, headers, wrapTtl: '' });
 }
-
-const isNotFound = (error: unknown): boolean =>
-  error instanceof ApiError && error.status === 404 && error.errors.length === 0;
 
 const list: Command = {
   name: 'approval list',

@@ -56,18 +56,22 @@ export const auditSearch: Command = {
     if (limit < 1) throw new CommandError('-limit must be 1 or more', 1);
     const question = questionOf(flags, readInput);
     const entries: FoundEntry[] = [];
+    const silentNodes = new Set<string>();
     for (let cursor: unknown; entries.length < limit;) {
       const body = { ...question, limit: Math.min(PAGE, limit - entries.length), ...(cursor ? { cursor } : {}) };
       const sent = client.send({ method: 'POST', path: 'sys/internal/audit/search', body });
       const answer = await withErrorPrefix('Error searching the audit log', sent);
       entries.push(...((answer?.data?.entries ?? []) as readonly FoundEntry[]));
+      for (const node of (answer?.data?.silent_nodes ?? []) as readonly string[]) silentNodes.add(node);
       ({ cursor } = answer?.data ?? {});
       if (!cursor) break;
     }
-    if (print.value(entries)) return 0;
+    // A warning names each node whose log could not be searched.
+    const code = silentNodes.size > 0 ? 2 : 0;
+    if (print.value(entries)) return code;
     if (entries.length === 0) throw new CommandError('No entry found', 2);
     print.line(titledTable(['Time', 'Who', 'Operation', 'Path', 'From', 'Outcome', 'Node'], entries.map(rowOf)));
-    return 0;
+    return code;
   },
 };
 

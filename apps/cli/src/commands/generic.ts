@@ -34,11 +34,12 @@ export async function orMissing(work: Promise<ApiResponse | undefined>): Promise
   try {
     return await work;
   } catch (error) {
-    if (error instanceof ApiError && error.status === 404) {
+    // A 404 without JSON is that of a proxy, or of another program.
+    if (error instanceof ApiError && error.status === 404 && error.body) {
       if (error.errors.includes('namespace not found'))
         throw new CommandError('No value found: the namespace does not exist');
       const { body } = error;
-      return body && ((body.data && Object.keys(body.data).length > 0) || (body.warnings && body.warnings.length > 0))
+      return (body.data && Object.keys(body.data).length > 0) || (body.warnings && body.warnings.length > 0)
         ? body
         : undefined;
     }

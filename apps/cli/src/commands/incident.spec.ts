@@ -18,8 +18,9 @@ function respond(send: () => Promise<unknown>, print: object = { value: () => tr
 
 describe('incident respond for an enabled entity', () => {
   it.each<[number, object]>([
-    [0, {}],
-    [2, { complete: false }],
+    [2, {}],
+    [0, { contained: true, still_exposed: [] }],
+    [2, { complete: false, still_exposed: [] }],
     [2, { still_exposed: [ENTITY, { type: 'request', status: 'needs-review' }] }],
   ])('exits with %i after %j', async (code, more) => {
     expect(await respond(() => Promise.resolve({ data: { ...REPORT, ...more } }))).toBe(code);
@@ -30,7 +31,7 @@ describe('incident respond for an enabled entity', () => {
     const response = { data: { ...REPORT, nodes: [], contained: true }, warnings: ['unrelated', warning] };
     const printed: unknown[] = [];
     const record = (shown: unknown): void => void printed.push(shown);
-    await respond(() => Promise.resolve(response), { value: record, line: record });
+    expect(await respond(() => Promise.resolve(response), { value: record, line: record })).toBe(2);
     expect(printed).toEqual([
       expect.objectContaining({ contained: false, other_sites: [warning] }),
       expect.stringContaining(`Revoked access may still work on other sites:\n  * ${warning}`),

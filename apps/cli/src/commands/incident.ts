@@ -114,7 +114,7 @@ const respond: Command = {
   name: 'incident respond',
   synopsis: 'Revokes a leaked token, and rotates and marks what it read',
   usage: '[options] TOKEN | ACCESSOR | ENTITY_ID',
-  help: 'Shows a preview and asks for confirmation. Then revokes the token, its child tokens, their leases and the credentials that they issued, rotates the static roles that they read, and marks the KV secrets that they read as exposed. Exits with 2 if anything but a marked secret or the entity itself is still exposed, or the report is incomplete.\n\n    $ vault incident respond -accessor 9793c9b3-e04a\n    $ pbpaste | vault incident respond -yes -format=json - > response.json',
+  help: 'Shows a preview and asks for confirmation. Then revokes the token, its child tokens, their leases and the credentials that they issued, rotates the static roles that they read, and marks the KV secrets that they read as exposed. Exits with 0 only if the incident is contained: the report is complete, and nothing but marked secrets is still exposed. So disable an entity first.\n\n    $ vault incident respond -accessor 9793c9b3-e04a\n    $ pbpaste | vault incident respond -yes -format=json - > response.json',
   http: true,
   output: 'format',
   flags: [
@@ -136,10 +136,7 @@ const respond: Command = {
     const actions = Object.fromEntries(['revoke', 'rotate', 'mark'].map((name) => [name, flags.boolOr(name) ?? true]));
     const done = await send(context, 'respond', { ...query, ...actions });
     if (!print.value(done)) print.line(summaryText(done));
-    const rows = [done.tokens, done.leases, done.static_roles, done.secrets].flat();
-    // Unlike `contained`, it ignores an enabled entity: a script that disables it next must not stop here.
-    const isExposed = done.still_exposed?.some(({ type, status }) => status !== 'exposed' && type !== 'entity');
-    return done.complete && !done.unconfirmed && !isExposed && rows.every(({ status }) => status !== 'failed') ? 0 : 2;
+    return done.contained ? 0 : 2;
   },
 };
 

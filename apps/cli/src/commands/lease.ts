@@ -1,6 +1,8 @@
 import type { Command } from '../command.ts';
 import { withErrorPrefix } from '../command-error.ts';
 import { UsageError } from '../flags.ts';
+import { waitsForResult } from '../unfinished-work.ts';
+import { sendRevocation, syncFlag } from './revocation.ts';
 
 const leaseLookup: Command = {
   name: 'lease lookup',
@@ -54,7 +56,7 @@ const leaseRevoke: Command = {
   name: 'lease revoke',
   synopsis: 'Revokes leases and secrets',
   usage: '[options] ID',
-  help: 'Revokes a lease, or with -prefix all leases below a path.\n\n    $ vault lease revoke database/creds/readonly/2f6a614c',
+  help: 'Revokes a lease, or with -prefix all leases below a path. Exits with 2 if a credential may still be valid.\n\n    $ vault lease revoke database/creds/readonly/2f6a614c',
   http: true,
   flags: [
     {
@@ -64,39 +66,28 @@ const leaseRevoke: Command = {
       aliases: ['f'],
     },
     { name: 'prefix', kind: 'bool', help: 'Treat the argument as a path prefix.' },
-    { name: 'sync', kind: 'bool', help: 'Wait for the revocation to complete.' },
+    syncFlag,
   ],
   arguments: { min: 1, max: 1 },
-  async run({ client, flags, args, print }) {
+  async run(context) {
+    const { flags, args, print } = context;
     const id = (args[0] ?? '').trim();
-    const [force, prefix, sync] = [flags.bool('force'), flags.bool('prefix'), flags.bool('sync')];
+    const force = flags.bool('force');
+    const prefix = flags.bool('prefix');
     if (force && !prefix) throw new UsageError('Specifying -force requires also specifying -prefix');
     if (force) {
       print.error('Warning! Force-removing leases can cause Vault to become out of sync with secret engines!');
-      await withErrorPrefix(
-        `Error force revoking leases with prefix ${id}`,
-        client.send({ method: 'PUT', path: `sys/leases/revoke-force/${id}` }),
-      );
+      const request = { method: 'PUT', path: `sys/leases/revoke-force/${id}` } as const;
+      await sendRevocation(context, `Error force revoking leases with prefix ${id}`, request);
       print.line(`Success! Force revoked any leases with prefix: ${id}`);
       return 0;
     }
-    if (prefix)
-      await withErrorPrefix(
-        `Error revoking leases with prefix ${id}`,
-        client.send({ method: 'PUT', path: `sys/leases/revoke-prefix/${id}`, body: { sync } }),
-      );
-    else
-      await withErrorPrefix(
-        `Error revoking lease ${id}`,
-        client.send({ method: 'PUT', path: `sys/leases/revoke/${id}`, body: { sync } }),
-      );
-    print.line(
-      !sync
-        ? 'All revocation operations queued successfully!'
-        : prefix
-          ? `Success! Revoked any leases with prefix: ${id}`
-          : `Success! Revoked lease: ${id}`,
-    );
+    const failed = prefix ? `Error revoking leases with prefix ${id}` : `Error revoking lease ${id}`;
+    const path = `sys/leases/${prefix ? 'revoke-prefix' : 'revoke'}/${id}`;
+    await sendRevocation(context, failed, { method: 'PUT', path, body: { sync: waitsForResult(flags) } });
+    // Without -sync, scripts expect the line that Vault prints.
+    if (!flags.bool('sync')) print.line('All revocation operations queued successfully!');
+    else print.line(prefix ? `Success! Revoked any leases with prefix: ${id}` : `Success! Revoked lease: ${id}`);
     return 0;
   },
 };

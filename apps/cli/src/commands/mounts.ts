@@ -9,6 +9,7 @@ import { enableFlags, optionsOf, tuneFlags, tuning } from './mount-flags.ts';
 import type { MountKind } from './mount-flags.ts';
 import type { Data } from '@coffer/api-types';
 import { dryRun, dryRunFlag } from './dependents.ts';
+import { sendRevocation, syncFlag } from './revocation.ts';
 
 const KINDS: readonly MountKind[] = [
   { word: 'secrets', api: 'sys/mounts', noun: 'secrets engine', plural: 'secrets engines' },
@@ -62,15 +63,15 @@ function disable(kind: MountKind): Command {
     usage: '[options] PATH',
     help: `Disables the ${kind.noun} at the given path and deletes its data.\n\n    $ vault ${kind.word} disable my-path`,
     http: true,
-    flags: [dryRunFlag],
+    flags: kind.word === 'auth' ? [dryRunFlag, syncFlag] : [dryRunFlag],
     completes: [kind.word === 'auth' ? 'auth-mount' : 'mount'],
     arguments: { min: 1, max: 1 },
     async run(context) {
-      const { client, args, print } = context;
+      const { args, print } = context;
       const path = mountPath(args[0] ?? '');
       const request = { method: 'DELETE', path: `${kind.api}/${path}` } as const;
       if (context.flags.bool('dry-run')) return dryRun(context, request);
-      await withErrorPrefix(`Error disabling ${kind.noun} at ${path}`, client.send(request));
+      await sendRevocation(context, `Error disabling ${kind.noun} at ${path}`, request);
       print.line(`Success! Disabled the ${kind.noun} (if it existed) at: ${path}`);
       return 0;
     },

@@ -5,6 +5,7 @@ import { CommandError, withErrorPrefix } from '../command-error.ts';
 import { UsageError } from '../flags.ts';
 import { optionalDependentLines } from './dependents.ts';
 import { orMissing } from './generic.ts';
+import { syncFlag } from './revocation.ts';
 import { previewDeletion } from './namespace-preview.ts';
 import { namespaceUsage } from './namespace-usage.ts';
 
@@ -138,6 +139,7 @@ const namespaceDelete: Command = {
   flags: [
     { name: 'preview', kind: 'bool', help: 'Show what would be deleted, without deleting anything.' },
     { name: 'dry-run', kind: 'bool', help: 'The same as -preview.' },
+    syncFlag,
   ],
   completes: 'namespace',
   arguments: { min: 1, max: 1 },

@@ -3,7 +3,7 @@ import type { ApiClient, ApiRequest } from '@coffer/api-client';
 import type { Data } from '@coffer/api-types';
 import { visibleLine } from '@coffer/kernel';
 import type { Command, CommandContext } from '../command.ts';
-import { CommandError, withErrorPrefix } from '../command-error.ts';
+import { CommandError, withErrorPrefix, isNotFound } from '../command-error.ts';
 import { UsageError } from '../flags.ts';
 import { titledTable } from '../output/table.ts';
 import { visibleMounts } from '../visible-mounts.ts';
@@ -38,13 +38,9 @@ async function send<T>(client: ApiClient, request: ApiRequest): Promise<{ data: 
   return { data: response.data as T, warnings: response.warnings ?? [] };
 }
 
-/** A server without secrets sync returns 404 too, but with an error. */
-const isAbsent = (error: unknown): boolean =>
-  error instanceof ApiError && error.status === 404 && error.errors.length === 0;
-
 /** Why a request failed. Rethrows any other error. */
 function reasonOf(error: unknown): string {
-  if (isAbsent(error)) return 'the destination does not exist';
+  if (isNotFound(error)) return 'the destination does not exist';
   if (error instanceof ApiError) return (error.errors.join('; ') || error.message).replaceAll(/\s+/g, ' ').trim();
   if (error instanceof ConnectionError || error instanceof CommandError) return error.message;
   throw error;
@@ -55,7 +51,7 @@ async function listDestinations(client: ApiClient): Promise<readonly string[]> {
     const { data } = await send<Data<'LIST sys/sync/destinations'>>(client, { method: 'LIST', path: DESTINATIONS });
     return Object.entries(data.key_info).flatMap(([type, names]) => names.map((name) => type + name));
   } catch (error) {
-    if (isAbsent(error)) return [];
+    if (isNotFound(error)) return [];
     throw error;
   }
 }

@@ -50,7 +50,7 @@ async function entityIdsOf(owner: string, { client, print }: CommandContext): Pr
     const entity = await client.send({ method: 'GET', path: `identity/entity/id/${owner}`, headers: NEVER_HELD });
     if (entity?.data) return [owner, entity.data.merged_entity_ids ?? []].flat();
   } catch (error) {
-    if (!(error instanceof ApiError)) throw error;
+    if (!(error instanceof ApiError) || ![403, 404].includes(error.status)) throw error;
   }
   print.warn(['The entity could not be read: tokens of entities merged with it are not listed']);
   return [owner];

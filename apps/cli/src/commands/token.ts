@@ -3,6 +3,7 @@ import { CommandError, withErrorPrefix } from '../command-error.ts';
 import { DETAILS_HEADERS } from '../details.ts';
 import { UsageError } from '../flags.ts';
 import { durationString } from '../go-duration.ts';
+import { sendRevocation, syncFlag } from './revocation.ts';
 
 const many = Number.POSITIVE_INFINITY;
 
@@ -155,7 +156,7 @@ const revoke: Command = {
   name: 'token revoke',
   synopsis: 'Revoke a token and its children',
   usage: '[options] [TOKEN | ACCESSOR]',
-  help: 'Revokes a token and all its child tokens.\n\n    $ vault token revoke 96ddf4bc-d217-f3ba-f9bd-017055595017',
+  help: 'Revokes a token, its child tokens and their leases. Exits with 2 if a credential may still be valid.\n\n    $ vault token revoke 96ddf4bc-d217-f3ba-f9bd-017055595017',
   http: true,
   flags: [
     { name: 'accessor', kind: 'bool', help: 'Treat the argument as an accessor.' },
@@ -166,9 +167,11 @@ const revoke: Command = {
       value: 'string',
       help: 'Revocation mode: "orphan" keeps the child tokens, "path" treats the argument as an auth path prefix.',
     },
+    syncFlag,
   ],
   arguments: { min: 0, max: many },
-  async run({ client, flags, args, print }) {
+  async run(context) {
+    const { flags, args, print } = context;
     const value = args[0]?.trim() ?? '';
     const mode = flags.text('mode') ?? '';
     const [self, byAccessor] = [flags.bool('self'), flags.bool('accessor')];
@@ -190,7 +193,7 @@ const revoke: Command = {
           : mode === 'path'
             ? ({ method: 'PUT', path: `sys/leases/revoke-prefix/${value}` } as const)
             : ({ method: 'PUT', path: 'auth/token/revoke', body: { token: value, ...batch } } as const);
-    await withErrorPrefix('Error revoking token', client.send(request));
+    await sendRevocation(context, 'Error revoking token', request);
     print.line('Success! Revoked token (if it existed)');
     return 0;
   },

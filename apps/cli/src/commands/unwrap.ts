@@ -1,6 +1,5 @@
 import type { Command } from '../command.ts';
-import { withErrorPrefix } from '../command-error.ts';
-import { orMissing } from './generic.ts';
+import { unlessNotFound, withErrorPrefix } from '../command-error.ts';
 
 const unwrap: Command = {
   name: 'unwrap',
@@ -21,7 +20,7 @@ const unwrap: Command = {
       ...(own === undefined && token !== undefined ? { token } : {}),
     } as const;
     // what was wrapped may be the answer to a read of nothing
-    const answer = await withErrorPrefix('Error unwrapping', orMissing(client.send(request)));
+    const answer = await withErrorPrefix('Error unwrapping', unlessNotFound(client.send(request)));
     if (!answer) {
       if (print.format === 'table') print.line('Successfully unwrapped. There was no data in the wrapped secret.');
       return 0;

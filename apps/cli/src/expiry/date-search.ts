@@ -2,6 +2,7 @@ import type { Data } from '@coffer/api-types';
 import { ApiError } from '@coffer/api-client';
 import type { ApiClient, ApiResponse } from '@coffer/api-client';
 import { EXPIRY_KEY, inParallel, parseExpiryDate } from '@coffer/kernel';
+import { isNotFound } from '../command-error.ts';
 
 const READS_AT_ONCE = 8;
 
@@ -69,7 +70,7 @@ export class DateSearch {
       return answer?.data ? { data: answer.data } : { reason: 'the response has no data; it may need approval' };
     } catch (error) {
       if (error instanceof ApiError && error.status === 403) return { reason: 'permission denied' };
-      if (error instanceof ApiError && error.status === 404 && error.errors.length === 0) return {};
+      if (isNotFound(error)) return {};
       throw error;
     }
   }

@@ -3,6 +3,7 @@ import { StdioServerTransport } from '@modelcontextprotocol/sdk/server/stdio.js'
 import { CallToolRequestSchema, ListToolsRequestSchema } from '@modelcontextprotocol/sdk/types.js';
 import type { ApiClient } from '@coffer/api-client';
 import { ApiError, ConnectionError } from '@coffer/api-client';
+import { isNotFound } from '../command-error.ts';
 import { TOOLS } from './tools.ts';
 
 /** Serves the tools to the program that started this one, until it closes standard input. */
@@ -52,8 +53,7 @@ async function answerOf(
   try {
     return { isError: false, text: JSON.stringify(await tool.run(client, Object.fromEntries(texts)), undefined, 2) };
   } catch (error) {
-    if (error instanceof ApiError && error.status === 404 && error.errors.length === 0)
-      return { isError: true, text: 'There is nothing at this path.' };
+    if (isNotFound(error)) return { isError: true, text: 'There is nothing at this path.' };
     if (error instanceof ApiError || error instanceof ConnectionError) return { isError: true, text: error.message };
     throw error;
   }

@@ -19,6 +19,7 @@ export class Printer {
   readonly #held = new Map<string, string>();
   readonly #yaml: ((value: unknown) => string) | undefined;
   #isMuted = false;
+  #hasShownWrapping = false;
 
   /** @param yaml writes YAML; it is loaded only where it is asked for, since its library is most of the program */
   constructor(
@@ -36,6 +37,15 @@ export class Printer {
   /** Drops all further output, except the server's warnings and a response with a wrapping token. */
   mute(): void {
     this.#isMuted = true;
+  }
+
+  unmute(): void {
+    this.#isMuted = false;
+  }
+
+  /** Whether a response with a wrapping token was printed. */
+  get hasShownWrapping(): boolean {
+    return this.#hasShownWrapping;
   }
 
   get isMuted(): boolean {
@@ -84,7 +94,10 @@ export class Printer {
   /** An answer, or one field of it. @returns the exit code */
   secret(answer: ApiResponse): number {
     const wasMuted = this.#isMuted;
-    if (answer.wrap_info) this.#isMuted = false;
+    if (answer.wrap_info) {
+      this.#isMuted = false;
+      this.#hasShownWrapping = true;
+    }
     const code = this.#secret(enveloped(answer));
     this.#isMuted = wasMuted;
     return code;

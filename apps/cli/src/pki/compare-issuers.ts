@@ -1,7 +1,7 @@
 import type { ApiClient } from '@coffer/api-client';
 import type { CommandContext } from '../command.ts';
-import { withErrorPrefix } from '../command-error.ts';
-import { cleanPath, orMissing } from '../commands/generic.ts';
+import { unlessNotFound, withErrorPrefix } from '../command-error.ts';
+import { cleanPath } from '../commands/generic.ts';
 import { titledTable } from '../output/table.ts';
 import { readIssuer, relationOf } from './issuer.ts';
 import type { Relation } from './issuer.ts';
@@ -68,7 +68,7 @@ async function pkiMounts(client: ApiClient): Promise<readonly string[]> {
 async function issuersOf({ client, flags }: CommandContext, mount: string): Promise<readonly string[]> {
   const answer = await withErrorPrefix(
     `Failed to list the issuers of ${mount}`,
-    orMissing(client.send({ method: 'GET', path: `${mount}/issuers`, query: { list: 'true' } })),
+    unlessNotFound(client.send({ method: 'GET', path: `${mount}/issuers`, query: { list: 'true' } })),
     1,
   );
   const ids = ((answer?.data?.['keys'] ?? []) as readonly unknown[]).map(String);

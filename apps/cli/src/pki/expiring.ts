@@ -2,7 +2,7 @@ import { ApiError } from '@coffer/api-client';
 import type { ApiClient } from '@coffer/api-client';
 import { parseDurationSeconds, systemClock } from '@coffer/kernel';
 import type { CommandContext } from '../command.ts';
-import { failure, withErrorPrefix } from '../command-error.ts';
+import { failure, isNotFound, withErrorPrefix } from '../command-error.ts';
 import { cleanPath } from '../commands/generic.ts';
 import { UsageError } from '../flags.ts';
 import { titledTable } from '../output/table.ts';
@@ -73,7 +73,7 @@ async function endingsOf(
       not_after,
     }));
   } catch (error) {
-    if (error instanceof ApiError && error.status === 404 && error.errors.length === 0) return [];
+    if (isNotFound(error)) return [];
     if (isNamed || !(error instanceof ApiError) || error.status !== 403)
       throw failure(`Cannot list the certificates of ${mount}`, error);
     print.error(`${mount}: the token may not list certs/expiring`);

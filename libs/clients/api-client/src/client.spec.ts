@@ -150,15 +150,23 @@ describe('the API client', () => {
     ]);
     expect(seen[1]?.headers['x-vault-token']).toBe('hvs.t');
     seen = [];
-    await client({ disableRedirects: true }).send({ method: 'GET', path: 'a' });
+    await expect(client({ disableRedirects: true }).send({ method: 'GET', path: 'a' })).rejects.toThrow('Code: 307');
     expect(seen).toHaveLength(1);
   });
 
   it('ends a loop of redirects', async () => {
     answer = (response) => replies(307, '', { location: `${address}/v1/a` })(response);
-    await client().send({ method: 'GET', path: 'a' });
+    await expect(client().send({ method: 'GET', path: 'a' })).rejects.toThrow('Code: 307');
     expect(seen).toHaveLength(2);
   });
+
+  it.each(['<html>Sign in</html>', '{"data":{"password":"cut'])(
+    'rejects the body %s, and does not quote it',
+    async (body) => {
+      answer = replies(200, body);
+      await expect(client().send({ method: 'PUT', path: 'a' })).rejects.toThrow(/^[^{<]* is not a JSON object[^{<]*$/);
+    },
+  );
 
   it('gives up a server that never answers, drops out, or is not there', async () => {
     answer = () => undefined;

@@ -50,6 +50,10 @@ export interface ClientSettings {
   readonly onWarnings?: ((warnings: readonly string[]) => void) | undefined;
   /** Called when a control group holds a request that was sent with `X-Coffer-Approval`. */
   readonly onHeld?: ((held: HeldResponse) => void) | undefined;
+  /** Called when a request that asked for a wrapping token gets one, also if it is held. */
+  readonly onWrapped?: ((response: ApiResponse, request: ApiRequest) => void) | undefined;
+  /** Called when a response says that withdrawn access may still work, on another site or in an external system. */
+  readonly onAccessMayRemain?: (() => void) | undefined;
   /** Called for each attempt as it is sent, with the settings of the client that sends it. */
   readonly onRequest?:
     ((settings: ClientSettings, request: ApiRequest, response: Promise<RawAnswer>) => void) | undefined;
@@ -76,6 +80,8 @@ export interface ApiRequest {
   readonly headers?: Readonly<Record<string, string>>;
   /** The caller puts the warnings into a report, so `onWarnings` does not get them. */
   readonly reportsWarnings?: boolean;
+  /** Instead of the setting. */
+  readonly onAccessMayRemain?: () => void;
   /** Gets the `X-Coffer-ETag` of the response, whatever its status. */
   readonly onEtag?: (etag: string) => void;
   /** A file whose bytes are the body; the time limit is then one of silence. */
@@ -168,19 +174,23 @@ export class ApiClient {
 
   /**
    * @returns undefined for an answer without a body
-   * @throws ApiError for a status of 400 or more, ConnectionError
+   * @throws ApiError for a status of 300 or more; ConnectionError, also for a body that is no JSON object
    */
   async send(request: ApiRequest): Promise<ApiResponse | undefined> {
-    const answer = await this.sendRaw(request);
-    if (refused(request, answer.status)) throw this.#failure(request, answer);
-    const text = answer.body.toString('utf8');
-    return jsonObjectIn(text);
+    const { status, body } = await this.transfer(request);
+    const text = body.toString('utf8');
+    const response = jsonObjectIn(text);
+    if (response !== undefined || text.trim() === '') return response;
+    throw this.#notJson(request, status);
   }
 
   /** As `send`, for bodies that are no JSON. @throws ApiError, ConnectionError */
   async transfer(request: ApiRequest): Promise<RawAnswer> {
     const answer = await this.sendRaw(request);
     if (refused(request, answer.status)) throw this.#failure(request, answer);
+    // Only a read can return a web page. Any other is that of a proxy, which has not passed the request on.
+    const isPage = answer.body.toString('latin1', 0, 64).trimStart().startsWith('<');
+    if (isPage && request.method !== 'GET') throw this.#notJson(request, answer.status);
     return answer;
   }
 
@@ -222,6 +232,14 @@ export class ApiClient {
     return this.#follow(request, (url) => transmit(this.settings, request, url, this.headers(request)));
   }
 
+  /** It is no ApiError, whose status would pass for a success. It does not quote the body, which may be a secret. */
+  #notJson(request: ApiRequest, status: number): ConnectionError {
+    return new ConnectionError(
+      `the response ${String(status)} to ${request.method} ${this.url(request)} is not a JSON object: ` +
+        'a proxy may have sent it, or the path needs a raw read',
+    );
+  }
+
   #failure(request: ApiRequest, answer: RawAnswer): ApiError {
     const text = answer.body.toString('utf8');
     const parsed: ApiResponse | undefined = jsonObjectIn(text);
@@ -245,14 +263,8 @@ export class ApiClient {
       // A failure after a redirect says nothing about the client's own address.
       if (hop === 0) this.settings.onRequest?.(this.settings, request, pending);
       const answer = await pending;
-      const warnings = this.settings.onWarnings && !request.reportsWarnings ? warningsOf(answer) : [];
-      if (warnings.length > 0) this.settings.onWarnings?.(warnings);
-      if (answer.headers['x-coffer-approval'] !== undefined) {
-        const response: ApiResponse | undefined = jsonObjectIn(answer.body.toString('utf8'));
-        if (response?.wrap_info) this.settings.onHeld?.({ accessor: response.wrap_info.accessor, request });
-      }
-      const { location, 'x-coffer-etag': etag } = answer.headers;
-      if (typeof etag === 'string') request.onEtag?.(etag);
+      this.#report(request, answer);
+      const { location } = answer.headers;
       if (![301, 302, 307, 308].includes(answer.status) || location === undefined) return answer;
       if (this.settings.disableRedirects || hop >= REDIRECTS_MAX) return answer;
       const next = new URL(location, url);
@@ -260,6 +272,22 @@ export class ApiClient {
         throw new ConnectionError('redirect would cause protocol downgrade');
       url = next.href;
     }
+  }
+
+  /** Passes what a response says beside its result to the callbacks of the settings and of the request. */
+  #report(request: ApiRequest, answer: RawAnswer): void {
+    const { onWarnings, onHeld, onWrapped, onAccessMayRemain, wrapTtl } = this.settings;
+    const { headers, body } = answer;
+    const warnings = onWarnings && !request.reportsWarnings ? warningsOf(answer) : [];
+    if (warnings.length > 0) onWarnings?.(warnings);
+    const isHeld = headers['x-coffer-approval'] !== undefined;
+    const mayBeWrapped = onWrapped && (request.wrapTtl ?? wrapTtl);
+    const response: ApiResponse | undefined = isHeld || mayBeWrapped ? jsonObjectIn(body.toString('utf8')) : undefined;
+    if (response?.wrap_info && isHeld) onHeld?.({ accessor: response.wrap_info.accessor, request });
+    if (response?.wrap_info && mayBeWrapped) onWrapped(response, request);
+    if (headers['x-coffer-access-may-remain'] !== undefined) (request.onAccessMayRemain ?? onAccessMayRemain)?.();
+    const etag = headers['x-coffer-etag'];
+    if (typeof etag === 'string') request.onEtag?.(etag);
   }
 }
 
@@ -304,9 +332,9 @@ function deniedOperation(
   };
 }
 
-/** 429 is how a healthy standby answers about its health, and a refusal elsewhere. */
+/** After a redirect that was not followed, nothing was done. 429 is how a healthy standby reports its health. */
 const refused = (request: ApiRequest, status: number): boolean =>
-  status >= 400 && !(status === 429 && request.path.replace(/^\/+|\/+$/g, '') === 'sys/health');
+  status >= 300 && !(status === 429 && request.path.replace(/^\/+|\/+$/g, '') === 'sys/health');
 
 /** As Vault's clients classify it. */
 const isTransient = (request: ApiRequest, status: number): boolean =>

@@ -13,7 +13,7 @@ function contextFor(asked: string[], mountFlag: string | undefined): CommandCont
       ['secret', '2'],
       ['old', '1'],
     ]).get(mount);
-    if (mount === '') return Promise.reject(new ApiError({ method: 'GET', url: '', status: 404 }, [], undefined));
+    if (mount === '') return Promise.reject(new ApiError({ method: 'GET', url: '', status: 404 }, [], { errors: [] }));
     if (version === undefined)
       return Promise.reject(new ApiError({ method: 'GET', url: '', status: 403 }, ['no'], undefined));
     return Promise.resolve({ data: { path: `${mount}/`, options: { version } } });

@@ -1,11 +1,17 @@
+import type { ApiResponse } from '@coffer/api-client';
 import type { Command } from '../../command.ts';
-import { CommandError, withErrorPrefix } from '../../command-error.ts';
-import { orMissing } from '../generic.ts';
+import { CommandError, isNotFound, withErrorPrefix } from '../../command-error.ts';
 
 const PATH = 'sys/secrets/search';
 const PAGE = 1000;
 
 /** `kv search`: all pages, one after the other. */
+/** A search that finds nothing is a 404, which may have warnings. */
+function emptyResult(error: unknown): ApiResponse {
+  if (isNotFound(error)) return error.body;
+  throw error;
+}
+
 const search: Command = {
   name: 'kv search',
   synopsis: 'Finds secrets by path and custom metadata',
@@ -40,17 +46,24 @@ const search: Command = {
       ...(Object.keys(custom).length > 0 ? { custom_metadata: JSON.stringify(custom) } : {}),
     };
     const keys: string[] = [];
+    let isComplete = true;
     for (let after = ''; keys.length < limit;) {
       const wanted = Math.min(PAGE, limit - keys.length);
       const page = { ...query, limit: String(wanted), ...(after === '' ? {} : { after }) };
       const answer = await withErrorPrefix(
         'Error searching',
-        orMissing(client.send({ method: 'GET', path: PATH, query: page })),
+        client.send({ method: 'GET', path: PATH, query: page }).catch(emptyResult),
       );
       const found = (answer?.data?.keys ?? []) as readonly string[];
       keys.push(...found);
+      // Its only warnings name the mounts that it had to skip.
+      if (answer?.warnings?.length) isComplete = false;
       after = found.at(-1) ?? '';
       if (found.length < wanted) break;
+    }
+    if (!isComplete) {
+      print.keys({ data: { keys } });
+      throw new CommandError('The result is incomplete: some mounts were not searched');
     }
     if (keys.length === 0 && print.format === 'table')
       throw new CommandError('No secret found that the token may see', 2);

@@ -72,7 +72,7 @@ async function registered(
     return (await client.send({ method: 'GET', path, query }))?.data ?? undefined;
   } catch (error) {
     if (!(error instanceof ApiError)) throw error;
-    return error.status === 404 ? undefined : {};
+    return error.status === 404 && error.body ? undefined : {};
   }
 }
 
@@ -84,13 +84,13 @@ const deregister: Command = {
   http: true,
   flags: [{ name: 'version', kind: 'text', value: 'string', help: 'Semantic version of the plugin.' }],
   arguments: { min: 1, max: 2, text: '1 or 2' },
-  async run({ client, flags, args, print }) {
+  async run({ client, probe, flags, args, print }) {
     const { name, path } = namedPlugin(args);
     const version = flags.text('version') ?? '';
     if (version !== '' && !isVersion(version))
       throw new CommandError(`version "${version}" is not a valid semantic version`);
     const query = { version };
-    const found = args.length === 2 ? await registered(client, path, query) : { builtin: false };
+    const found = args.length === 2 ? await registered(probe, path, query) : { builtin: false };
     const named = `Plugin "${name}" (type: "${String(args[0])}"`;
     if (found?.builtin && !wasExternalType(String(args[0]), name))
       throw new CommandError(`${named}) is a builtin plugin and cannot be deregistered`, 2);

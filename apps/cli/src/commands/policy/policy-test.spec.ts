@@ -18,7 +18,7 @@ function run(args: readonly string[], input = ''): { asked: ApiRequest[]; lines:
       });
     if (request.path === 'auth/token/create') return Promise.resolve({ auth: { client_token: 'b.1' } } as ApiResponse);
     if (request.path !== 'sys/capabilities')
-      return Promise.reject(new ApiError({ method: 'GET', url: '', status: 404 }, [], undefined));
+      return Promise.reject(new ApiError({ method: 'GET', url: '', status: 404 }, [], { errors: [] }));
     const { paths } = request.body as { paths: readonly string[] };
     const data = Object.fromEntries(paths.map((path) => [path, [path === 'secret/a' ? 'read' : 'deny']]));
     return Promise.resolve({ data });

@@ -3,12 +3,12 @@ import type { ApiResponse } from '@coffer/api-client';
 import type { Data } from '@coffer/api-types';
 import { systemClock } from '@coffer/kernel';
 import type { CommandContext } from '../../../command.ts';
-import { failure } from '../../../command-error.ts';
+import { failure, isNotFound } from '../../../command-error.ts';
 import { NEVER_HELD } from '../../../held-requests.ts';
 import { NoSecret } from '../../../run/environment-path.ts';
 import { kvApiPath } from '../kv-mount.ts';
 import type { KvPath } from '../kv-mount.ts';
-import { isEngineNotFound, readSecret, versionOf } from './read-secret.ts';
+import { readSecret, versionOf } from './read-secret.ts';
 import type { StoredSecret } from './read-secret.ts';
 
 type Outline = Pick<StoredSecret, 'state' | 'version' | 'keys'>;
@@ -38,7 +38,7 @@ export async function readOutline(
       const response = await probe.send({ method: 'GET', path, headers: NEVER_HELD });
       if (response?.data) return outlineIn(response, at, route);
     } catch (error) {
-      if (isEngineNotFound(error)) return absent(versionOf(error.body));
+      if (isNotFound(error)) return absent(versionOf(error.body));
       if (!(error instanceof ApiError) || error.status !== 403) throw failure(`Error reading ${path}`, error);
     }
   }

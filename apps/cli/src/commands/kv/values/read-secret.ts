@@ -1,10 +1,9 @@
-import { ApiError } from '@coffer/api-client';
 import type { ApiResponse } from '@coffer/api-client';
 import type { Data } from '@coffer/api-types';
 import { displayJson } from '@coffer/secret-files';
 import type { Values } from '@coffer/secret-files';
 import type { CommandContext } from '../../../command.ts';
-import { CommandError } from '../../../command-error.ts';
+import { CommandError, isNotFound } from '../../../command-error.ts';
 import { DETAILS_HEADERS } from '../../../details.ts';
 import { DryClient } from '../../../dry-run.ts';
 import { UsageError } from '../../../flags.ts';
@@ -48,10 +47,6 @@ export function rejectUnsupportedFlags({ client, print }: CommandContext): void 
 export const versionOf = (response: ApiResponse | undefined): number | undefined =>
   (response?.data?.metadata as Data<'GET {kv}/data/{path}'>['metadata'] | null | undefined)?.version;
 
-/** Only the engine's own 404 counts as a secret without keys. */
-export const isEngineNotFound = (error: unknown): error is ApiError & { readonly body: ApiResponse } =>
-  error instanceof ApiError && error.status === 404 && error.body !== undefined && error.errors.length === 0;
-
 /** @throws CommandError, UsageError */
 export async function locateSecret(context: CommandContext, argument: string, use: 'read' | 'write'): Promise<KvPath> {
   rejectUnsupportedFlags(context);
@@ -88,7 +83,7 @@ export async function readSecret(
       ...(use === 'write' && !isVersioned && withEtag),
     });
   } catch (error) {
-    if (!isEngineNotFound(error)) throw readFailure(failed, error);
+    if (!isNotFound(error)) throw readFailure(failed, error);
     const version = isVersioned ? (versionOf(error.body) ?? 0) : null;
     return { ...place, state: version ? 'deleted' : 'missing', version, keys: [], values: {}, etag };
   }
