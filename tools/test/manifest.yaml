@@ -548,6 +548,7 @@ tasks:
   clients/run-process: { tier: rotating, seconds: 25, needs: [python] }
   clients/scim: { tier: rotating, seconds: 17, needs: [python] }
   clients/unknown-members: { tier: rotating, seconds: 1 }
+  clients/unknown-names: { tier: rotating, seconds: 6 }
   clients/vault-action: { tier: rotating, seconds: 4 }
   clients/vault-go: { tier: rotating, seconds: 29, needs: [go] }
   clients/vault-hvac:
