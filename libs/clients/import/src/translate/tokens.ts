@@ -155,6 +155,8 @@ const JWT_FORMAT: Found = {
 
 const NOT_RENEWABLE: Found = {
   left: 'renewal of tokens',
+  // An auth method that stays behind is listed itself, and the source cannot renew the other tokens either.
+  notice: true,
   why: 'they are imported without their auth method. They are valid until they expire',
   remedy: 'have their clients log in again, once Coffer has that auth method or another',
 };
