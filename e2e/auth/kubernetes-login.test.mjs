@@ -148,7 +148,7 @@ describe('a real Kubernetes', () => {
         await eventually('the token has no access', async () => (await statusFor(token, PODS)) !== 200);
       });
 
-    it('keeps a lease while the mount points to another cluster', async (t) => {
+    it('revokes a lease after the mount was pointed to another cluster', async (t) => {
       const other = await runKubernetes();
       t.after(() => other.remove());
       const pointTo = ({ url, caPem }, service_account_jwt) =>
@@ -157,14 +157,11 @@ describe('a real Kubernetes', () => {
       const revoke = () => ask('sys/leases/revoke', { lease_id, sync: true });
       const hasAccess = async () => (await statusFor(data.service_account_token, PODS)) === 200;
 
-      const moved = await pointTo(other, other.adminToken);
-      const failed = await revoke();
       await eventually('the token lists pods', hasAccess);
+      await pointTo(other, other.adminToken);
+      const revoked = await revoke();
       await pointTo(cluster, await tokenOf('default', 'engine'));
-      assert.equal(failed.status, 400);
-      assert.match(failed.body.errors[0], /may still be valid/);
-      assert.match(moved.headers.get('x-coffer-warning'), /has leases/);
-      assert.equal((await revoke()).status, 204);
+      assert.deepEqual([revoked.status, revoked.headers.get('x-coffer-warning')], [204, null]);
       await eventually('the token has no access', async () => !(await hasAccess()));
     });
 

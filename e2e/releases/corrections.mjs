@@ -7,6 +7,10 @@ import assert from 'node:assert/strict';
 export const SURFACE_CORRECTIONS = {
   '62e2d1fa': [
     {
+      reason: 'It warned that leases could not be revoked, and now they can. It had no effect in an external plugin.',
+      changes: ['export sdk warnOfLeases: removed'],
+    },
+    {
       reason: 'Every route rejects a safety option that it would ignore. No plugin was allowed to declare this trait.',
       changes: [
         'export sdk Destructive: removed',

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { isDeepStrictEqual, promisify } from 'node:util';
 import { GoogleIam } from '../../libs/testing/dist/clouds/index.js';
-import { must } from '../harness/cluster.mjs';
+import { call, must } from '../harness/cluster.mjs';
 import { coffer, eventually } from '../harness/program.mjs';
 import { assertSameTranscript, recording, transcript } from './cloud-engines/compare.mjs';
 import {
@@ -73,16 +73,41 @@ describe('the gcp secrets engine', { skip: skipWithout(vault) }, () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  it('names the accounts that disabling a mount leaves', async () => {
-    await enable(ours, 'retained');
-    await must(ours, 'POST', 'retained/roleset/app', ROLESET);
-    const request = { operation: 'delete', path: 'sys/mounts/retained' };
-    const names = async () =>
-      (await must(ours, 'POST', 'sys/dependents', request)).data.dependents.flatMap((one) => one.names);
-    assert.deepEqual(await names(), ['retained/roleset/app']);
-    await must(ours, 'DELETE', 'retained/roleset/app');
-    assert.deepEqual(await names(), []);
-    await must(ours, 'DELETE', request.path);
+  it('deletes the accounts of a disabled mount or deleted namespace, unless that fails and is forced', async (t) => {
+    t.after(() => (google.intercept = undefined));
+    const remove = (path) => call(ours.url, 'DELETE', path, { token: ours.token });
+    const lookUp = async () => (await call(ours.url, 'GET', 'sys/namespaces/team', { token: ours.token })).body?.data;
+    await must(ours, 'POST', 'sys/namespaces/team');
+    await must(ours, 'POST', 'team/sys/mounts/gcp', { type: 'gcp' });
+    await must(ours, 'POST', 'team/gcp/config', { credentials });
+    await enable(ours, 'owned');
+    for (const mount of ['team/gcp', 'owned']) await must(ours, 'POST', `${mount}/roleset/app`, ROLESET);
+    const request = { operation: 'delete', path: 'sys/mounts/owned' };
+    const { dependents } = (await must(ours, 'POST', 'sys/dependents', request)).data;
+    assert.deepEqual(
+      dependents.map(({ effect, names }) => [effect, names]),
+      [['deleted', ['owned/roleset/app']]],
+    );
+    const rejectCalls = () => (google.intercept = () => [400, { error: { code: 400, message: 'Not now.' } }]);
+    rejectCalls();
+    const { status, body } = await remove(request.path);
+    assert.equal(status, 400);
+    assert.match(body.errors[0], /Not now.*force=true/);
+    google.intercept = undefined;
+    for (const path of [request.path, 'sys/namespaces/team']) await must(ours, 'DELETE', path);
+    await eventually('the namespace is gone', async () => !(await lookUp()));
+    assert.deepEqual(state(), untouched);
+
+    await must(ours, 'POST', 'sys/namespaces/team');
+    await must(ours, 'POST', 'team/sys/mounts/gcp', { type: 'gcp' });
+    await must(ours, 'POST', 'team/gcp/config', { credentials });
+    const unknown = { ...KEYS, project: 'shop', service_account_email: 'gone@shop.iam.gserviceaccount.com' };
+    await must(ours, 'POST', 'team/gcp/import/roleset/app', { ...unknown, bindings: ROLESET.bindings });
+    rejectCalls();
+    await must(ours, 'DELETE', 'sys/namespaces/team');
+    await eventually('the deletion fails', async () => /force=true/.test((await lookUp()).deletion_error));
+    await must(ours, 'DELETE', 'team/sys/mounts/gcp?force=true');
+    await eventually('the namespace is gone', async () => !(await lookUp()));
   });
 
   it("has Vault's responses, outgoing requests and effects", async (test) => {

@@ -965,5 +965,6 @@ tasks:
     seconds: 121
     cores: all
     needs: [influxdb, mariadb, moto, netns, openssl, postgresql, rabbitmq, redis, slapd, softhsm, vault]
+  vault/terraform-destroy: { tier: rotating, seconds: 40, needs: [netns, postgresql, vault] }
   vault/terraform-scep: { tier: rotating, seconds: 15, needs: [netns, vault] }
   vault/typescript-plugin: { tier: rotating, seconds: 94, needs: [netns, root, vault] }

@@ -6,13 +6,16 @@ import { until } from '@coffer/testing';
 import { ROOT_TOKEN, TestServer } from './access/test-server.fixture.ts';
 
 const tokens = new Set<string>();
-/** Two Nomad clusters: the one below /other has no tokens. */
+/** The address that rejects deletions, as if it were no longer Coffer's. */
+let lost = '';
+/** Two Nomad clusters: the one below /other has no tokens. All other addresses lead to the first. */
 const nomad = createServer(({ method, url = '' }, response) => {
   const id = method === 'PUT' ? String(tokens.size) : (url.split('/').at(-1) ?? '');
   if (method === 'PUT') {
     tokens.add(id);
     response.end(JSON.stringify({ AccessorID: id, SecretID: 'secret' }));
-  } else if (!url.startsWith('/other') && tokens.delete(id)) response.writeHead(200, { 'x-nomad-index': '1' }).end();
+  } else if (url.startsWith(`/${lost}/`)) response.writeHead(403).end('Permission denied');
+  else if (!url.startsWith('/other') && tokens.delete(id)) response.writeHead(200, { 'x-nomad-index': '1' }).end();
   else response.writeHead(400).end('Cannot delete nonexistent tokens');
 });
 await once(nomad.listen(0, '127.0.0.1'), 'listening');
@@ -44,21 +47,18 @@ beforeAll(async () => {
 });
 
 it('keeps a lease until its credential is revoked on the server that has it', async () => {
-  expect([await pointTo('other'), await pointTo('first')]).toEqual([{}, {}]);
+  await pointTo('first');
   const { lease_id } = await ask('read', 'team/nomad/creds/app');
   const revoke = () => ask('update', 'team/sys/leases/revoke', { lease_id, sync: true });
 
-  const { warnings } = await pointTo('other');
+  expect(await pointTo('other')).toEqual({});
+  lost = 'first';
   expect((await revoke()).errors).toEqual([expect.stringContaining('may still be valid')]);
-  expect(warnings).toEqual([expect.stringContaining('leases from its former address')]);
-  expect((await ask('delete', 'team/nomad/config/access')).warnings).toContainEqual(
-    expect.stringContaining('has leases'),
-  );
+  await ask('delete', 'team/nomad/config/access');
   expect(tokens.size).toBe(1);
 
-  await pointTo('first');
+  lost = '';
   expect([await revoke(), tokens.size]).toEqual([{}, 0]);
-  expect(await ask('delete', 'team/nomad/config/access')).toEqual({ warnings: [expect.stringContaining('roles')] });
 });
 
 it('reports an unconfirmed revocation until it is dismissed, also one that ran in the background', async () => {
@@ -67,9 +67,10 @@ it('reports an unconfirmed revocation until it is dismissed, also one that ran i
   const token = (await server.write('auth/token/create', { policies: ['app'] })).auth.client_token;
   const { lease_id } = await ask('read', 'team/nomad/creds/app', undefined, token);
   const respond = async () => (await ask('update', 'sys/incidents/respond', { token })).data;
-  const warning: unknown = expect.stringContaining('may still be valid on the former one');
+  const warning: unknown = expect.stringContaining('suffices if the server moved');
 
   await pointTo('copy');
+  lost = 'first';
   await ask('update', 'auth/token/revoke', { token });
   await until(async () => 'errors' in (await ask('update', 'team/sys/leases/lookup', { lease_id })));
   expect(await ask('update', 'team/sys/leases/lookup', { lease_id })).toMatchObject({
@@ -89,6 +90,7 @@ it('reports an unconfirmed revocation until it is dismissed, also one that ran i
 
   for (let count = 0; count < 12; count++) await ask('read', 'team/nomad/creds/app');
   await pointTo('first');
+  lost = 'copy';
   expect((await ask('delete', 'team/sys/mounts/nomad')).warnings).toEqual(
     expect.arrayContaining([warning, expect.stringContaining('more secrets')]),
   );

@@ -245,7 +245,7 @@ const upgradeOnce = (): Promise<void> => (upgrading ??= upgrade());
 // So does `revokedIssuers`: e2e/conditions/revoked-issuer.test.mjs.
 // `unverifiedConnections` takes a database connection: production-checks.spec.ts probes it.
 // `overdueCrls` takes a CA: e2e/conditions/crls.test.mjs probes it.
-// `retainedRoles` takes a cloud: e2e/vault/gcp-engine.test.mjs probes it.
+// `retainedRoles` and `deleteAccounts` take a cloud: e2e/vault/gcp-engine.test.mjs probes them.
 const TYPE_PROBES: Readonly<
   Record<
     Exclude<
@@ -258,6 +258,7 @@ const TYPE_PROBES: Readonly<
       | 'unverifiedConnections'
       | 'overdueCrls'
       | 'retainedRoles'
+      | 'deleteAccounts'
       | 'keyPrefixes'
       | 'lostWrites'
       | 'syncSource'

@@ -386,6 +386,7 @@ export interface Requests {
     uuid?: string;
     backend_uuid?: string;
     import_hold?: string;
+    force?: boolean;
     type?: string;
     plugin_name?: string;
   };
@@ -527,6 +528,7 @@ export interface Requests {
     uuid?: string;
     backend_uuid?: string;
     import_hold?: string;
+    force?: boolean;
     type?: string;
     plugin_name?: string;
   };

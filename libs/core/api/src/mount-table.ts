@@ -218,12 +218,17 @@ export interface Mounts {
    */
   stillServes(tx: Transaction, entry: MountEntry): MaybePromise<boolean>;
   enable(request: MountRequest): Promise<MountEntry>;
-  /** Revokes its leases, cleans up, deletes its storage. Succeeds where nothing is mounted. */
+  /**
+   * Revokes its leases, cleans up, deletes its storage. Succeeds where nothing is mounted.
+   *
+   * @param force leaves the accounts that `EngineType.deleteAccounts` fails to delete
+   */
   disable(
     table: 'secret' | 'auth',
     namespace: NamespaceRef,
     path: string,
     warn?: (text: string) => void,
+    force?: boolean,
   ): Promise<void>;
   tune(
     entry: MountEntry,

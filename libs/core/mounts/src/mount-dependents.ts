@@ -1,6 +1,7 @@
 import type { Consequence, Dependent, DependentsSearch, MountEntry, Mounts } from '@coffer/core-api';
 import { permits } from '@coffer/core-authorizer';
 import { prefixOf } from '@coffer/core-router';
+import { deletesAccounts } from './delete-accounts.ts';
 
 const ROLES: Consequence = { type: 'role', effect: 'broken', text: 'breaks roles' };
 const ISSUERS: Consequence = {
@@ -10,11 +11,12 @@ const ISSUERS: Consequence = {
   remedy: 'Clients that check CRLs or OCSP reject all certificates that these have signed.',
 };
 const MOUNTS: Consequence = { type: 'mount', effect: 'deleted', text: 'deletes mounts with all their data' };
+const ACCOUNTS: Consequence = { type: 'role', effect: 'deleted', text: 'deletes the cloud accounts and keys of roles' };
 const RETAINED: Consequence = {
   type: 'role',
   effect: 'left',
   text: 'leaves the cloud accounts of roles, with their permissions and keys',
-  remedy: 'Unless the source of an import still uses them, delete the roles first, or clean up in the cloud.',
+  remedy: 'Unless the source of the import still uses them, delete them in the cloud.',
 };
 
 /** Those of other namespaces are named from the target's namespace, or else from the root, with a leading slash. */
@@ -44,8 +46,9 @@ export async function* mountDependents(mounts: Mounts, { target, caller }: Depen
   async function* retained({ uuid }: MountEntry): AsyncIterable<Dependent> {
     const live = mounts.live(uuid);
     if (!live?.type.retainedRoles) return;
+    const consequence = deletesAccounts(live) ? ACCOUNTS : RETAINED;
     for (const role of await live.type.retainedRoles(live.context.view))
-      yield { consequence: RETAINED, name: live.prefix + role, isVisible: reads(live.prefix + role) };
+      yield { consequence, name: live.prefix + role, isVisible: reads(live.prefix + role) };
   }
   if (target.kind === 'mount' && !target.movesTo) yield* retained(target.entry);
   if (target.kind === 'objects')

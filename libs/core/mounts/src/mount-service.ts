@@ -23,6 +23,7 @@ import { deleteBelow } from './delete-below.ts';
 import { drained } from './drained.ts';
 import { dutiesPrefixOf } from './duties/duty-keys.ts';
 import { ImportHold, indexHold } from './import-hold.ts';
+import { deleteAccounts } from './delete-accounts.ts';
 import { leasesLeft } from './leases-left.ts';
 import { MountMover } from './mount-mover.ts';
 import type { MoveRecord } from './mount-moves.ts';
@@ -360,25 +361,26 @@ export class MountService implements Mounts {
     namespace: NamespaceRef,
     path: string,
     warn?: (text: string) => void,
+    force = false,
   ): Promise<void> {
     const clean = cleanMountPath(path);
     refuseProtected(this.#deps.builtIn, table, clean, table === 'auth' ? 'disable' : 'unmount');
     const found = this.list(table, namespace).find((candidate) => candidate.path === clean);
-    if (found) await this.#disableInTurn(found, warn);
+    if (found) await this.#disableInTurn(found, warn, force);
     else this.requireComplete(namespace);
   }
 
-  async #disableInTurn(found: MountEntry, warn?: (text: string) => void): Promise<void> {
+  async #disableInTurn(found: MountEntry, warn?: (text: string) => void, force = false): Promise<void> {
     await this.#workOn(found.uuid, async () => {
       // Others may have had their turn since.
       const entry = this.#running.entry(found.uuid);
-      if (isStillAt(entry, found)) await this.#disable(entry, warn);
+      if (isStillAt(entry, found)) await this.#disable(entry, force, warn);
     });
     if (!this.#running.entry(found.uuid)) this.#work.delete(found.uuid);
   }
 
   /** Each step may be repeated: what fails leaves the mount tainted, and the next attempt goes on from there. */
-  async #disable(entry: MountEntry, warn?: (text: string) => void): Promise<void> {
+  async #disable(entry: MountEntry, force: boolean, warn?: (text: string) => void): Promise<void> {
     const { log, clock, transactor } = this.#deps;
     const prefix = prefixOf(entry);
     const live = await this.#empty(entry);
@@ -393,6 +395,7 @@ export class MountService implements Mounts {
         `sys/mounts/${prefix}tune`;
       throw leasesLeft(prefix, `the mount remains and is tainted: ${remedy} (condition: mount-tainted)`, error);
     }
+    if (live && !entry.isGoing) await deleteAccounts(this.#deps, live, force);
     await this.#change(entry.uuid, { isGoing: true });
     await this.#deps.removeAssociations?.(entry);
     if (live?.type.cleanUp && live.unavailable === undefined && !pauseOf(this.#deps, 'lease-request', live)) {

@@ -42,8 +42,8 @@ const UNLOCK_KEY_CHARACTERS = 24;
 
 /** What may be asked of a namespace that is locked: to be unlocked. */
 const UNLOCKING = 'sys/namespaces/api-lock/unlock';
-/** What may be asked of one that ends: what keeps it from doing so may be its leases. */
-const LEASES = 'sys/leases/';
+/** A namespace that is being deleted still serves these, so that an operator can give up what blocks its removal. */
+const WHILE_ENDING = ['sys/leases/', 'sys/mounts/'];
 
 const notFound = (): RequestError => new RequestError('no-route', 'namespace not found');
 const hashOf = (key: string): string => createHash('sha256').update(key).digest('hex');
@@ -176,7 +176,7 @@ export class NamespaceService implements NamespaceTree {
     }
     const name = namespace.path.slice(above.path.length, namespace.path.indexOf('/', above.path.length));
     const child = await this.#child(this.#deps.backend, above, name);
-    if (!child || (child.ending && !path.startsWith(LEASES))) throw notFound();
+    if (!child || (child.ending && !WHILE_ENDING.some((prefix) => path.startsWith(prefix)))) throw notFound();
     if (child.lock !== undefined && path !== UNLOCKING && !(ignoreLocksBelow && isWithin(above, ignoreLocksBelow)))
       throw new RequestError(
         'locked',

@@ -291,8 +291,13 @@ export interface EngineType<E = unknown> {
   start?(engine: E, signal: AbortSignal): MaybePromise<void>;
   /** When the instance ends; 5 s are waited for it. By sealing, the store is closed before. */
   stop?(engine: E): MaybePromise<void>;
-  /** Paths of the roles whose accounts in another system outlive the mount. Ignored in an external plugin. */
+  /** Paths of the roles whose accounts in another system have no lease. Ignored in an external plugin. */
   retainedRoles?(view: ReadableView): Promise<readonly string[]>;
+  /**
+   * Deletes those accounts when the mount is disabled, within 60 s. The mount can still be repaired if this throws,
+   * and the next attempt goes on from there. Ignored in an external plugin.
+   */
+  deleteAccounts?(engine: E, signal: AbortSignal): Promise<void>;
   /** Before the mount's storage is deleted, within 60 s. */
   cleanUp?(engine: E, signal: AbortSignal): MaybePromise<void>;
   /** A key of the mount's view changed (by any node). Where it throws, the instance is replaced. */

@@ -50,7 +50,7 @@ export * from './work/dear-key.ts';
 export type * from './delegated-login.ts';
 export * from './outbound/external-account.ts';
 export { FormerConfigs } from './outbound/former-configs.ts';
-export { revokeOnServer, warnOfLeases } from './outbound/lease-server.ts';
+export { DEFAULT_CONNECTION, revokeOnServer } from './outbound/lease-server.ts';
 export type { LeaseServer } from './outbound/lease-server.ts';
 export * from './outbound/lease-servers.ts';
 export * from './outbound/opened-addresses.ts';

@@ -50,6 +50,10 @@ const mountFields = {
       'changes no external credentials. Requires a root token.',
     { sinceFormat: 4 },
   ),
+  force: field.bool('Disable the mount even if the cloud accounts of its roles cannot be deleted.', {
+    usedBy: ['delete'],
+    sinceFormat: 8,
+  }),
 };
 
 const NEWER_TYPES: SinceFormat = [
@@ -171,7 +175,7 @@ function mountPath(pattern: string, table: 'secret' | 'auth', deps: MountPathDep
       summary: `Disable the ${noun}`,
       removes: (_: unknown, { path }, { namespace }) => mountRemoval(deps.mounts(), { table, namespace, path }),
       response: returns.empty,
-      handler: (_: unknown, fields, context) => disable(table, deps, fields.path, context),
+      handler: (_: unknown, fields, context) => disable(table, deps, fields, context),
     },
   });
 }
@@ -180,11 +184,12 @@ function mountPath(pattern: string, table: 'secret' | 'auth', deps: MountPathDep
 async function disable(
   table: 'secret' | 'auth',
   deps: MountPathDeps,
-  path: string,
+  { path, force }: Pick<FieldValues<typeof mountFields>, 'path' | 'force'>,
   { request, warn }: RequestContext,
 ): Promise<undefined> {
   const { namespace } = request;
-  const remove = async (): Promise<undefined> => void (await deps.mounts().disable(table, namespace, path, warn));
+  const remove = async (): Promise<undefined> =>
+    void (await deps.mounts().disable(table, namespace, path, warn, force));
   if (table !== 'auth' || !wantsConfirmation(request)) return remove();
   const subject = `auth/${withEndSlash(path)}`;
   const saltedIds = await deps.leases().tokensOfPrefix(namespace, subject);

@@ -27,6 +27,7 @@ export class AwsEngine implements EngineType<Aws> {
   };
   readonly externalAccounts = externalAccounts;
   readonly lostWrites = lostWrites;
+  readonly periodicWork = 'maintenance';
   readonly warningsKeepStatus = true;
   readonly paths = [
     rootPath,
@@ -52,5 +53,9 @@ export class AwsEngine implements EngineType<Aws> {
 
   stop(aws: Aws): void {
     aws.forget();
+  }
+
+  periodic(aws: Aws): Promise<void> {
+    return aws.servers.copies.sweep();
   }
 }

@@ -117,15 +117,16 @@ describe('the aws engine', () => {
     await engine.clock.advance(SPREADING_MS);
 
     await engine.update('config/root', { role_arn: 'arn:aws:iam::210987654321:role/other' });
-    await expect(engine.revoke(creds)).rejects.toThrow('was created on AWS account 123456789012');
-    await engine.revoke(older);
-    expect(engine.warnings).toEqual([expect.stringContaining('may still be valid')]);
+    await engine.clock.advance(1000);
+    // A lease that is newer than the copy of the configuration may not use it.
+    const withoutCopy = engine.revoke(creds, { leaseIssuedMs: engine.clock.nowMs() });
+    await expect(withoutCopy).rejects.toThrow('was created on AWS account 123456789012');
     expect(await keysOf(userOf(creds))).toEqual([creds?.data?.access_key]);
-
-    await engine.update('config/root', { ...(await newRoot()), role_arn: '' });
-    await engine.revoke(creds);
-    expect(engine.warnings).toEqual([]);
-    await expect(keysOf(userOf(creds))).rejects.toThrow(NoSuchEntityException);
+    for (const lease of [creds, older]) {
+      await engine.revoke(lease);
+      expect(engine.warnings).toEqual([]);
+      await expect(keysOf(userOf(lease))).rejects.toThrow(NoSuchEntityException);
+    }
 
     // Another node does not remember the removal, and asks STS for the account.
     const next = await engine.takenOver();
@@ -179,7 +180,8 @@ describe('the aws engine', () => {
     await expect(engine.read('creds/broken')).rejects.toThrow('Error attaching policies to the IAM user: NoSuchEntity');
     await engine.idle();
     await expect(iam.send(new GetUserCommand({ UserName: 'one-broken' }))).rejects.toThrow('cannot be found');
-    expect([...(await engine.stored()).keys()]).toEqual(['config/root', 'fallback-credentials/root', 'role/broken']);
+    const keys = ['config/root', 'fallback-credentials/root', 'former-config/default', 'role/broken'];
+    expect([...(await engine.stored()).keys()]).toEqual(keys);
   });
 
   it('removes each user of a name that comes again, and none that it did not make', async () => {

@@ -6,8 +6,8 @@ import type { AccessKey, AskOptions, IamAsker, MountAccess } from '@coffer/aws-c
 import { BoundedCache, SerialQueue } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
 import { FallbackCredentials, accessKeyCredential, singleConfig } from '@coffer/schedule';
-import { RequestError, identityTokenOf } from '@coffer/sdk';
-import type { MountContext } from '@coffer/sdk';
+import { LeaseServers, RequestError, identityTokenOf } from '@coffer/sdk';
+import type { MountContext, ServerRoute } from '@coffer/sdk';
 import { KeyUser } from './key-user.ts';
 import { NO_ROOT, root, tokenSettingsOf } from './root.ts';
 import type { Root } from './root.ts';
@@ -30,15 +30,25 @@ export class Aws implements IamAsker {
    * Ids of users that are surely not there: AWS refused to make them, or has removed them. Of any other that it does
    * not know it may be behind.
    */
-  readonly absentUsers = new BoundedCache<string, true>(ABSENT_MAX);
+  readonly absentUsers: BoundedCache<string, true>;
   /** A root rotation would delete the key that another rotation is about to store. */
   readonly keyChanges = new SerialQueue();
+  readonly servers: LeaseServers<Root>;
+  readonly #former: Root | undefined;
   #open: { readonly config: string; readonly clients: Clients } | undefined;
   readonly #callerArns = new WeakMap<Clients, string>();
 
-  constructor(mount: MountContext) {
+  /** @param former a copy of a configuration, to use in place of the stored one */
+  constructor(mount: MountContext, former?: Root, absentUsers = new BoundedCache<string, true>(ABSENT_MAX)) {
     this.mount = mount;
     this.keyUser = new KeyUser(mount);
+    this.absentUsers = absentUsers;
+    this.#former = former;
+    this.servers = new LeaseServers(mount, {
+      configured: async (view) => (await root.get(view)) ?? NO_ROOT,
+      // Only AWS knows the account, so any other identity counts as one.
+      serverOf: ({ accessKey, roleArn, iamEndpoint }) => [accessKey, roleArn, iamEndpoint].join(' '),
+    });
     this.fallbacks = new FallbackCredentials(mount, {
       ...accessKeyCredential<Root>(),
       configs: singleConfig(root),
@@ -105,6 +115,18 @@ export class Aws implements IamAsker {
     return arn;
   }
 
+  /** Lends the mount as it works with the current or a former configuration. */
+  async through<T>({ config, isFormer }: ServerRoute<Root>, work: (aws: Aws) => Promise<T>): Promise<T> {
+    if (!isFormer) return work(this);
+    const former = new Aws(this.mount, config, this.absentUsers);
+    return work(former).finally(() => former.forget());
+  }
+
+  /** The configuration in use. */
+  async config(): Promise<Root> {
+    return this.#former ?? this.fallbacks.resolve((await root.get(this.mount.view)) ?? NO_ROOT);
+  }
+
   /** Ends the connections. */
   forget(): void {
     this.#open?.clients.iam.destroy();
@@ -114,7 +136,7 @@ export class Aws implements IamAsker {
   }
 
   async #access(): Promise<Root & MountAccess> {
-    const stored = await this.fallbacks.resolve((await root.get(this.mount.view)) ?? NO_ROOT);
+    const stored = await this.config();
     const { system } = this.mount;
     const access = { ...stored, nodeIdentity: system.nodeIdentity() };
     const settings = tokenSettingsOf(stored);

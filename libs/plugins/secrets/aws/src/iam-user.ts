@@ -34,8 +34,14 @@ export const userSecret = defineSecretType('iam-user', {
     return { ttlSeconds: incrementSeconds || leaseSeconds, maxTtlSeconds: maxSeconds };
   },
   async revoke(aws: Aws, user: IamUser, context) {
-    const isRemoved = await removeUser(aws, user, context.request.signal, { hasLease: true });
-    if (!isRemoved) await checkMissingUser(aws, user, context);
+    const { servers } = aws;
+    const remove = (through: Aws): Promise<boolean> =>
+      removeUser(through, user, context.request.signal, { hasLease: true });
+    if (await servers.tryEach(context, (route) => aws.through(route, remove))) return;
+    await servers.tryEach(context, async (route) => {
+      await aws.through(route, (through) => checkMissingUser(through, user, context));
+      return true;
+    });
   },
 });
 

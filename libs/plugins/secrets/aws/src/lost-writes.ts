@@ -16,5 +16,6 @@ export const lostWrites: LostWritesDeclaration = {
     'role/': lostAccessRecord('role', 'roles/'),
     'retired-credentials/': null,
     'fallback-credentials/': null,
+    'former-config/': null,
   },
 };

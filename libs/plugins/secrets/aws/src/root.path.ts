@@ -111,6 +111,8 @@ export const rootPath = definePath('config/root', {
         legacy200(warn)('identity_token_ttl has no effect without identity_token_audience');
       await rootRotation.reschedule(aws, context, before, after);
       await claimAccount(context, root.key, accessKeyUse('config/root', after));
+      const stored = await root.get(view);
+      await aws.servers.record(context, stored, after, stored && (await aws.fallbacks.list(stored)));
       await aws.fallbacks.record(context, { before, after });
       root.put(view, after);
     },

@@ -3,7 +3,6 @@ import { within } from '@coffer/kernel';
 import { RequestError, revokeOnServer } from '@coffer/sdk';
 import type { RequestContext } from '@coffer/sdk';
 import type { Aws } from './aws.ts';
-import { root } from './root.ts';
 
 /** Where an IAM user was created. Missing in imported leases and those of earlier releases. */
 export interface UserAccount {
@@ -29,7 +28,7 @@ async function currentServer(aws: Aws, signal: AbortSignal): Promise<string | un
         sts.send(new GetCallerIdentityCommand({}), options),
       ),
     );
-    return serverOf({ accountId, iamEndpoint: (await root.get(aws.mount.view))?.iamEndpoint });
+    return serverOf({ accountId, iamEndpoint: (await aws.config()).iamEndpoint });
   } catch (error) {
     if (!(error instanceof RequestError)) throw error;
     aws.mount.log.warn('failed to determine the AWS account of the mount', { reason: error.message });

@@ -10,7 +10,7 @@ import {
   secretAccount,
   switchingSecret,
 } from '@coffer/schedule/azure';
-import { rolePaths } from '@coffer/sdk';
+import { DEFAULT_CONNECTION } from '@coffer/sdk';
 import type { EngineType, IntentType, MountContext, ReadableView, TaskType } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
 import { Azure } from './azure.ts';
@@ -18,8 +18,8 @@ import { configPath } from './config.path.ts';
 import { clientSecret, credsPath } from './creds.path.ts';
 import { importRolePath, importRootPath } from './import.path.ts';
 import { lostWrites } from './lost-writes.ts';
+import { deleteApplications, needsFormerConfig, persistingRoles } from './persisted-applications.ts';
 import { pendingRemoval } from './removal.ts';
-import { roles } from './role.ts';
 import { rolePath, rolesPath } from './roles.path.ts';
 
 /** Issues leased credentials for Microsoft Entra ID. */
@@ -44,7 +44,6 @@ export class AzureEngine implements EngineType<Azure> {
   readonly secretTypes = [clientSecret];
   readonly intentTypes: readonly IntentType<Azure>[] = [pendingRemoval, addingSecret];
   readonly taskTypes: readonly TaskType<Azure>[] = [switchingSecret, rootRotation, renewingSecret];
-  readonly periodic: (azure: Azure) => Promise<void> = scheduleRenewal;
   protected readonly connect: Connect = httpClient;
   protected readonly environment: Environment = process.env;
 
@@ -53,7 +52,17 @@ export class AzureEngine implements EngineType<Azure> {
   }
 
   retainedRoles(view: ReadableView): Promise<readonly string[]> {
-    return rolePaths(view, roles, 'roles/', ({ persistent }) => persistent !== undefined);
+    return persistingRoles(view, 'roles/');
+  }
+
+  deleteAccounts(azure: Azure, signal: AbortSignal): Promise<void> {
+    return deleteApplications(azure, signal);
+  }
+
+  async periodic(azure: Azure): Promise<void> {
+    await scheduleRenewal(azure);
+    const hasCopies = (await azure.servers.copies.list(DEFAULT_CONNECTION)).length > 0;
+    if (hasCopies && !(await needsFormerConfig(azure))) await azure.servers.copies.sweep();
   }
 
   stop(azure: Azure): void {

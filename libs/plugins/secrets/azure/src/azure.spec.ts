@@ -198,18 +198,26 @@ describe('azure', () => {
     expect(azure.state()).toEqual(before);
   });
 
-  it.each(['dynamic', 'existing'])('does not revoke a %s credential in another tenant', async (role) => {
+  it.each(['dynamic', 'existing'])('revokes a %s credential in the tenant that the mount has left', async (role) => {
     const lease = await engine.read(`creds/${role}`);
     await pass(300_000);
     cloud = other;
     await engine.update('config', { tenant_id: 'acme.example' });
-    await expect(engine.revoke(lease)).rejects.toThrow(
-      `was created on https://login.microsoftonline.com/${azure.config.tenant_id}`,
-    );
+    // This opens the clients of the new configuration. Only later ones reach the first tenant.
+    await engine.update('roles/new', roleList('Reader'));
     cloud = azure;
-    await engine.update('config', azure.engineConfig);
     await engine.revoke(lease);
-    expect(azure.state()).toEqual(before);
+    expect([azure.state(), engine.warnings]).toEqual([before, []]);
+  });
+
+  it('deletes leased and persisted applications after the configuration', async () => {
+    await engine.update('roles/kept', { ...DYNAMIC, persist_app: true });
+    const lease = await engine.read('creds/dynamic');
+    await engine.delete('config');
+    await engine.revoke(lease);
+    expect(azure.state()).not.toEqual(before);
+    await engine.withType((type, own) => type.deleteAccounts?.(own, engine.mount.signal));
+    expect([azure.state(), await engine.read('roles/kept')]).toEqual([before, undefined]);
   });
 
   it('renews no lease past the expiry of its secret, or without its role', async () => {

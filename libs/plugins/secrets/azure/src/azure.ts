@@ -3,7 +3,8 @@ import type { CloudClient } from '@coffer/cloud-client';
 import { BoundedCache, KeyedLock } from '@coffer/kernel';
 import { BaseAzureMount, cloudOf } from '@coffer/schedule/azure';
 import type { RootConfig } from '@coffer/schedule/azure';
-import { badRequest, singleton } from '@coffer/sdk';
+import { LeaseServers, badRequest, singleton } from '@coffer/sdk';
+import type { ServerRoute } from '@coffer/sdk';
 import { Api } from './api.ts';
 import type { Absence } from './azure-object.ts';
 
@@ -28,14 +29,29 @@ export interface Tenant {
 
 const ABSENT_MAX = 50_000;
 
+/** The clients of one configuration. */
+class Clients {
+  readonly graph = new ClientCache<CloudClient>();
+  readonly resourceManager = new ClientCache<CloudClient>();
+
+  close(): void {
+    this.graph.close();
+    this.resourceManager.close();
+  }
+}
+
 /** One mount, with its clients for Azure. */
 export class Azure extends BaseAzureMount<Config> {
   /** By `keyOf`. A node that lacks an entry waits until a missing object is old enough to count as removed. */
   readonly absent = new BoundedCache<string, Absence>(ABSENT_MAX);
   /** Graph rejects concurrent changes of one application's passwords. */
   readonly passwordLock = new KeyedLock();
-  readonly #graph = new ClientCache<CloudClient>();
-  readonly #resourceManager = new ClientCache<CloudClient>();
+  readonly servers: LeaseServers<Config> = new LeaseServers(this.mount, {
+    configured: async (view) => configs.get(view),
+    serverOf: (config) => this.serverOf(config),
+    hasNoReplicas: true,
+  });
+  readonly #clients = new Clients();
 
   serverOf(config: Config): string {
     const { environment, tenantId } = this.withDefaults(config);
@@ -51,11 +67,26 @@ export class Azure extends BaseAzureMount<Config> {
   async tenant(signal: AbortSignal): Promise<Tenant> {
     const stored = await configs.get(this.mount.view);
     if (!stored) throw badRequest('the mount is not configured: write config first');
-    const config = this.complete(await this.fallbacks.resolve(stored));
+    return this.#tenant(await this.fallbacks.resolve(stored), this.#clients, signal);
+  }
+
+  /** Lends the tenant of the current or a former configuration. @throws RequestError */
+  async through<T>(route: ServerRoute<Config>, signal: AbortSignal, work: (tenant: Tenant) => Promise<T>): Promise<T> {
+    if (!route.isFormer) return work(await this.tenant(signal));
+    const clients = new Clients();
+    try {
+      return await work(this.#tenant(route.config, clients, signal));
+    } finally {
+      clients.close();
+    }
+  }
+
+  #tenant(stored: Config, clients: Clients, signal: AbortSignal): Tenant {
+    const config = this.complete(stored);
     const cloud = cloudOf(config.environment);
     const settings = [config, this.mount.system.nodeIdentity()];
-    const graph = this.#graph.get(settings, () => this.open('Microsoft Graph', cloud.graph, config));
-    const manager = this.#resourceManager.get(settings, () =>
+    const graph = clients.graph.get(settings, () => this.open('Microsoft Graph', cloud.graph, config));
+    const manager = clients.resourceManager.get(settings, () =>
       this.open('Azure Resource Manager', cloud.resourceManager, config),
     );
     return {
@@ -70,8 +101,7 @@ export class Azure extends BaseAzureMount<Config> {
   }
 
   close(): void {
-    this.#graph.close();
-    this.#resourceManager.close();
+    this.#clients.close();
   }
 
   protected openForCheck(config: Config): CloudClient {

@@ -6,7 +6,7 @@ import {
   rootConfigFields,
   writeRootConfig,
 } from '@coffer/schedule/azure';
-import { definePath, field, returns, rolePaths, schema, warnOfLeases } from '@coffer/sdk';
+import { definePath, field, returns, rolePaths, schema } from '@coffer/sdk';
 import { configs } from './azure.ts';
 import type { Azure, Config } from './azure.ts';
 import { refuseRoleApplication } from './own-application.ts';
@@ -45,14 +45,14 @@ export const configPath = definePath('config', {
     handler: async (azure: Azure, sent, context): Promise<undefined> => {
       const before = await configs.get(context.view);
       const subscriptionId = sent.subscription_id ?? before?.subscriptionId ?? '';
+      const fallbacks = before && (await azure.fallbacks.list(before));
       await writeRootConfig(azure, sent, { subscriptionId }, context);
       const after = await configs.get(context.view);
       const clientId = azure.clientIdOf(after);
       if (clientId !== azure.clientIdOf(before)) await refuseRoleApplication(context.view, clientId);
-      await warnOfLeases(azure.mount, context, {
-        before: before && azure.serverOf(before),
-        after: after && azure.serverOf(after),
-      });
+      await azure.servers.record(context, before, after, fallbacks);
+      // An application may be allowed to delete only what it has created.
+      if (before && clientId !== azure.clientIdOf(before)) await azure.servers.keep(context, before);
     },
   },
   delete: {
@@ -60,12 +60,11 @@ export const configPath = definePath('config', {
     removes: async (_: Azure, _fields, { view }) => ({
       roles: await rolePaths(view, roles, 'roles/'),
       leases: ['creds/'],
-      blocksRevocation: true,
     }),
     response: returns.empty,
     handler: async (azure: Azure, _fields, context): Promise<undefined> => {
       const before = await configs.get(context.view);
-      await warnOfLeases(azure.mount, context, { before: before && azure.serverOf(before), after: undefined });
+      await azure.servers.record(context, before, undefined, before && (await azure.fallbacks.list(before)));
       await deleteRootConfig(azure, context);
     },
   },

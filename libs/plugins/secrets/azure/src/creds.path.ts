@@ -1,4 +1,4 @@
-import { badRequest, definePath, defineSecretType, field, revokeOnServer } from '@coffer/sdk';
+import { badRequest, definePath, defineSecretType, field } from '@coffer/sdk';
 import type { ReadableView } from '@coffer/sdk';
 import type { AzureObject, OwnedObjects } from './azure-object.ts';
 import { configs } from './azure.ts';
@@ -40,9 +40,10 @@ export const clientSecret = defineSecretType('client-secret', {
     };
   },
   async revoke(azure: Azure, lease: Lease, context) {
-    const tenant = await azure.tenant(context.request.signal);
     const credential = { name: lease.objects.at(-1)?.id ?? lease.role, server: lease.server };
-    await revokeOnServer(azure.mount, context, credential, tenant.server, () => removeObjects(tenant, lease));
+    await azure.servers.revoke(context, credential, (route) =>
+      azure.through(route, context.request.signal, (tenant) => removeObjects(tenant, lease)),
+    );
   },
 });
 

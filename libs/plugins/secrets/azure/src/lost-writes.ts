@@ -20,6 +20,7 @@ export const lostWrites: LostWritesDeclaration = {
     },
     'retired-credentials/': null,
     'fallback-credentials/': null,
+    'former-config/': null,
     'secret-renewal': null,
   },
 };

@@ -30,10 +30,16 @@ export async function removePending(azure: Azure, pending: PendingRemoval, signa
   const held = (await roles.get(azure.mount.view, pending.role))?.persistent?.objects ?? [];
   const objects = without(pending.objects, held).filter(({ id }) => !held.some((one) => one.id === id));
   if (objects.length === 0) return;
-  const tenant = await azure.tenant(signal);
-  const { server = tenant.server } = pending;
-  if (!(await removeObjects(tenant, { ...pending, objects })) && server !== tenant.server)
-    throw badRequest(`${objects.map(keyOf).join(', ')}: created in ${server}; restore that configuration`);
+  await removeFromTenant(azure, { ...pending, objects }, signal);
+}
+
+/** Removes objects from the tenant that has them, even if the mount has left it. @throws RequestError */
+export async function removeFromTenant(azure: Azure, owned: OwnedObjects, signal: AbortSignal): Promise<void> {
+  await azure.through(await azure.servers.newest(owned.server), signal, async (tenant) => {
+    const { server = tenant.server, objects } = owned;
+    if (!(await removeObjects(tenant, owned)) && server !== tenant.server)
+      throw badRequest(`${objects.map(keyOf).join(', ')}: created in ${server}; restore that configuration`);
+  });
 }
 
 /**

@@ -1,5 +1,5 @@
 import { isUrl, needsVerifiedTls } from '@coffer/kernel';
-import { badRequest, defineIntent, definePath, field, legacy200, returns, warnOfLeases } from '@coffer/sdk';
+import { badRequest, defineIntent, definePath, field, legacy200, returns } from '@coffer/sdk';
 import { NOT_CONFIGURED, access, baseUrlOf } from './access.ts';
 import type { Access } from './access.ts';
 import { ConsulApi } from './consul-api.ts';
@@ -39,7 +39,8 @@ export const accessPath = definePath('config/access', {
   update: {
     summary: 'Replace the configuration',
     response: returns.empty,
-    handler: async ({ mount }: Consul, sent, { view, outside, warn, request }): Promise<undefined> => {
+    handler: async (consul: Consul, sent, context): Promise<undefined> => {
+      const { view, outside, warn, request } = context;
       const { address, scheme, token = '', ca_cert: caCert, client_cert: clientCert, client_key: clientKey } = sent;
       if (scheme !== '' && scheme !== 'http' && scheme !== 'https')
         throw badRequest(`scheme: expected http or https, got "${scheme}"`);
@@ -53,7 +54,7 @@ export const accessPath = definePath('config/access', {
         legacy200(warn)('client_cert and client_key have no effect without each other');
       const config: Access = { address, scheme, token, caCert, clientCert, clientKey };
       const first = token || (await outside(bootstrapping, (_begin, signal) => firstToken(config, signal)));
-      await warnOfLeases(mount, { view, warn }, { before: before && baseUrlOf(before), after: url });
+      await consul.servers.record(context, before, config);
       access.put(view, { ...config, token: first });
     },
   },

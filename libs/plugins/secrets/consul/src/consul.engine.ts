@@ -16,7 +16,11 @@ export class ConsulEngine implements EngineType<Consul> {
     description:
       'config/access defines the connection, roles/<name> defines permissions, and creds/<name> creates a token.',
   };
-  readonly lostWrites = { records: { 'role/': lostAccessRecord('role', 'roles/') }, leaseDetails: ['accessor'] };
+  readonly lostWrites = {
+    records: { 'role/': lostAccessRecord('role', 'roles/'), 'former-config/': null },
+    leaseDetails: ['accessor'],
+  };
+  readonly periodicWork = 'maintenance';
   readonly warningsKeepStatus = true;
   readonly paths = [accessPath, checkPath, rolesPath, rolePath, credsPath];
   readonly secretTypes = [tokenSecret, sharedToken.secretType];
@@ -28,5 +32,9 @@ export class ConsulEngine implements EngineType<Consul> {
 
   stop(consul: Consul): void {
     consul.close();
+  }
+
+  periodic(consul: Consul): Promise<void> {
+    return consul.servers.copies.sweep();
   }
 }

@@ -139,14 +139,15 @@ if (consulProgram())
       await engine.revoke(answer);
     });
 
-    it('revokes at a new address only a token that is there', async () => {
+    it('revokes at the former address, also while the new one is down', async () => {
       const token = (await engine.read('creds/all'))?.data?.token;
-      const [moved, missing] = [await engine.read('creds/app'), await engine.read('creds/app')];
-      await engine.revoke(missing);
+      const creds = await engine.read('creds/app');
+      await engine.update('config/access', { address: '127.0.0.1:1', token });
+      await expect(engine.revoke(creds)).rejects.toMatchObject({ status: 500 });
+      expect((await ask('kv/a', creds?.data?.token)).status).toBe(403);
       await engine.update('config/access', { address: address.replace('127.0.0.1', 'localhost'), token });
-      await expect(engine.revoke(missing)).rejects.toThrow('may still be valid');
-      await engine.revoke(moved);
-      expect((await ask('kv/a', moved?.data?.token)).status).toBe(403);
+      await engine.revoke(creds);
+      expect(engine.warnings).toEqual([]);
     });
 
     it('says whether its token may write others', async () => {

@@ -1,4 +1,4 @@
-import { badRequest, defineIntent, defineSecretType, defineSharedSecret, revokeOnServer } from '@coffer/sdk';
+import { badRequest, defineIntent, defineSecretType, defineSharedSecret } from '@coffer/sdk';
 import type { LeaseServer, RequestContext } from '@coffer/sdk';
 import type { Place } from './consul-api.ts';
 import type { Consul } from './consul.ts';
@@ -18,7 +18,8 @@ const MANAGEMENT = 'global-management';
 const LATEST_MS = 10_000;
 
 async function remove(consul: Consul, token: Token, signal: AbortSignal): Promise<void> {
-  await (await consul.api()).deleteToken(token.accessor, token, signal);
+  const route = await consul.servers.newest(token.server);
+  await consul.through(route, (api) => api.deleteToken(token.accessor, token, signal));
 }
 
 export const makingToken = defineIntent('token', { latestMs: LATEST_MS, undo: remove });
@@ -29,19 +30,15 @@ export const tokenSecret = defineSecretType('token', {
     if (!role) throw badRequest(`issuing role "${name}" not found`);
     return { ttlSeconds: incrementSeconds || role.ttlSeconds, maxTtlSeconds: role.maxTtlSeconds };
   },
-  async revoke(consul: Consul, token: Token, { view, warn, request: { signal } }) {
+  async revoke(consul: Consul, token: Token, context) {
     const { accessor, server } = token;
-    const api = await consul.api();
-    await revokeOnServer(
-      consul.mount,
-      { view, warn },
-      { name: accessor, server },
-      api.address,
-      async (mayHaveMoved) => {
+    const { signal } = context.request;
+    await consul.servers.revoke(context, { name: accessor, server }, (route, { mayHaveMoved }) =>
+      consul.through(route, async (api) => {
         const existed = mayHaveMoved ? await api.hasToken(accessor, token, signal) : undefined;
         await api.deleteToken(accessor, token, signal);
         return existed;
-      },
+      }),
     );
   },
 });
@@ -60,8 +57,8 @@ export function makeToken(
     const { random } = consul.mount;
     const { consulNamespace, partition } = role;
     const [accessor, secretId] = [random.uuid(), random.uuid()];
-    const token = { accessor, role: name, consulNamespace, partition };
     const api = await consul.api();
+    const token = { accessor, role: name, consulNamespace, partition, server: api.address };
     await begin(token);
     const policies = role.tokenType === 'management' ? [MANAGEMENT, ...role.policies] : role.policies;
     const body = {
@@ -76,7 +73,7 @@ export function makeToken(
       Local: role.isLocal,
     };
     await api.ask('failed to create the token', 'PUT', 'token', { signal, body, place: role });
-    return { token: { ...token, server: api.address }, secretId };
+    return { token, secretId };
   });
 }
 

@@ -76,7 +76,7 @@ async function removeBegun(database: Database, user: BegunUser, signal: AbortSig
   if (user.mayComeAgain && (await namedUsers.has(mount.view, nameKey(user)))) return;
   const { rollbackStatements, revocationStatements } = user;
   const statements = rollbackStatements.length > 0 ? rollbackStatements : revocationStatements;
-  const connection = await database.servers.newest(user.server, user.dbName);
+  const { config: connection } = await database.servers.newest(user.server, user.dbName);
   await remove(database, connection, { ...user, revocationStatements: statements }, signal);
 }
 
@@ -88,7 +88,7 @@ async function wasNotMade(database: Database, user: BegunUser, signal: AbortSign
   const { username, dbName, mayComeAgain } = user;
   if (!database.users.wasRefused(user)) return false;
   if (mayComeAgain) return true;
-  const connection = await database.servers.newest(user.server, dbName);
+  const { config: connection } = await database.servers.newest(user.server, dbName);
   return !(await database.askToRemove(dbName, connection, signal, (driver, until) =>
     driver.hasUser(username, until, user.database),
   ));
@@ -158,7 +158,7 @@ export const userSecret = defineSecretType('creds', {
       connection: user.dbName,
       isSameInstance: (connection: Connection) => isSameInstance(database, connection, user, context.request.signal),
     };
-    await database.servers.revoke(context, credential, (connection, attempt) =>
+    await database.servers.revoke(context, credential, ({ config: connection }, attempt) =>
       revokeThrough(database, { connection, user }, attempt, context),
     );
     if (user.mayComeAgain && !(await successorOf(user, context))) namedUsers.delete(context.view, nameKey(user));

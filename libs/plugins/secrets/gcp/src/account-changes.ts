@@ -1,12 +1,13 @@
 /* A change first creates what is new, then stores the account, and last removes what it replaced. */
 import { badRequest } from '@coffer/sdk';
-import type { RequestContext, ResponseWith } from '@coffer/sdk';
+import type { RequestContext, RequestError, ResponseWith, StorageView } from '@coffer/sdk';
 import { accountName, accounts, nounOf } from './account.ts';
 import type { Account, Kind } from './account.ts';
-import { cleanupId } from './cleanup-item.ts';
+import { cleanupId, cleanupItems } from './cleanup-item.ts';
 import type { CleanupItem } from './cleanup-item.ts';
 import { creating, scheduleCleanup, tryCleanup } from './cleanup.ts';
 import type { Gcp } from './gcp.ts';
+import { failedTo } from './google-error.ts';
 import { describeGrant, grantRoles, grantsOf, ownGrants, without } from './grants.ts';
 import type { Grant } from './grants.ts';
 import { refuseOwnAccount } from './own-account.ts';
@@ -73,14 +74,13 @@ export async function writeAccount(
   return retire(gcp, context, change, account);
 }
 
-/** Removes what only the former version of an account needed. @param after undefined if it is deleted */
-export async function retire(
+/** Schedules the removal of what only the former version of an account needed. @param after undefined if it is deleted */
+async function scheduleRetirement(
   gcp: Gcp,
-  { view }: RequestContext,
-  { kind, before }: Change,
+  view: StorageView,
+  { kind, before }: { readonly kind: Kind; readonly before: Account },
   after?: Account,
-): Promise<ResponseWith | undefined> {
-  if (!before) return undefined;
+): Promise<{ readonly items: readonly CleanupItem[]; readonly warnings: string[] }> {
   const { email, tokenKey, createdMs } = before;
   gcp.reserved.delete(before.revision);
   const dropped = without(grantsOf(before.bindings), after?.email === email ? grantsOf(after.bindings) : []);
@@ -93,6 +93,53 @@ export async function retire(
   if (kind === 'roleset' && after?.email !== email)
     items.push({ type: 'service_account', name: accountName(before), createdMs });
   for (const item of items) await scheduleCleanup(gcp, view, item);
+  return { items, warnings };
+}
+
+/**
+ * Deletes rolesets and static accounts, with what the mount created for them. It stops at the first failure, so that
+ * the others stay usable.
+ *
+ * @throws RequestError
+ */
+export async function deleteAllAccounts(gcp: Gcp, kinds: readonly Kind[], signal: AbortSignal): Promise<void> {
+  const { mount } = gcp;
+  await finishCleanups(gcp, signal);
+  for (const kind of kinds)
+    for (const name of await accounts(kind).list(mount.view)) {
+      // Without valid credentials, nothing is deleted.
+      await (await gcp.client()).token(signal).catch(failedTo('authenticate'));
+      await mount.transact(async (view) => {
+        const before = await accounts(kind).get(view, name);
+        accounts(kind).delete(view, name);
+        if (before) await scheduleRetirement(gcp, view, { kind, before });
+      });
+      await finishCleanups(gcp, signal);
+    }
+}
+
+/** @throws RequestError the first failure, after all pending cleanups have been tried */
+async function finishCleanups(gcp: Gcp, signal: AbortSignal): Promise<void> {
+  const { view } = gcp.mount;
+  let failure: RequestError | undefined;
+  for (const id of await cleanupItems.list(view)) {
+    // Only an operator can decide about such a key, and nobody has its private half.
+    if ((await cleanupItems.get(view, id))?.type === 'unconfirmed_key') continue;
+    const error = await tryCleanup(gcp, id, signal);
+    failure ??= error;
+  }
+  if (failure) throw failure;
+}
+
+/** Removes what only the former version of an account needed. @param after undefined if it is deleted */
+export async function retire(
+  gcp: Gcp,
+  { view }: RequestContext,
+  { kind, before }: Change,
+  after?: Account,
+): Promise<ResponseWith | undefined> {
+  if (!before) return undefined;
+  const { items, warnings } = await scheduleRetirement(gcp, view, { kind, before }, after);
   return {
     // These warnings are in the body, which Vault's clients show too: access remains that the caller meant to remove.
     async afterCommit() {

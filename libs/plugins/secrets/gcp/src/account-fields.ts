@@ -3,6 +3,7 @@ import { badRequest, field } from '@coffer/sdk';
 import type { FieldValues } from '@coffer/sdk';
 import type { Account, Kind } from './account.ts';
 import { parseBindings } from './bindings.ts';
+import { haveSameGrants } from './grants.ts';
 
 const SECRET_TYPES = ['access_token', 'service_account_key'];
 export const EMAIL = /^\w[\w.@-]{0,253}$/;
@@ -24,6 +25,15 @@ export const accountFields = {
 
 export type AccountValues = Partial<FieldValues<typeof accountFields>> & { readonly name: string };
 
+/** Another text with the same grants keeps the hash, whose change replaces a roleset's account. */
+function bindingsOf(sent: string | undefined, before?: Account): Pick<Account, 'bindings' | 'bindingsHash'> {
+  if (before && sent === undefined) return before;
+  const text = sent ?? '';
+  const bindings = parseBindings(text);
+  const isUnchanged = before !== undefined && haveSameGrants(bindings, before.bindings);
+  return { bindings, bindingsHash: isUnchanged ? before.bindingsHash : hash('sha256', text, 'base64') };
+}
+
 /** The account that a write asks for. Omitted fields keep their values. @throws RequestError `bad-request` */
 export function applyAccountFields(kind: Kind, sent: AccountValues, before?: Account): Account {
   const fixed = (name: 'project' | 'service_account_email' | 'secret_type', stored: string | undefined): string => {
@@ -38,11 +48,7 @@ export function applyAccountFields(kind: Kind, sent: AccountValues, before?: Acc
   if (kind !== 'roleset' && !EMAIL.test(email)) throw badRequest('service_account_email: expected an email address');
   const scopes = secretType === 'access_token' ? (sent.token_scopes ?? before?.scopes ?? []) : [];
   if (secretType === 'access_token' && scopes.length === 0) throw badRequest('token_scopes is required for tokens');
-  const text = sent.bindings ?? '';
-  const { bindings, bindingsHash } =
-    before && sent.bindings === undefined
-      ? before
-      : { bindings: parseBindings(text), bindingsHash: hash('sha256', text, 'base64') };
+  const { bindings, bindingsHash } = bindingsOf(sent.bindings, before);
   if (kind === 'roleset' && Object.keys(bindings).length === 0) throw badRequest('bindings is required for a roleset');
   const ttlSeconds = sent.ttl ?? before?.ttlSeconds ?? 0;
   return {

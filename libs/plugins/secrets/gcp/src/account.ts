@@ -27,7 +27,7 @@ export interface Account extends ServiceAccount {
   readonly secretType: string;
   readonly scopes: readonly string[];
   readonly bindings: Bindings;
-  /** Of the text that was sent. Leases are renewed only while it stays the same. */
+  /** Of the text that last changed the grants. Leases are renewed only while it stays the same. */
   readonly bindingsHash: string;
   /** Signs the requests for access tokens. */
   readonly tokenKey?: StoredKey | undefined;

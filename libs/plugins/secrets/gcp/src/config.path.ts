@@ -88,6 +88,7 @@ export const configPath = definePath('config', {
       if (sent.service_account_email && config.identityToken.audience === '')
         context.warn('service_account_email has no effect without identity_token_audience');
       await rootRotation.reschedule(gcp, context, before, config);
+      await gcp.servers.record(context, await configs.get(context.view), config, await gcp.fallbacks.list(before));
       const write = { before, config, sent: sent.credentials, isMoved: isMoved(before, config) };
       configs.put(context.view, await recordKeyWrite(gcp, context, write));
     },

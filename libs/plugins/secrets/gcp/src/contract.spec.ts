@@ -16,7 +16,7 @@ describeEngine('gcp', google.type(), {
     google.app.keys = [];
     await google.configure(engine);
     await engine.update('roleset/plain', ROLESET);
-    await engine.update('static-account/plain', { ...app, ...KEYS });
+    await engine.update('static-account/plain', { service_account_email: google.app.email, ...KEYS });
     await engine.update('impersonated-account/plain', app);
   },
   unanswered: [

@@ -4,11 +4,12 @@ import { httpClient } from '@coffer/http-client';
 import { rolePaths } from '@coffer/sdk';
 import type { EngineType, MountContext, ReadableView } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
+import { deleteAllAccounts } from './account-changes.ts';
 import { accounts, storedAccounts } from './account.ts';
 import { accountPaths } from './accounts.path.ts';
 import { cleanupItems } from './cleanup-item.ts';
 import { cleanupPath, cleanupsPath } from './cleanup.path.ts';
-import { cleaningUp, creating, tryCleanup } from './cleanup.ts';
+import { cleaningUp, creating } from './cleanup.ts';
 import { configPath, rootRotation, rotateRootPath } from './config.path.ts';
 import { credentialPaths } from './credentials.path.ts';
 import { Gcp } from './gcp.ts';
@@ -27,6 +28,7 @@ export class GcpEngine implements EngineType<Gcp> {
   };
   readonly externalAccounts = keyAccount;
   readonly lostWrites = lostWrites;
+  readonly periodicWork = 'maintenance';
   readonly warningsKeepStatus = true;
   readonly paths = [
     configPath,
@@ -59,13 +61,22 @@ export class GcpEngine implements EngineType<Gcp> {
     return (await Promise.all(RETAINED.map((kind) => rolePaths(view, accounts(kind), `${kind}/`)))).flat();
   }
 
-  /** As in Vault, accounts outlive the mount: after an import, the source may still use them. */
-  async cleanUp(gcp: Gcp, signal: AbortSignal): Promise<void> {
+  deleteAccounts(gcp: Gcp, signal: AbortSignal): Promise<void> {
+    return deleteAllAccounts(gcp, RETAINED, signal);
+  }
+
+  /** Names what a forced removal leaves. */
+  async cleanUp(gcp: Gcp): Promise<void> {
     const { view, log } = gcp.mount;
-    const ids = await cleanupItems.list(view);
-    for (const error of await Promise.all(ids.map((id) => tryCleanup(gcp, id, signal))))
-      if (error) log.warn('a disabled mount leaves a cleanup unfinished', { reason: error.message });
+    for (const id of await cleanupItems.list(view)) {
+      const { type, name, error: reason } = (await cleanupItems.get(view, id)) ?? {};
+      log.warn('a disabled mount leaves a cleanup unfinished', { type, name, reason });
+    }
     for (const { email, tokenKey } of await storedAccounts(view, RETAINED))
       log.warn('a disabled mount leaves a service account with its roles', { email, name: tokenKey?.name });
+  }
+
+  periodic(gcp: Gcp): Promise<void> {
+    return gcp.servers.copies.sweep();
   }
 }

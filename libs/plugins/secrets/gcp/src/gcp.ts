@@ -4,7 +4,8 @@ import { CLOUD_PLATFORM, googleMountAccess, serverAccount } from '@coffer/cloud-
 import { keyCredential } from '@coffer/schedule/google';
 import { BoundedCache, KeyedLock, retryWhile, trustedMs } from '@coffer/kernel';
 import { FallbackCredentials, singleConfig } from '@coffer/schedule';
-import type { MountContext } from '@coffer/sdk';
+import { LeaseServers } from '@coffer/sdk';
+import type { MountContext, ServerRoute } from '@coffer/sdk';
 import type { Account } from './account.ts';
 import { configOf, configs, isMoved } from './config.ts';
 import type { Config } from './config.ts';
@@ -20,17 +21,27 @@ export class Gcp {
   readonly mount: MountContext;
   readonly fallbacks: FallbackCredentials<Config>;
   /** Cleanup IDs of what is certainly absent: Google has deleted it, or has refused to create it. */
-  readonly absent = new BoundedCache<string, true>(10_000);
+  readonly absent: BoundedCache<string, true>;
   /** By email address, for changes of an account's roles. */
   readonly roleChanges = new KeyedLock();
   /** By `Account.revision`. Protects roles from a concurrent cleanup before their account is stored. */
   readonly reserved = new Map<string, Pick<Account, 'email' | 'bindings'>>();
+  readonly servers: LeaseServers<Config>;
+  readonly #former: Config | undefined;
   readonly #connect: Connect;
   readonly #client = new ClientCache<CloudClient>();
   #serverAccount: string | undefined;
 
-  constructor(mount: MountContext, connect: Connect) {
+  /** @param former a copy of a configuration, to use in place of the stored one */
+  constructor(mount: MountContext, connect: Connect, former?: Config, absent = new BoundedCache<string, true>(10_000)) {
     this.mount = mount;
+    this.absent = absent;
+    this.#former = former;
+    this.servers = new LeaseServers(mount, {
+      configured: configOf,
+      // Another identity may have no rights in the projects of the former one.
+      serverOf: ({ key, serviceAccountEmail }) => key?.client_email ?? serviceAccountEmail,
+    });
     this.#connect = connect;
     this.fallbacks = new FallbackCredentials<Config>(mount, {
       ...keyCredential,
@@ -51,8 +62,15 @@ export class Gcp {
   /** @throws RequestError during a pause, and if the mount has no credentials */
   async client(): Promise<CloudClient> {
     this.#rejectIfPaused();
-    const config = await this.fallbacks.resolve(await configOf(this.mount.view));
+    const config = this.#former ?? (await this.fallbacks.resolve(await configOf(this.mount.view)));
     return this.#client.get([config, this.mount.system.nodeIdentity()], () => this.#open(config, CLOUD_PLATFORM));
+  }
+
+  /** Lends the mount as it works with the current or a former configuration. */
+  async through<T>({ config, isFormer }: ServerRoute<Config>, work: (gcp: Gcp) => Promise<T>): Promise<T> {
+    if (!isFormer) return work(this);
+    const former = new Gcp(this.mount, this.#connect, config, this.absent);
+    return work(former).finally(() => former.close());
   }
 
   /** A new access token for the key of a configuration. */

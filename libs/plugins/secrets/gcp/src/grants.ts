@@ -33,6 +33,13 @@ export function without(grants: readonly Grant[], others: readonly Grant[]): Gra
   return grants.filter((grant) => !ids.has(idOf(grant)));
 }
 
+/** Ignores the order, and the form in which a resource is named. */
+export function haveSameGrants(one: Bindings, other: Bindings): boolean {
+  const grants = grantsOf(one);
+  const others = grantsOf(other);
+  return without(grants, others).length === 0 && without(others, grants).length === 0;
+}
+
 export async function recordGrants(view: StorageView, email: string, added: readonly Grant[]): Promise<Grant[]> {
   const before = (await ownGrants.get(view, email)) ?? [];
   const unrecorded = without(added, before);

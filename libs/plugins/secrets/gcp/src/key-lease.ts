@@ -27,7 +27,11 @@ export const keySecret = defineSecretType('service_account_key', {
     const { ttlSeconds, maxTtlSeconds } = await configOf(view);
     return { ttlSeconds: incrementSeconds || ttlSeconds, maxTtlSeconds };
   },
-  async revoke(gcp: Gcp, { keyName: name, createdMs }: KeyLease, { request }) {
-    await deleteObject(gcp, { type: 'key', name, createdMs }, request.signal);
+  async revoke(gcp: Gcp, { keyName: name, createdMs }: KeyLease, context) {
+    const key = { type: 'key', name, createdMs } as const;
+    await gcp.servers.tryEach(context, async (route) => {
+      await gcp.through(route, (through) => deleteObject(through, key, context.request.signal));
+      return true;
+    });
   },
 });

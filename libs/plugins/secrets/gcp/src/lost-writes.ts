@@ -34,5 +34,6 @@ export const lostWrites: LostWritesDeclaration = {
     },
     'retired-credentials/': null,
     'fallback-credentials/': null,
+    'former-config/': null,
   },
 };

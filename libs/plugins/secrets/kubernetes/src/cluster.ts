@@ -2,14 +2,16 @@ import { membersIn, refusalCode } from '@coffer/http-client';
 import { BoundedCache } from '@coffer/kernel';
 import { ApiServers, mayHavePodToken, ownClusterUrl } from '@coffer/kubernetes-api';
 import type { ApiRequest, Environment, PodFiles } from '@coffer/kubernetes-api';
-import { RequestError, badRequest } from '@coffer/sdk';
-import type { MountContext } from '@coffer/sdk';
+import { DEFAULT_CONNECTION, LeaseServers, RequestError, badRequest } from '@coffer/sdk';
+import type { MountContext, ServerRoute } from '@coffer/sdk';
 import { CERTIFICATE, config } from './config.ts';
 import type { Config } from './config.ts';
 
 export type Json = Readonly<Record<string, unknown>>;
 
 const REFUSED_MAX = 10_000;
+
+const notConfigured = (): RequestError => badRequest('could not load backend configuration: write config first');
 
 /** A failure that the API server has answered with. */
 export class ApiFailure extends RequestError {
@@ -22,6 +24,9 @@ export class ApiFailure extends RequestError {
   }
 }
 
+/** What removing objects needs. */
+export type Asker = Pick<Cluster, 'ask' | 'refused'>;
+
 /** A mount of the engine: what its paths share. */
 export class Cluster {
   readonly mount: MountContext;
@@ -32,14 +37,22 @@ export class Cluster {
    * another's. Kept for the second undo, too.
    */
   readonly refused = new BoundedCache<string, true>(REFUSED_MAX);
+  readonly servers: LeaseServers<Config>;
   readonly #pod: PodFiles;
-  readonly #servers: ApiServers;
+  readonly #apiServers: ApiServers;
 
   constructor(mount: MountContext, pod: PodFiles, environment: Environment) {
     this.mount = mount;
     this.environment = environment;
+    this.servers = new LeaseServers(mount, {
+      configured: async (view) => config.get(view),
+      serverOf: (found) => this.addressOf(found),
+      notConfigured,
+      // Tokens of existing service accounts leave nothing to remove.
+      connectionOf: ({ objects }) => (Array.isArray(objects) && objects.length > 0 ? DEFAULT_CONNECTION : undefined),
+    });
     this.#pod = pod;
-    this.#servers = new ApiServers(mount.clock);
+    this.#apiServers = new ApiServers(mount.clock);
   }
 
   /**
@@ -50,14 +63,26 @@ export class Cluster {
    */
   async ask(doing: string, request: Omit<ApiRequest, 'token'>): Promise<Json> {
     const found = await config.get(this.mount.view);
-    if (!found) throw badRequest('could not load backend configuration: write config first');
+    if (!found) throw notConfigured();
+    return this.#ask(this.#apiServers, found, doing, request);
+  }
+
+  /** Lends `ask` for the current or a former configuration. @throws RequestError */
+  async through<T>(route: ServerRoute<Config>, work: (asker: Asker) => Promise<T>): Promise<T> {
+    if (!route.isFormer) return work(this);
+    const apiServers = new ApiServers(this.mount.clock);
+    const ask: Asker['ask'] = (doing, request) => this.#ask(apiServers, route.config, doing, request);
+    return work({ ask, refused: this.refused }).finally(() => apiServers.close());
+  }
+
+  async #ask(apiServers: ApiServers, found: Config, doing: string, request: Omit<ApiRequest, 'token'>): Promise<Json> {
     const { host, caCert, disableLocalCaJwt } = found;
     const url = host || ownClusterUrl(this.environment);
     if (url === '')
       throw badRequest('kubernetes_host was unset and could not be determined from environment variables');
     if (caCert !== '' && !caCert.includes(CERTIFICATE))
       throw badRequest(`kubernetes_ca_cert holds no certificate: expected PEM with ${CERTIFICATE}`);
-    const server = this.#servers.at(url, caCert || (disableLocalCaJwt ? '' : await this.#pod.caCert()));
+    const server = apiServers.at(url, caCert || (disableLocalCaJwt ? '' : await this.#pod.caCert()));
     const answer = await server.send({ ...request, token: await this.ownToken(found) });
     const body = membersIn(answer);
     // A proxy without a way to the cluster says 404, too. All that the API server says has a kind, but for its version.
@@ -90,6 +115,6 @@ export class Cluster {
   }
 
   close(): void {
-    this.#servers.close();
+    this.#apiServers.close();
   }
 }

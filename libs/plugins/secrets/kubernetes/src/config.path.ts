@@ -1,15 +1,5 @@
 import { isUrl } from '@coffer/kernel';
-import {
-  badRequest,
-  credentialGuard,
-  definePath,
-  field,
-  legacy200,
-  returns,
-  rolePaths,
-  warnOfLeases,
-} from '@coffer/sdk';
-import type { RequestContext } from '@coffer/sdk';
+import { badRequest, credentialGuard, definePath, field, legacy200, returns, rolePaths } from '@coffer/sdk';
 import type { Cluster } from './cluster.ts';
 import { CERTIFICATE, config } from './config.ts';
 import type { Config } from './config.ts';
@@ -77,20 +67,19 @@ export const configPath = definePath('config', {
       const leadsElsewhere = after.host !== before.host || after.caCert !== before.caCert;
       if (before.token !== '' && sent.service_account_jwt === undefined && leadsElsewhere)
         guard({ credential: 'service_account_jwt', change: 'kubernetes_host or kubernetes_ca_cert changes' });
-      await warnOfAccounts(cluster, context, after);
+      await cluster.servers.record(context, await config.get(view), after);
       config.put(view, after);
     },
   },
   delete: {
-    summary: 'Delete the configuration; existing leases cannot be revoked until a new one is written',
+    summary: 'Delete the configuration; its service accounts remain until their leases end',
     removes: async (_: Cluster, _fields, { view }) => ({
       roles: await rolePaths(view, roles, 'roles/'),
       leases: ['creds/'],
-      blocksRevocation: true,
     }),
     response: returns.empty,
     handler: async (cluster: Cluster, _fields, context): Promise<undefined> => {
-      await warnOfAccounts(cluster, context);
+      await cluster.servers.record(context, await config.get(context.view), undefined);
       config.delete(context.view);
     },
   },
@@ -100,10 +89,4 @@ export const configPath = definePath('config', {
 function checkHost(host: string): void {
   if (host !== '' && !isUrl(/^https?:\/\//i.test(host) ? host : `https://${host}`))
     throw badRequest(`kubernetes_host: ${JSON.stringify(host)} is neither a URL nor host:port`);
-}
-
-/** See `warnOfLeases`. @param after left out if the configuration is deleted */
-async function warnOfAccounts(cluster: Cluster, context: RequestContext, after?: Config): Promise<void> {
-  const addresses = { before: cluster.addressOf(await config.get(context.view)), after: cluster.addressOf(after) };
-  await warnOfLeases(cluster.mount, context, addresses, ({ objects }) => Array.isArray(objects) && objects.length > 0);
 }

@@ -1,4 +1,4 @@
-import { badRequest, collection, defineIntent, definePath, defineSecretType, field, revokeOnServer } from '@coffer/sdk';
+import { badRequest, collection, defineIntent, definePath, defineSecretType, field } from '@coffer/sdk';
 import type { LeaseServer, Response } from '@coffer/sdk';
 import { allowedNamespace, checkClusterWide } from './allowed-namespace.ts';
 import type { Cluster } from './cluster.ts';
@@ -27,22 +27,22 @@ export const makingAccess = defineIntent('access', {
   latestMs: LATEST_MS,
   // The first object owns the others.
   resource: ({ objects }) => objects[0]?.path ?? '',
-  async undo(cluster: Cluster, { objects }: Made, signal: AbortSignal): Promise<void> {
+  async undo(cluster: Cluster, { objects, server }: Made, signal: AbortSignal): Promise<void> {
     const left: MadeObject[] = [];
     for (const object of objects) if (!(await leased.has(cluster.mount.view, keyOf(object)))) left.push(object);
-    await removeObjects(cluster, left, signal);
+    if (left.length === 0) return;
+    await cluster.through(await cluster.servers.newest(server), (asker) => removeObjects(asker, left, signal));
   },
 });
 
 export const tokenSecret = defineSecretType('kube_token', {
-  async revoke(cluster: Cluster, { objects, server }: Made, { view, warn, request }): Promise<void> {
+  async revoke(cluster: Cluster, { objects, server }: Made, context): Promise<void> {
     const account = objects.at(-1);
     if (!account) return;
-    const current = cluster.addressOf(await config.get(cluster.mount.view));
-    await revokeOnServer(cluster.mount, { view, warn }, { name: account.path, server }, current, () =>
-      removeObjects(cluster, objects, request.signal),
+    await cluster.servers.revoke(context, { name: account.path, server }, (route) =>
+      cluster.through(route, (asker) => removeObjects(asker, objects, context.request.signal)),
     );
-    for (const object of objects) leased.delete(view, keyOf(object));
+    for (const object of objects) leased.delete(context.view, keyOf(object));
   },
 });
 
@@ -82,8 +82,8 @@ export const credsPath = definePath('creds/:name', {
         const access = { name, namespace, isClusterWide, attempt: cluster.mount.random.uuid() };
         if (role.nameTemplate !== '') await refuseTakenName(cluster, role, access, signal);
         const planned = plannedObjects(role, access);
-        if (planned.length > 0) await begin({ objects: planned });
         const server = cluster.addressOf(await config.get(cluster.mount.view));
+        if (planned.length > 0) await begin({ objects: planned, server });
         const objects = await makeObjects(cluster, role, access, signal);
         return {
           name,

@@ -17,9 +17,10 @@ export class KubernetesEngine implements EngineType<Cluster> {
       'config defines the API server, roles/<name> defines the service account, and creds/<name> generates a token. Service accounts, roles and bindings created for a token are deleted with its lease.',
   };
   readonly lostWrites = {
-    records: { 'role/': lostAccessRecord('role', 'roles/'), 'leased-object/': null },
+    records: { 'role/': lostAccessRecord('role', 'roles/'), 'leased-object/': null, 'former-config/': null },
     leaseDetails: ['objects'],
   };
+  readonly periodicWork = 'maintenance';
   readonly warningsKeepStatus = true;
   readonly paths = [configPath, checkPath, rolesPath, rolePath, credsPath];
   readonly secretTypes = [tokenSecret];
@@ -33,5 +34,9 @@ export class KubernetesEngine implements EngineType<Cluster> {
 
   stop(cluster: Cluster): void {
     cluster.close();
+  }
+
+  periodic(cluster: Cluster): Promise<void> {
+    return cluster.servers.copies.sweep();
   }
 }

@@ -384,7 +384,7 @@ it.each([
   await expect(engine.update('roles/web', { ...WEB, ...fields })).rejects.toThrow(message);
 });
 
-it('revokes a service account only in the cluster that has it', async () => {
+it('revokes a service account in the cluster that has it, after a move and a deletion', async () => {
   const engine = await open({ conflicts: true });
   await engine.update('roles/made', MADE);
   const creds = await engine.update('creds/made', { kubernetes_namespace: 'apps' });
@@ -392,9 +392,7 @@ it('revokes a service account only in the cluster that has it', async () => {
   const other = new FakeCluster();
   for (const path of cluster.objects.keys()) if (!path.endsWith('/web')) other.put(path);
   await pointTo(await other.listen());
-  await expect(engine.revoke(creds).finally(() => other.close())).rejects.toThrow('may still be valid');
-  expect([cluster.objects.size, other.objects.size]).toEqual([4, 3]);
-  await pointTo(url.replace('127.0.0.1', 'localhost'));
-  await engine.revoke(creds);
-  expect(cluster.kinds).toEqual(['serviceaccounts']);
+  await engine.delete('config');
+  await engine.revoke(creds).finally(() => other.close());
+  expect([cluster.kinds, other.objects.size, engine.warnings]).toEqual([['serviceaccounts'], 3, []]);
 });

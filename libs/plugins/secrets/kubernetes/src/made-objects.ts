@@ -1,7 +1,7 @@
 import { apiPath } from '@coffer/kubernetes-api';
 import { RequestError } from '@coffer/sdk';
 import { ApiFailure } from './cluster.ts';
-import type { Cluster, Json } from './cluster.ts';
+import type { Asker, Cluster, Json } from './cluster.ts';
 import { parseRules } from './role-rules.ts';
 import type { Role } from './role.ts';
 
@@ -146,7 +146,7 @@ const isRefusal = (error: unknown): boolean =>
  * @throws RequestError
  */
 export async function removeObjects(
-  cluster: Cluster,
+  cluster: Asker,
   objects: readonly MadeObject[],
   signal: AbortSignal,
 ): Promise<boolean> {

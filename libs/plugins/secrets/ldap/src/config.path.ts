@@ -18,17 +18,7 @@ import {
   rootRotationFields,
   rootRotationStatusShape,
 } from '@coffer/schedule';
-import {
-  badRequest,
-  credentialGuard,
-  definePath,
-  field,
-  legacy200,
-  returns,
-  rolePaths,
-  schema,
-  warnOfLeases,
-} from '@coffer/sdk';
+import { badRequest, credentialGuard, definePath, field, legacy200, returns, rolePaths, schema } from '@coffer/sdk';
 import { claimConfigAccounts } from './account-uses.ts';
 import { refuseManagedBindDn } from './bind-account.ts';
 import { CONFIG, CREDENTIAL_TYPES, bindNameOf, configs } from './config.ts';
@@ -156,7 +146,7 @@ export const configPath = definePath('config', {
         legacy200(warn)('credential_type has no effect unless schema is racf');
       await rootRotation.reschedule(ldap, context, before, config);
       const write = { sent: sent.bindpass, before, after: config };
-      await warnOfLeases(ldap.mount, context, { before: before?.directory.url, after: config.directory.url });
+      await ldap.servers.record(context, before, config, before && (await ldap.fallbacks.list(before)));
       const after = await withValidBindPassword(ldap.mount, context, write, bindNameOf);
       await claimConfigAccounts(context, before, after);
       await ldap.fallbacks.record(context, { before, after });
@@ -172,12 +162,12 @@ export const configPath = definePath('config', {
         ...(await rolePaths(view, libraries, 'library/')),
       ],
       leases: ['creds/', 'library/'],
-      blocksRevocation: true,
     }),
     response: returns.empty,
-    handler: async (ldap: Ldap, _fields, { view, warn }): Promise<undefined> => {
+    handler: async (ldap: Ldap, _fields, context): Promise<undefined> => {
+      const { view, warn } = context;
       const before = await configs.get(view, CONFIG);
-      await warnOfLeases(ldap.mount, { view, warn }, { before: before?.directory.url, after: undefined });
+      await ldap.servers.record(context, before, undefined, before && (await ldap.fallbacks.list(before)));
       await rootRotation.reschedule(ldap, { view, warn }, before, undefined);
       configs.delete(view, CONFIG);
       new RetiredCredentials(ldap.mount, view).clear();

@@ -42,8 +42,9 @@ async function makeAccount(ldap: Ldap, name: string, role: Role, context: Reques
     const rollback =
       role.rollbackLdif === '' ? deletion : ldifFrom('rollback_ldif', role.rollbackLdif, parts, mount).text;
     const id = mount.random.uuid();
-    await create(ldap, id, changes, () => begin({ id, username, ldif: rollback }), signal);
-    return { id, username, password, deletion, server: config.directory.url, dns: changes.map(({ dn }) => dn) };
+    const server = config.directory.url;
+    await create(ldap, id, changes, () => begin({ id, username, ldif: rollback, server }), signal);
+    return { id, username, password, deletion, server, dns: changes.map(({ dn }) => dn) };
   });
   const { id, username, password, deletion, server, dns } = made;
   leasedAccounts.put(context.view, accountKey(username), { id, ldif: deletion });

@@ -1,15 +1,7 @@
 import { DirectoryError } from '@coffer/ldap-client';
 import type { Directory } from '@coffer/ldap-client';
-import {
-  badRequest,
-  collection,
-  defineIntent,
-  defineSecretType,
-  defineSharedSecret,
-  revokeOnServer,
-} from '@coffer/sdk';
+import { badRequest, collection, defineIntent, defineSecretType, defineSharedSecret } from '@coffer/sdk';
 import type { LeaseServer, LeaseTerms, RenewalContext, RequestContext } from '@coffer/sdk';
-import { configOf } from './config.ts';
 import type { Ldap } from './ldap.ts';
 import { parseLdif } from './ldif.ts';
 import type { LdifChange } from './ldif.ts';
@@ -20,7 +12,7 @@ import { roles } from './role.ts';
 const GONE = new Set([16, 32]);
 
 /** An account that was begun. */
-export interface Begun {
+export interface Begun extends LeaseServer {
   readonly id: string;
   /** Left out by earlier versions. */
   readonly username?: string;
@@ -143,9 +135,9 @@ const LATEST_MS = 60_000;
 export const makingAccount = defineIntent('account', {
   latestMs: LATEST_MS,
   resource: ({ username = '' }) => username,
-  async undo(ldap: Ldap, { id, username = '', ldif }: Begun, signal: AbortSignal): Promise<void> {
+  async undo(ldap: Ldap, { id, username = '', ldif, server }: Begun, signal: AbortSignal): Promise<void> {
     if (ldap.refused.get(id) || (await leasedAccounts.has(ldap.mount.view, accountKey(username)))) return;
-    await remove(ldap, ldif, signal);
+    await remove(ldap.through(await ldap.servers.newest(server)), ldif, signal);
   },
 });
 
@@ -162,17 +154,19 @@ export async function renewAccount(
 export async function revokeAccount(
   ldap: Ldap,
   { id, username = '', ldif, server }: Leased,
-  { view, warn, request }: RequestContext,
+  context: RequestContext,
 ): Promise<void> {
-  const { url } = (await configOf(ldap.mount.view)).directory;
-  await revokeOnServer(ldap.mount, { view, warn }, { name: username, server }, url, async () => {
-    const holder = await leasedAccounts.get(view, accountKey(username));
-    // Roles may make the same name in different places: the same removal says that it is the same entry.
-    if (typeof holder === 'object' && holder.id !== id && holder.ldif === ldif) return false;
-    const applied = await remove(ldap, ldif, request.signal);
-    leasedAccounts.delete(view, accountKey(username));
+  const { view, request } = context;
+  const holder = await leasedAccounts.get(view, accountKey(username));
+  // Roles may make the same name in different places: the same removal says that it is the same entry.
+  const hasSuccessor = typeof holder === 'object' && holder.id !== id && holder.ldif === ldif;
+  await ldap.servers.revoke(context, { name: username, server }, async (route, { mayHaveMoved }) => {
+    // In a directory that the mount has left, the entry may still be this lease's.
+    if (hasSuccessor && !(mayHaveMoved && route.isFormer && route.server === server)) return false;
+    const applied = await remove(ldap.through(route), ldif, request.signal);
     return applied.some((change) => needsAccount(change, username));
   });
+  if (!hasSuccessor) leasedAccounts.delete(view, accountKey(username));
 }
 
 export const accountSecret = defineSecretType<Ldap, Leased>('creds', { renew: renewAccount, revoke: revokeAccount });

@@ -30,6 +30,7 @@ export class LdapEngine implements EngineType<Ldap> {
   };
   readonly externalAccounts = externalAccounts;
   readonly lostWrites = lostWrites;
+  readonly periodicWork = 'maintenance';
   readonly warningsKeepStatus = true;
   readonly paths = [
     configPath,
@@ -56,5 +57,9 @@ export class LdapEngine implements EngineType<Ldap> {
 
   create(mount: MountContext): Ldap {
     return new Ldap(mount);
+  }
+
+  periodic(ldap: Ldap): Promise<void> {
+    return ldap.servers.copies.sweep();
   }
 }

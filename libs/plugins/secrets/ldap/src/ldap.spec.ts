@@ -366,14 +366,18 @@ describe('a library', () => {
   const ann = { caller: { entityId: 'ann', saltedTokenId: 'a' } };
   const bob = { caller: { entityId: 'bob', saltedTokenId: 'b' } };
 
-  it('warns of a check-out that is revoked at a new address', async () => {
+  it.each(['a new address', 'the deletion'])('checks an account in after %s of the configuration', async (change) => {
     const engine = await open({ conflicts: true });
     await engine.update('library/set', { service_account_names: 'one' });
     const lent = await engine.update('library/set/check-out', {}, ann);
-    await engine.update('config', { ...settings(), url: address().replace('127.0.0.1', 'localhost') });
+    if (change === 'the deletion') await engine.delete('config');
+    else await engine.update('config', { ...settings(), url: address().replace('127.0.0.1', 'localhost') });
     await engine.revoke(lent);
-    expect(engine.warnings).toEqual([expect.stringContaining('may still be valid')]);
+    expect(engine.warnings).toEqual([]);
     expect(await letsIn(dn('one'), lent?.data?.password)).toBe(false);
+    await engine.update('config', settings());
+    const next = await engine.update('library/set/check-out', {}, bob);
+    expect(await letsIn(dn('one'), next?.data?.password)).toBe(true);
   });
 
   it('lends each account to one client, and changes its password when it comes back', async () => {
@@ -515,14 +519,12 @@ it('changes no password of a library that names an unknown account', async () =>
   await engine.revoke(creds);
 });
 
-it('revokes at a new address only an account that is there', async () => {
+it('revokes an account after its configuration has moved, and was deleted', async () => {
   const engine = await open();
-  const shared = `dn: ${dn('steward')}\nchangetype: modify\nreplace: description\ndescription: {{.Username}}\n-\n\n`;
-  await engine.update('role/temp', { ...TEMP, deletion_ldif: shared + DELETION });
-  const [moved, missing] = [await engine.read('creds/temp'), await engine.read('creds/temp')];
-  await engine.revoke(missing);
-  await engine.update('config', { ...settings(), url: address().replace('127.0.0.1', 'localhost') });
-  await expect(engine.revoke(missing)).rejects.toThrow('may still be valid');
+  await engine.update('role/temp', TEMP);
+  const moved = await engine.read('creds/temp');
+  await engine.update('config', { ...settings(), url: 'ldap://127.0.0.1:1' });
+  await engine.delete('config');
   await engine.revoke(moved);
   expect(await letsIn(dn(moved?.data?.username), moved?.data?.password)).toBe(false);
 });

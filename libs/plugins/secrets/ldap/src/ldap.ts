@@ -8,8 +8,8 @@ import {
   bindPasswords,
 } from '@coffer/ldap-client';
 import { FallbackCredentials } from '@coffer/schedule';
-import { RequestError, badRequest, deadlineOf } from '@coffer/sdk';
-import type { MountContext } from '@coffer/sdk';
+import { LeaseServers, RequestError, badRequest, deadlineOf } from '@coffer/sdk';
+import type { MountContext, ServerRoute } from '@coffer/sdk';
 import { CONFIG, bindNameOf, configOf, configs } from './config.ts';
 import type { Config } from './config.ts';
 
@@ -32,12 +32,32 @@ export class Ldap {
    * second undo, too.
    */
   readonly refused = new BoundedCache<string, true>(REFUSED_MAX);
+  /** IDs of check-outs whose password was replaced in a former directory: a revocation may run again. */
+  readonly lockedOut = new BoundedCache<string, true>(REFUSED_MAX);
+  readonly servers: LeaseServers<Config>;
   readonly #down: DownServers;
+  readonly #former: Config | undefined;
 
-  constructor(mount: MountContext) {
+  /** @param former a copy of a configuration, to use in place of the stored one */
+  constructor(mount: MountContext, former?: Config) {
     this.mount = mount;
+    this.#former = former;
+    this.servers = new LeaseServers(mount, {
+      configured: async (view) => configs.get(view, CONFIG),
+      serverOf: ({ directory }) => directory.url,
+    });
     this.fallbacks = new FallbackCredentials(mount, bindCredential(configs, CONFIG, bindNameOf));
     this.#down = new DownServers(mount.clock);
+  }
+
+  /** The mount as it works with the current or a former configuration. */
+  through({ config, isFormer }: ServerRoute<Config>): Ldap {
+    return isFormer ? new Ldap(this.mount, config) : this;
+  }
+
+  /** @throws RequestError where nothing is configured */
+  async config(): Promise<Config> {
+    return this.#former ?? this.fallbacks.resolve(await configOf(this.mount.view));
   }
 
   /**
@@ -61,7 +81,7 @@ export class Ldap {
     deadlineMs: ReturnType<typeof deadlineOf>,
     binds: boolean,
   ): Promise<T> {
-    const config = await this.fallbacks.resolve(await configOf(this.mount.view));
+    const config = await this.config();
     if (binds && config.isSelfManaged)
       throw badRequest('the mount is self_managed: it has no bind account, and serves only static roles');
     try {

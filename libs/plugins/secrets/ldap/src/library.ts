@@ -1,8 +1,15 @@
 import { createHash } from 'node:crypto';
-import { badRequest, collection, definePasswordChange, defineSecretType, revokeOnServer } from '@coffer/sdk';
-import type { Caller, EntityView, ChangingPassword, LeaseServer } from '@coffer/sdk';
+import {
+  RequestError,
+  badRequest,
+  collection,
+  definePasswordChange,
+  defineSecretType,
+  revokeOnServer,
+} from '@coffer/sdk';
+import type { Caller, ChangingPassword, EntityView, LeaseServer, RequestContext } from '@coffer/sdk';
 import { letsIn, setPassword } from './account-password.ts';
-import { configOf, directoryUrlOf, newPassword } from './config.ts';
+import { directoryUrlOf, newPassword } from './config.ts';
 import type { Ldap } from './ldap.ts';
 import { accountKey } from './managed-accounts.ts';
 
@@ -61,7 +68,7 @@ export function isBorrower(borrower: Borrower, caller: Caller | undefined, entit
 export const checkingIn = definePasswordChange('library-password', {
   records: libraryAccounts,
   isWanted: ({ borrower }) => borrower?.isLeaving === true,
-  make: async ({ mount }: Ldap) => newPassword(mount, await configOf(mount.view)),
+  make: async (ldap: Ldap) => newPassword(ldap.mount, await ldap.config()),
   change: (ldap, { username }, { password, signal }) => setPassword(ldap, { username, dn: '' }, password, signal),
   isSet: (ldap, { username }, { password, signal }) => letsIn(ldap, { username, dn: '' }, password, signal),
   keep: (_, account, { password }) => ({ ...account, password, borrower: undefined }),
@@ -93,13 +100,33 @@ export const checkOutSecret = defineSecretType('checkout-creds', {
       throw badRequest(`${username} is already checked in, please call check-out to regain it`);
     return { ttlSeconds: incrementSeconds || library.ttlSeconds, maxTtlSeconds: library.maxTtlSeconds };
   },
-  async revoke(ldap: Ldap, { id, username, server }: CheckOut, { view, warn, request }): Promise<void> {
-    const url = await directoryUrlOf(ldap.mount.view);
-    await revokeOnServer(ldap.mount, { view, warn }, { name: username, server }, url ?? server, async () => {
-      // It may have been checked in meanwhile, and be somebody else's by now.
-      if (await leave(ldap, username, (borrower) => borrower.id === id))
-        await checkingIn.inTask(ldap, accountKey(username), request.signal);
+  async revoke(ldap: Ldap, checkOut: CheckOut, context): Promise<void> {
+    const { id, username, server } = checkOut;
+    // It may have been checked in meanwhile, and be somebody else's by now.
+    const isBorrowed = await leave(ldap, username, (borrower) => borrower.id === id);
+    if (!isBorrowed && (await directoryUrlOf(ldap.mount.view)) === undefined) return;
+    const latest = await ldap.servers.newest(undefined);
+    // This comes first: both addresses may lead to one directory, which must end up with the stored password.
+    if (isBorrowed && server !== latest.server) await lockOutAtOrigin(ldap, checkOut, context);
+    const address = ldap.lockedOut.get(id) ? server : latest.server;
+    await revokeOnServer(ldap.mount, context, { name: username, server }, address, async () => {
+      if (isBorrowed) await checkingIn.inTask(ldap.through(latest), accountKey(username), context.request.signal);
       return undefined;
     });
   },
 });
+
+/** Sets a password that nobody knows in the directory that lent the account. */
+async function lockOutAtOrigin(ldap: Ldap, { id, username, server }: CheckOut, context: RequestContext): Promise<void> {
+  const origin = await ldap.servers.newest(server);
+  if (origin.server !== server) return;
+  try {
+    const password = await newPassword(ldap.mount, origin.config);
+    await setPassword(ldap.through(origin), { username, dn: '' }, password, context.request.signal);
+    ldap.lockedOut.set(id, true);
+  } catch (error) {
+    // The directory may have moved for good. The caller warns that the password may still be valid there.
+    if (!(error instanceof RequestError)) throw error;
+    ldap.mount.log.warn('failed to reach a former directory', { username, reason: error.message });
+  }
+}

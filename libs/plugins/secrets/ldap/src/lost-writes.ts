@@ -29,5 +29,6 @@ export const lostWrites: LostWritesDeclaration = {
     'shared-secret/': null,
     'retired-credentials/': null,
     'fallback-credentials/': null,
+    'former-config/': null,
   },
 };

@@ -8,7 +8,6 @@ import {
   legacy200,
   returns,
   rolePaths,
-  warnOfLeases,
 } from '@coffer/sdk';
 import { access } from './access.ts';
 import type { Access } from './access.ts';
@@ -53,7 +52,7 @@ export const accessPath = definePath('config/access', {
   update: {
     summary: 'Create or update the configuration',
     response: returns.empty,
-    handler: async ({ mount }: Nomad, sent, context): Promise<undefined> => {
+    handler: async (nomad: Nomad, sent, context): Promise<undefined> => {
       const { view, outside, warn } = context;
       const guard = await credentialGuard(context);
       const before = (await access.get(view)) ?? EMPTY;
@@ -80,21 +79,20 @@ export const accessPath = definePath('config/access', {
         if (sent[name] && !sent[name].includes('-----BEGIN '))
           legacy200(warn)(`${name} is not in PEM format, so TLS connections to Nomad will fail`);
       const token = config.token || (await outside(bootstrapping, (_begin, signal) => bootstrap(config, signal)));
-      await warnOfLeases(mount, context, { before: before.address || undefined, after: config.address });
+      await nomad.servers.record(context, await access.get(view), config);
       access.put(view, { ...config, token });
     },
   },
   delete: {
-    summary: 'Delete the configuration; no token can be revoked until it is written again',
+    summary: 'Delete the configuration; its tokens remain until their leases end',
     removes: async (_: Nomad, _fields, { view }) => ({
       roles: await rolePaths(view, roles, 'role/'),
       leases: ['creds/'],
-      blocksRevocation: true,
     }),
     response: returns.empty,
-    handler: async ({ mount }: Nomad, _fields, { view, warn }): Promise<undefined> => {
-      await warnOfLeases(mount, { view, warn }, { before: (await access.get(view))?.address, after: undefined });
-      access.delete(view);
+    handler: async (nomad: Nomad, _fields, context): Promise<undefined> => {
+      await nomad.servers.record(context, await access.get(context.view), undefined);
+      access.delete(context.view);
     },
   },
 });

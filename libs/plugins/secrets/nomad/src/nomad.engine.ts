@@ -16,7 +16,11 @@ export class NomadEngine implements EngineType<Nomad> {
     description:
       'config/access defines the connection, role/<name> defines permissions, and creds/<name> creates a token.',
   };
-  readonly lostWrites = { records: { 'role/': lostAccessRecord('role', 'role/') }, leaseDetails: ['accessorId'] };
+  readonly lostWrites = {
+    records: { 'role/': lostAccessRecord('role', 'role/'), 'former-config/': null },
+    leaseDetails: ['accessorId'],
+  };
+  readonly periodicWork = 'maintenance';
   readonly warningsKeepStatus = true;
   readonly paths = [accessPath, leasePath, rolesPath, rolePath, credsPath];
   readonly secretTypes = [tokenSecret];
@@ -28,5 +32,9 @@ export class NomadEngine implements EngineType<Nomad> {
 
   stop(nomad: Nomad): void {
     nomad.close();
+  }
+
+  periodic(nomad: Nomad): Promise<void> {
+    return nomad.servers.copies.sweep();
   }
 }

@@ -1,15 +1,22 @@
-import { badRequest } from '@coffer/sdk';
-import type { MountContext } from '@coffer/sdk';
+import { LeaseServers, badRequest } from '@coffer/sdk';
+import type { MountContext, ServerRoute } from '@coffer/sdk';
 import { NOT_CONFIGURED, access } from './access.ts';
+import type { Access } from './access.ts';
 import { NomadApi } from './nomad-api.ts';
 
 /** One mount, with its client. */
 export class Nomad {
   readonly mount: MountContext;
+  readonly servers: LeaseServers<Access>;
   #open: { readonly config: string; readonly api: NomadApi } | undefined;
 
   constructor(mount: MountContext) {
     this.mount = mount;
+    this.servers = new LeaseServers(mount, {
+      configured: async (view) => access.get(view),
+      serverOf: ({ address }) => address,
+      notConfigured: () => badRequest(NOT_CONFIGURED),
+    });
   }
 
   /** @throws RequestError where none is configured */
@@ -22,6 +29,13 @@ export class Nomad {
       this.#open = { config, api: new NomadApi(found) };
     }
     return this.#open.api;
+  }
+
+  /** Lends the client of the current or a former configuration. @throws RequestError */
+  async through<T>({ config, isFormer }: ServerRoute<Access>, work: (api: NomadApi) => Promise<T>): Promise<T> {
+    if (!isFormer) return work(await this.api());
+    const api = new NomadApi(config);
+    return work(api).finally(() => api.close());
   }
 
   /** Ends the connections. */

@@ -1,4 +1,4 @@
-import { defineIntent, defineSecretType, revokeOnServer } from '@coffer/sdk';
+import { defineIntent, defineSecretType } from '@coffer/sdk';
 import type { LeaseServer, RequestContext } from '@coffer/sdk';
 import { leaseTermsOf } from './lease.path.ts';
 import type { CreatedToken } from './nomad-api.ts';
@@ -19,10 +19,11 @@ const LATEST_MS = 10_000;
 /** Nomad chooses the IDs, so a token whose response was lost can only be found by its name. */
 export const creatingToken = defineIntent('token', {
   latestMs: LATEST_MS,
-  async undo(nomad: Nomad, begun: Token | { readonly name: string }, signal: AbortSignal) {
-    const api = await nomad.api();
-    const ids = 'name' in begun ? await api.accessorsNamed(begun.name, signal) : [begun.accessorId];
-    for (const id of ids) await api.deleteToken(id, signal);
+  async undo(nomad: Nomad, begun: Token | (LeaseServer & { readonly name: string }), signal: AbortSignal) {
+    await nomad.through(await nomad.servers.newest(begun.server), async (api) => {
+      const ids = 'name' in begun ? await api.accessorsNamed(begun.name, signal) : [begun.accessorId];
+      for (const id of ids) await api.deleteToken(id, signal);
+    });
   },
 });
 
@@ -31,10 +32,9 @@ export const tokenSecret = defineSecretType('token', {
     const { ttlSeconds, maxTtlSeconds } = await leaseTermsOf(view);
     return { ttlSeconds: incrementSeconds || ttlSeconds, maxTtlSeconds };
   },
-  async revoke(nomad: Nomad, { accessorId, server }: Token, { view, warn, request }) {
-    const api = await nomad.api();
-    await revokeOnServer(nomad.mount, { view, warn }, { name: accessorId, server }, api.address, () =>
-      api.deleteToken(accessorId, request.signal),
+  async revoke(nomad: Nomad, { accessorId, server }: Token, context) {
+    await nomad.servers.revoke(context, { name: accessorId, server }, (route) =>
+      nomad.through(route, (api) => api.deleteToken(accessorId, context.request.signal)),
     );
   },
 });
@@ -57,10 +57,10 @@ export function createToken(
     const whole = `vault-${roleName}-${caller?.displayName ?? ''}-${String(Math.floor(nowMs))}${digits}`;
     const name = cut(whole, Math.min(api.tokenNameMax || NAME_MAX, NAME_MAX));
     // Other tokens may have the same shortened name.
-    if (name === whole) await begin({ name });
+    if (name === whole) await begin({ name, server: api.address });
     const body = { Name: name, Type: role.tokenType, Policies: role.policies, Global: role.isGlobal };
     const token = await api.createToken(body, signal);
-    if (name !== whole) await begin({ accessorId: token.accessorId });
+    if (name !== whole) await begin({ accessorId: token.accessorId, server: api.address });
     return { ...token, server: api.address };
   });
 }

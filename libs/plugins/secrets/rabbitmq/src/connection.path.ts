@@ -1,5 +1,5 @@
 import { parseUrl } from '@coffer/kernel';
-import { RequestError, badRequest, definePath, field, returns, warnOfLeases } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, returns } from '@coffer/sdk';
 import { Broker } from './broker.ts';
 import { connections } from './connection.ts';
 import type { Rabbitmq } from './rabbitmq.ts';
@@ -19,7 +19,8 @@ export const connectionPath = definePath('config/connection', {
   update: {
     summary: 'Replace the connection',
     response: returns.empty,
-    handler: async ({ mount, http }: Rabbitmq, sent, { view, request, warn }): Promise<undefined> => {
+    handler: async ({ mount, http, servers }: Rabbitmq, sent, context): Promise<undefined> => {
+      const { view, request } = context;
       const { connection_uri: uri = '', username = '', password = '' } = sent;
       for (const [name, value] of Object.entries({ connection_uri: uri, username, password }))
         if (value === '') throw badRequest(`missing ${name}`);
@@ -32,7 +33,7 @@ export const connectionPath = definePath('config/connection', {
       };
       newUsername(connection, { DisplayName: '', RoleName: '' }, mount);
       if (sent.verify_connection) await verify(new Broker(connection, http), request.signal);
-      await warnOfLeases(mount, { view, warn }, { before: (await connections.get(view))?.uri, after: connection.uri });
+      await servers.record(context, await connections.get(view), connection);
       connections.put(view, connection);
     },
   },

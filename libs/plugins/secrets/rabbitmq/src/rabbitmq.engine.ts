@@ -18,9 +18,10 @@ export class RabbitmqEngine implements EngineType<Rabbitmq> {
       'config/connection defines the broker, roles/<name> defines permissions, and creds/<name> creates a user.',
   };
   readonly lostWrites = {
-    records: { 'role/': lostAccessRecord('role', 'roles/'), 'named-user/': null },
+    records: { 'role/': lostAccessRecord('role', 'roles/'), 'named-user/': null, 'former-config/': null },
     leaseDetails: ['username'],
   };
+  readonly periodicWork = 'maintenance';
   readonly warningsKeepStatus = true;
   readonly paths = [connectionPath, checkPath, leaseConfigPath, rolesPath, rolePath, credsPath];
   readonly secretTypes = [userSecret, sharedUser.secretType];
@@ -32,5 +33,9 @@ export class RabbitmqEngine implements EngineType<Rabbitmq> {
 
   stop({ http }: Rabbitmq): void {
     http.close();
+  }
+
+  periodic(rabbitmq: Rabbitmq): Promise<void> {
+    return rabbitmq.servers.copies.sweep();
   }
 }

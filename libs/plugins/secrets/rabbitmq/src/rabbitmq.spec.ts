@@ -71,18 +71,17 @@ describe('the rabbitmq engine', () => {
     await engine.revoke(answer);
   });
 
-  it('revokes at a new address only a user who is there', async () => {
-    const engine = await open({ conflicts: true, system: { hasLease: () => Promise.resolve(true) } });
-    const [moved, missing] = [await engine.read('creds/app'), await engine.read('creds/app')];
-    await engine.revoke(missing);
-    await engine.update('config/connection', {
-      ...connection(),
-      connection_uri: broker.url.replace('127.0.0.1', 'localhost'),
-    });
-    expect(engine.warnings).toEqual([expect.stringContaining('has leases')]);
-    await expect(engine.revoke(missing)).rejects.toThrow('may still be valid');
-    await engine.revoke(moved);
-    expect((await ask('whoami', moved?.data)).status).toBe(401);
+  it('revokes at the former address, also while the new one is down', async () => {
+    const engine = await open({ conflicts: true });
+    const creds = await engine.read('creds/app');
+    const pointTo = (connection_uri: string) =>
+      engine.update('config/connection', { ...connection(), connection_uri, verify_connection: false });
+    await pointTo('http://127.0.0.1:1');
+    await expect(engine.revoke(creds)).rejects.toMatchObject({ status: 500 });
+    expect((await ask('whoami', creds?.data)).status).toBe(401);
+    await pointTo(broker.url.replace('127.0.0.1', 'localhost'));
+    await engine.revoke(creds);
+    expect(engine.warnings).toEqual([]);
   });
 
   it('leaves no user behind whom it could not give all permissions', async () => {

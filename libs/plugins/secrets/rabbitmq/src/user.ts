@@ -1,13 +1,6 @@
-import {
-  badRequest,
-  collection,
-  defineIntent,
-  defineSecretType,
-  defineSharedSecret,
-  revokeOnServer,
-} from '@coffer/sdk';
+import { badRequest, collection, defineIntent, defineSecretType, defineSharedSecret } from '@coffer/sdk';
 import type { LeaseServer, RequestContext } from '@coffer/sdk';
-import type { Broker } from './broker.ts';
+import { Broker } from './broker.ts';
 import { leaseConfig } from './lease-config.path.ts';
 import { passwordHash } from './password-hash.ts';
 import type { Rabbitmq } from './rabbitmq.ts';
@@ -35,8 +28,10 @@ const LATEST_MS = 10_000;
 
 export const makingUser = defineIntent('user', {
   latestMs: LATEST_MS,
-  async undo(rabbitmq: Rabbitmq, { username, passwordHash: hash }: BegunUser, signal: AbortSignal): Promise<void> {
-    const broker = await rabbitmq.broker();
+  async undo(rabbitmq: Rabbitmq, begun: BegunUser, signal: AbortSignal): Promise<void> {
+    const { username, passwordHash: hash, server } = begun;
+    const { config } = await rabbitmq.servers.newest(server);
+    const broker = new Broker(config, rabbitmq.http);
     await rabbitmq.userLocks.run(username, async () => {
       if ((await broker.passwordHashOf(username, signal)) === hash) await broker.deleteUser(username, signal);
     });
@@ -48,17 +43,17 @@ export const userSecret = defineSecretType('creds', {
     const { ttlSeconds = 0, maxTtlSeconds = 0 } = (await leaseConfig.get(view)) ?? {};
     return { ttlSeconds: incrementSeconds || ttlSeconds, maxTtlSeconds };
   },
-  async revoke(rabbitmq: Rabbitmq, { id, username, server }: User, { view, warn, request }): Promise<void> {
-    const { uri } = await rabbitmq.connection();
-    await revokeOnServer(rabbitmq.mount, { view, warn }, { name: username, server }, uri, async () => {
-      const holder = await namedUsers.get(view, encodeURIComponent(username));
-      // The name was free for another one, so this user is gone.
-      if (holder !== undefined && holder !== id) return false;
-      const broker = await rabbitmq.broker();
-      const existed = await rabbitmq.userLocks.run(username, () => broker.deleteUser(username, request.signal));
-      if (holder !== undefined) namedUsers.delete(view, encodeURIComponent(username));
-      return existed;
+  async revoke(rabbitmq: Rabbitmq, { id, username, server }: User, context): Promise<void> {
+    const { view, request } = context;
+    const holder = await namedUsers.get(view, encodeURIComponent(username));
+    const hasSuccessor = holder !== undefined && holder !== id;
+    await rabbitmq.servers.revoke(context, { name: username, server }, async (route) => {
+      // The name was free for another one, so this user is gone, unless the mount has left its broker since.
+      if (hasSuccessor && !(route.isFormer && route.server === server)) return false;
+      const broker = new Broker(route.config, rabbitmq.http);
+      return rabbitmq.userLocks.run(username, () => broker.deleteUser(username, request.signal));
     });
+    if (holder !== undefined && !hasSuccessor) namedUsers.delete(view, encodeURIComponent(username));
   },
 });
 
@@ -84,7 +79,7 @@ export async function makeUser(
       // The broker would give the password to the one who is there.
       if (connection.usernameTemplate !== '' && (await broker.passwordHashOf(username, signal)) !== undefined)
         throw badRequest(`username_template generated "${username}", but that user already exists`);
-      await begin({ username, passwordHash: hash });
+      await begin({ username, passwordHash: hash, server: connection.uri });
       await broker.putUser({ name: username, passwordHash: hash, tags: role.tags }, signal);
       await permitAll(broker, username, role, signal);
     });

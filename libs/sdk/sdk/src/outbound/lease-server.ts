@@ -2,7 +2,6 @@ import { collection } from '../collection.ts';
 import type { RequestContext } from '../context.ts';
 import type { MountContext } from '../engine.ts';
 import { badRequest } from '../errors.ts';
-import type { SecretGrant } from '../secret-type.ts';
 
 /** What a lease stores to notice that its mount was pointed to another server. */
 export interface LeaseServer {
@@ -15,6 +14,7 @@ interface OfConnection {
   readonly connection?: string;
 }
 
+/** The name of a mount's only configuration. */
 export const DEFAULT_CONNECTION = 'default';
 
 /** By connection: its address before the first change, for leases that store none. Only earlier releases write it. */
@@ -66,40 +66,6 @@ export async function revokeOnServer(
 
 /** Says, in the response and the log, that a revoked credential may still be valid. */
 export function warnUnconfirmed({ log }: MountContext, { warn }: Pick<RequestContext, 'warn'>, warning: string): void {
-  warn(warning);
-  log.warn(warning);
-}
-
-/**
- * Warns, in the response and the log, when a connection that has leases is deleted or gets another address.
- * Records the former one for `revokeOnServer`.
- *
- * @param addresses undefined where there is no connection
- * @param isAffected selects the connection's leases, if the mount has several connections
- */
-export async function warnOfLeases(
-  { system, log }: MountContext,
-  { view, warn }: Pick<RequestContext, 'view' | 'warn'>,
-  {
-    before,
-    after,
-    connection = 'default',
-  }: OfConnection & { readonly before: string | undefined; readonly after: string | undefined },
-  isAffected: (internal: SecretGrant['internal']) => boolean = () => true,
-): Promise<void> {
-  if (before === undefined || before === after) return;
-  const first = (await firstServers.get(view, connection)) ?? before;
-  const hasLeases = await system.hasLease?.((stored) => {
-    // The lease of a shared secret wraps that of its credential.
-    const internal = (stored.internal ?? stored) as SecretGrant['internal'];
-    return (internal.server ?? first) !== after && isAffected(internal);
-  });
-  if (!hasLeases) return;
-  firstServers.put(view, connection, first);
-  const warning =
-    after === undefined
-      ? 'the deleted connection has leases: their credentials stay valid, and cannot be revoked until it is configured again'
-      : 'the connection has leases from its former address. Unless this is the same server, their credentials stay valid there: restore the address and revoke them first';
   warn(warning);
   log.warn(warning);
 }

@@ -1,6 +1,6 @@
 import type { RequestContext } from '../context.ts';
 import type { MountContext } from '../engine.ts';
-import { RequestError } from '../errors.ts';
+import { RequestError, badRequest } from '../errors.ts';
 import type { SecretGrant } from '../secret-type.ts';
 import type { ReadableView } from '../storage-view.ts';
 import { FormerConfigs, usableCopies } from './former-configs.ts';
@@ -13,10 +13,12 @@ export interface LeaseServersSpec<C> {
   readonly configured: (view: ReadableView, name: string) => Promise<C | undefined> | C | undefined;
   /** As leases store it; see `LeaseServer`. */
   readonly serverOf: (config: C) => string | undefined;
-  /** The error of a revocation without any configuration. */
-  readonly notConfigured: (name: string) => RequestError;
+  /** The error of a revocation without any configuration. The default names `config`. */
+  readonly notConfigured?: (name: string) => RequestError;
   /** Whether the server cannot look credentials up, so that an error may only mean that it does not have one. */
   readonly isOpaque?: (config: C) => boolean;
+  /** A credential cannot be copied to another server, so its own server's word is final. */
+  readonly hasNoReplicas?: true;
   /** The connection that a lease needs, if the mount has several, or if some leases need none. */
   readonly connectionOf?: (internal: SecretGrant['internal']) => string | undefined;
 }
@@ -27,12 +29,10 @@ export interface RemovalAttempt {
   readonly mayHaveMoved: boolean;
   /** If this server does not have the credential, nothing must be changed there. */
   readonly skipsMissing: boolean;
-  /** The configuration is a copy, so no client for it may stay open. */
-  readonly isFormer: boolean;
 }
 
 /** Removes a credential from a server. It returns whether the credential existed, or undefined if that is unknown. */
-type Remove<C> = (config: C, attempt: RemovalAttempt) => Promise<boolean | undefined>;
+type Remove<C> = (route: ServerRoute<C>, attempt: RemovalAttempt) => Promise<boolean | undefined>;
 
 interface LeasedCredential<C> extends Omit<RevokedCredential, 'isOtherInstance'> {
   /** Whether a configuration leads to the very process that created it; undefined if that cannot be told. */
@@ -42,9 +42,10 @@ interface LeasedCredential<C> extends Omit<RevokedCredential, 'isOtherInstance'>
 type Revocation = Pick<RequestContext, 'view' | 'warn' | 'leaseIssuedMs'>;
 
 /** One configuration that leads to a server. */
-interface Route<C> {
+export interface ServerRoute<C> {
   readonly config: C;
   readonly server: string | undefined;
+  /** The configuration is a copy, so no client for it should stay open. */
   readonly isFormer: boolean;
 }
 
@@ -79,9 +80,37 @@ export class LeaseServers<C> {
     return this.copies.keep(view, name, { config, server: this.#spec.serverOf(config), keptMs: nowMs });
   }
 
-  /** Call it with each write and deletion of the configuration. @param after undefined for a deletion */
-  async record(context: RequestContext, before: C | undefined, after: C | undefined): Promise<void> {
-    if (before !== undefined && this.isLeaving(before, after)) await this.keep(context, before);
+  /**
+   * Call it with each write and deletion of the configuration.
+   *
+   * @param after undefined for a deletion
+   * @param fallbacks `before` with the other credentials that may be the valid ones
+   */
+  async record(
+    context: RequestContext,
+    before: C | undefined,
+    after: C | undefined,
+    fallbacks: readonly C[] = [],
+  ): Promise<void> {
+    if (before === undefined || !this.isLeaving(before, after)) return;
+    for (const config of [...fallbacks, before]) await this.keep(context, config);
+  }
+
+  /**
+   * For a cloud, whose credentials do not show which account they lead to: has `work` done with the current
+   * configuration, and then with each copy that the lease may use, until it returns true.
+   *
+   * @throws RequestError the first one, if no attempt has returned true
+   */
+  async tryEach(context: Revocation, work: (route: ServerRoute<C>) => Promise<boolean>): Promise<boolean> {
+    const errors: RequestError[] = [];
+    for (const route of await this.#routes(DEFAULT_CONNECTION, { issuedMs: context.leaseIssuedMs ?? 0 })) {
+      const { result, error } = await outcomeOf(work(route));
+      if (result) return true;
+      if (error) errors.push(error);
+    }
+    if (errors[0]) throw errors[0];
+    return false;
   }
 
   /**
@@ -89,11 +118,11 @@ export class LeaseServers<C> {
    *
    * @throws RequestError if there is none
    */
-  async newest(server: string | undefined, name = DEFAULT_CONNECTION): Promise<C> {
+  async newest(server: string | undefined, name = DEFAULT_CONNECTION): Promise<ServerRoute<C>> {
     const routes = await this.#routes(name, { server, issuedMs: 0 });
     const route = routes.find((one) => one.server === server) ?? routes[0];
-    if (!route) throw this.#spec.notConfigured(name);
-    return route.config;
+    if (!route) throw this.#notConfigured(name);
+    return route;
   }
 
   /**
@@ -107,24 +136,29 @@ export class LeaseServers<C> {
     const routes = await this.#routes(connection, { server: credential.server, issuedMs: context.leaseIssuedMs ?? 0 });
     const servers = Map.groupBy(routes, ({ server }) => server);
     const [latest, ...earlier] = servers.values();
-    if (!latest) throw this.#spec.notConfigured(connection);
+    if (!latest) throw this.#notConfigured(connection);
     const origin = servers.get(credential.server ?? routes.at(-1)?.server);
     if (!origin || origin === latest)
       return firstAccepted(latest, (route) => this.#revokeAt(route, context, credential, remove));
+    if (this.#spec.hasNoReplicas) {
+      const routesInTurn = [...origin, ...latest];
+      return firstAccepted(routesInTurn, (route) => this.#revokeAt(route, context, credential, remove));
+    }
     const between = earlier.filter((one) => one !== origin);
     await this.#revokeMoved({ latest, between, origin }, context, credential, remove);
   }
 
   async #revokeAt(
-    { config, server, isFormer }: Route<C>,
+    route: ServerRoute<C>,
     context: Revocation,
     credential: LeasedCredential<C>,
     remove: Remove<C>,
   ): Promise<void> {
-    const isSameInstance = await credential.isSameInstance?.(config);
+    const isSameInstance = await credential.isSameInstance?.(route.config);
+    const address = isSameInstance ? credential.server : route.server;
     const revoked = { ...credential, isOtherInstance: isSameInstance === false };
-    await revokeOnServer(this.#mount, context, revoked, isSameInstance ? credential.server : server, (mayHaveMoved) =>
-      remove(config, { mayHaveMoved, skipsMissing: false, isFormer }),
+    await revokeOnServer(this.#mount, context, revoked, address, (mayHaveMoved) =>
+      remove(route, { mayHaveMoved, skipsMissing: false }),
     );
   }
 
@@ -138,14 +172,14 @@ export class LeaseServers<C> {
     const mount = this.#mount;
     const key = encodeURIComponent(credential.name);
     const wasRemoved = async (): Promise<boolean> => removedCredentials.has(mount.view, key);
-    const attempt = async (routes: readonly Route<C>[], skipsMissing: boolean): Promise<Outcome> => {
+    const attempt = async (routes: readonly ServerRoute<C>[], skipsMissing: boolean): Promise<Outcome> => {
       const outcome = await outcomeOf(
-        firstAccepted(routes, ({ config, isFormer }) => remove(config, { mayHaveMoved: true, skipsMissing, isFormer })),
+        firstAccepted(routes, (route) => remove(route, { mayHaveMoved: true, skipsMissing })),
       );
       if (outcome.result) await mount.transact((view) => removedCredentials.put(view, key, true));
       return outcome;
     };
-    const isSameInstance = (routes: readonly Route<C>[]): Promise<Outcome> =>
+    const isSameInstance = (routes: readonly ServerRoute<C>[]): Promise<Outcome> =>
       outcomeOf(firstAccepted(routes, async ({ config }) => credential.isSameInstance?.(config)));
 
     const probe = await isSameInstance(latest);
@@ -156,7 +190,7 @@ export class LeaseServers<C> {
 
     const { name } = credential;
     const isFound = await wasRemoved();
-    const unconfirmed = (routes: readonly Route<C>[], { message }: RequestError): string =>
+    const unconfirmed = (routes: readonly ServerRoute<C>[], { message }: RequestError): string =>
       `"${name}" may still be valid on ${routes[0]?.server ?? 'another server'} (${message})`;
     if (atOrigin.error) {
       const text = unconfirmed(origin, atOrigin.error);
@@ -174,13 +208,17 @@ export class LeaseServers<C> {
     removedCredentials.delete(context.view, key);
   }
 
-  async #current(name: string): Promise<Route<C> | undefined> {
+  #notConfigured(name: string): RequestError {
+    return this.#spec.notConfigured?.(name) ?? badRequest('the mount is not configured: write config first');
+  }
+
+  async #current(name: string): Promise<ServerRoute<C> | undefined> {
     const config = await this.#spec.configured(this.#mount.view, name);
     return config === undefined ? undefined : { config, server: this.#spec.serverOf(config), isFormer: false };
   }
 
   /** Returns the configurations that a lease may use, newest first. */
-  async #routes(name: string, lease: Parameters<typeof usableCopies>[1]): Promise<readonly Route<C>[]> {
+  async #routes(name: string, lease: Parameters<typeof usableCopies>[1]): Promise<readonly ServerRoute<C>[]> {
     const current = await this.#current(name);
     const copies = usableCopies(await this.copies.list(name), lease, current?.server);
     const former = copies.map(({ config, server }) => ({ config, server, isFormer: true }));
@@ -190,9 +228,9 @@ export class LeaseServers<C> {
 
 /** The routes to the servers that a connection has had since a lease was issued. */
 interface MovedRoutes<C> {
-  readonly latest: readonly Route<C>[];
-  readonly between: readonly (readonly Route<C>[])[];
-  readonly origin: readonly Route<C>[];
+  readonly latest: readonly ServerRoute<C>[];
+  readonly between: readonly (readonly ServerRoute<C>[])[];
+  readonly origin: readonly ServerRoute<C>[];
 }
 
 const originFailure = (text: string, cause: RequestError): RequestError =>
@@ -217,14 +255,18 @@ async function outcomeOf(call: Promise<boolean | undefined>): Promise<Outcome> {
  *
  * @throws the first error
  */
-async function firstAccepted<C, T>(routes: readonly Route<C>[], work: (route: Route<C>) => Promise<T>): Promise<T> {
+async function firstAccepted<C, T>(
+  routes: readonly ServerRoute<C>[],
+  work: (route: ServerRoute<C>) => Promise<T>,
+): Promise<T> {
   const errors: RequestError[] = [];
   for (const route of routes) {
     try {
       return await work(route);
     } catch (error) {
-      if (!(error instanceof RequestError) || (!route.isFormer && error.code !== 'bad-request')) throw error;
+      if (!(error instanceof RequestError)) throw error;
       errors.push(error);
+      if (!route.isFormer && error.code !== 'bad-request') break;
     }
   }
   throw errors[0] ?? new Error('a server has at least one route');

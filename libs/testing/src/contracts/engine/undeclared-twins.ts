@@ -98,6 +98,7 @@ async function storedMembers(engine: OpenEngine): Promise<Members> {
     if (typeof value !== 'object' || value === null || Array.isArray(value)) members.set(name, JSON.stringify(value));
     else for (const [key, inner] of Object.entries(value)) add(`${name}.${key}`, inner);
   };
-  for (const [key, text] of await engine.stored()) add(key, JSON.parse(text));
+  // The copy of a replaced configuration is no setting.
+  for (const [key, text] of await engine.stored()) if (!key.startsWith('former-config/')) add(key, JSON.parse(text));
   return members;
 }
