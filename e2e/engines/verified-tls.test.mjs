@@ -19,6 +19,8 @@ const HOST = '192.0.2.7';
 const PASSWORD = 'steward-canary-7';
 const LOGIN = '{{username}}:{{password}}@';
 
+/** The type of a TLS connection's first record. */
+const TLS_HANDSHAKE = 0x16;
 /** The last release without the rule. */
 const LENIENT_RELEASE = releaseOf('62e2d1faf');
 
@@ -187,6 +189,27 @@ test('a local host in a URL does not exempt the next one', async (t) => {
   const written = await database.write({ address: `127.0.0.1:1,${database.relay.address}` });
   database.assertRefused(written, 400, /does not support SSL/);
 });
+
+for (const [type, fieldsOf] of Object.entries({
+  redis: (port) => ({ host: HOST, port }),
+  influxdb: (port) => ({ host: HOST, port }),
+  mongodb: (port) => ({ connection_url: `mongodb://${LOGIN}${HOST}:${port}/admin` }),
+}))
+  test(`a ${type} connection to another host begins with TLS, and does not fall back`, async (t) => {
+    const firstBytes = new Set();
+    const server = createServer((client) =>
+      client.once('data', (bytes) => {
+        firstBytes.add(bytes[0]);
+        client.destroy();
+      }),
+    );
+    await once(server.listen(0, HOST), 'listening');
+    t.after(() => server.close());
+    const login = { plugin_name: `${type}-database-plugin`, username: 'steward', password: PASSWORD };
+    const written = cluster.must('POST', `db/config/${type}`, { ...login, ...fieldsOf(server.address().port) });
+    await assert.rejects(written, /needs verified TLS.*tls=false/);
+    assert.deepEqual([...firstBytes], [TLS_HANDSHAKE]);
+  });
 
 describe('PostgreSQL storage on another host', () => {
   async function storageOf(t) {

@@ -1,10 +1,11 @@
 /** Finds statements that would leave a user with another name or credential than the one that Coffer returns. */
 import { badRequest, statementsOf } from '@coffer/sdk';
-import { filledIn } from './checked-statements.ts';
+import { builtInType, filledIn } from './checked-statements.ts';
+import type { Connection } from './connection.ts';
 import type { CredentialConfig } from './credential.ts';
+import { DatabaseFailure } from './driver/database-driver.ts';
 import { DRIVERS } from './drivers.ts';
 import type { DriverType } from './drivers.ts';
-import type { Connection } from './connection.ts';
 import { unfilledIn, withoutComments } from './placeholders.ts';
 
 type Field = 'creation_statements' | 'revocation_statements' | 'rotation_statements';
@@ -61,6 +62,14 @@ export function credentialFault(pluginName: string, role: RoleStatements): strin
     nameFault(type, 'revocation_statements', codeOf(type, role, 'revocation_statements')) ??
     (hasPassword ? passwordFault(creation, codeOf(type, role, 'rotation_statements')) : undefined)
   );
+}
+
+/** `DROP USER IF EXISTS` would succeed for a misspelt name, and leave the user. @throws DatabaseFailure `settings` */
+export function checkRemovalNamesUser(connection: Connection, statements: readonly string[]): void {
+  const type = builtInType(connection);
+  if (!type || !isTemplate(type)) return;
+  const fault = nameFault(type, 'revocation_statements', statements.map(withoutComments));
+  if (fault) throw new DatabaseFailure('settings', fault);
 }
 
 interface StoredRole {

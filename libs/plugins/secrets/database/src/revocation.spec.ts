@@ -4,6 +4,7 @@ import { until } from '@coffer/testing';
 import { connectionNamed, connections } from './connection.ts';
 import { EngineWorld } from './engine-world.fixture.ts';
 import { dataSource } from './mysql/data-source.ts';
+import { roles } from './role.ts';
 
 /** As in a lease that was imported, or issued by an earlier release. */
 function forgetServer(creds: Awaited<ReturnType<OpenEngine['read']>>): void {
@@ -106,6 +107,17 @@ describe('revocation with what was accepted earlier', () => {
     });
     await engine.revoke(creds);
     expect(await world.rolesLike(`${String(creds?.data?.username)}_ro`)).toEqual([]);
+  });
+
+  it('drops the user although stored statements have an unknown placeholder for its name', async () => {
+    const engine = await world.open();
+    const creds = await engine.read('creds/app');
+    await engine.mount.transact(async (view) => {
+      const role = await roles.get(view, 'app');
+      if (role) roles.put(view, 'app', { ...role, revocationStatements: ['DROP ROLE IF EXISTS "{{user}}"'] });
+    });
+    await engine.revoke(creds);
+    expect(await world.rolesLike(String(creds?.data?.username))).toEqual([]);
   });
 
   it('reports no success where only the statements know what was created', async () => {

@@ -3,6 +3,7 @@ import type { LeaseServer, RemovalAttempt, RequestContext } from '@coffer/sdk';
 import { removalStatements, renewalStatements } from './checked-statements.ts';
 import { connectionForRole } from './connection.ts';
 import type { Connection } from './connection.ts';
+import { checkRemovalNamesUser } from './credential-faults.ts';
 import type { Database } from './database.ts';
 import { LATEST_MS, isInvalidSetting } from './driver/database-driver.ts';
 import { revocationStatementsOf } from './former-connections.ts';
@@ -56,6 +57,7 @@ async function remove(
   const statements = removalStatements(revocationStatements, database.mount.random);
   await database.askToRemove(dbName, connection, signal, async (driver, until) => {
     try {
+      checkRemovalNamesUser(connection, statements);
       await driver.deleteUser({ name: username, statements, database: home }, until);
     } catch (error) {
       if (!isInvalidSetting(error) || statements.length === 0 || connection.external) throw error;
