@@ -125,7 +125,7 @@ const samples = (certificate, ldapUrl) => ({
   'database/roles/': [{ db_name: 'one', creation_statements: ['a, b', 'c'] }, { default_ttl: '1h' }],
   'database/static-roles/': [
     { db_name: 'one', username: 'b', rotation_period: '24h', skip_import_rotation: true },
-    { rotation_statements: 'a' },
+    { rotation_statements: 'a {{password}}' },
   ],
   'kubernetes/config': [{ kubernetes_host: URL, service_account_jwt: 'a' }, { disable_local_ca_jwt: 'true' }],
   'kubernetes/roles/': [
