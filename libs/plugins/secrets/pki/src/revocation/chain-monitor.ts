@@ -2,9 +2,9 @@ import { SerialQueue, sleep } from '@coffer/kernel';
 import type { StorageView } from '@coffer/sdk';
 import { revocations } from '../inventory/certificate-store.ts';
 import { issuers } from '../issuers/issuers.ts';
-import { toSerialKey } from '../pki.ts';
+import { serialTextOf, toSerialKey } from '../pki.ts';
 import type { Pki } from '../pki.ts';
-import { ChainSearch, serialOf } from './chain-search.ts';
+import { ChainSearch } from './chain-search.ts';
 import type { AssumedRevocation, ChainChange } from './chain-search.ts';
 
 const RETRY_MS = 60_000;
@@ -80,7 +80,7 @@ export class ChainMonitor {
   async #update(): Promise<ReadonlyMap<Pki, unknown>> {
     const search = await ChainSearch.of(this.#searched());
     // This comes before the revocations are read, so a later one starts another update.
-    this.#serialKeys = new Set(search.issuers.map(({ certificate }) => toSerialKey(serialOf(certificate))));
+    this.#serialKeys = new Set(search.issuers.map(({ certificate }) => toSerialKey(serialTextOf(certificate))));
     const changes = await search.changes();
     const errors = new Map(search.errors);
     for (const change of changes) {

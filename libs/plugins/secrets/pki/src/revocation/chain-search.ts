@@ -1,5 +1,5 @@
 /* Finds the issuers, in all mounts of the cluster, whose chains pass through a revoked certificate. */
-import { loopShare, onceForEach } from '@coffer/kernel';
+import { loopShare } from '@coffer/kernel';
 import type { ReadableView } from '@coffer/sdk';
 import { findRevocation } from '../inventory/certificate-store.ts';
 import { idsOfAuthority } from '../issuers/authority.ts';
@@ -35,8 +35,6 @@ export interface AssumedRevocation {
   /** DER as base64. */
   readonly certificate: string;
 }
-
-export const serialOf = onceForEach(serialTextOf);
 
 /**
  * An imported key was checked against its public key. Of a managed key, the mount knows only what the provider claims,
@@ -110,7 +108,7 @@ export class ChainSearch {
     const signers = await this.#signersOf(found);
     for (const signer of signers)
       if (signer.hasKey && (await this.#hasRevoked(signer, found)))
-        return { serial: serialOf(found.certificate), isOwn: true };
+        return { serial: serialTextOf(found.certificate), isOwn: true };
     const parents = parentsAmong(signers, found);
     if (parents.length === 0) return before;
     let above: RevokedInChain | undefined;
@@ -140,7 +138,7 @@ export class ChainSearch {
     try {
       const ids = this.#authorityIds.get(signer) ?? (await idsOfAuthority(signer.view, signer.issuer));
       this.#authorityIds.set(signer, ids);
-      return (await findRevocation(signer.view, ids, toSerialKey(serialOf(certificate)))) !== undefined;
+      return (await findRevocation(signer.view, ids, toSerialKey(serialTextOf(certificate)))) !== undefined;
     } catch (error) {
       this.errors.set(signer.pki, error);
       return false;
