@@ -229,7 +229,7 @@ describe('PostgreSQL storage on another host', () => {
     await stated.stop();
   });
 
-  test('keeps working after an upgrade, as do connections, and both are reported', async (t) => {
+  test('upgrades once it states its mode, and stored connections keep theirs and are reported', async (t) => {
     const stanza = await storageOf(t);
     const command = await serverCommandOf(LENIENT_RELEASE);
     const old = await Cluster.start({ nodes: 1, command, storage: () => stanza(''), ...RELEASE_TIMING });
@@ -243,6 +243,7 @@ describe('PostgreSQL storage on another host', () => {
     await old.must('POST', 'db/roles/app', { db_name: 'old', creation_statements: MARIADB.create });
     await old.must('POST', 'db/roles/open', { db_name: 'old', creation_statements: "CREATE USER '{{name}}'" });
 
+    old.configure(node, stanza('?sslmode=disable'));
     await old.upgrade(node);
     await eventually('the data format rises', async () => {
       return (await old.must('GET', 'sys/upgrade/status')).data.data_format >= 8;
@@ -253,10 +254,6 @@ describe('PostgreSQL storage on another host', () => {
     await assert.rejects(old.must('GET', 'db/creds/open'), /has no authentication/);
     const output = async (...args) => (await old.cli(node, ['operator', ...args])).stdout;
     assert.match(await output('upgrade', 'check'), /database-statements \(needs action\)[^]*db\/roles\/open/);
-    assert.match(await output('check'), /protection-ignored[^]*has no sslmode[^]*db\/config\/old/);
-
-    old.configure(node, stanza('?sslmode=disable'));
-    await old.upgrade(node);
-    assert.doesNotMatch(await output('check'), /protection-ignored/);
+    assert.match(await output('check'), /db\/config\/old/);
   });
 });

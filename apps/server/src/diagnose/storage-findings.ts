@@ -1,11 +1,11 @@
-import { ConfigError, refuseIgnoredProtections } from '@coffer/config';
+import { ConfigError } from '@coffer/config';
 import type { Finding, ServerConfig } from '@coffer/config';
 import { StorageError } from '@coffer/storage';
 import { connectionCautions } from '../settings/connection-caution.ts';
 import { discoveryOf } from '../settings/load-settings.ts';
 import { remoteSettings } from '../settings/remote-settings.ts';
 import { FlagError } from '../settings/server-flags.ts';
-import { unstatedTlsNotes } from '../settings/unstated-tls.ts';
+import { requireStatedTls } from '../settings/unstated-tls.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -25,7 +25,7 @@ export function storageFindings(
   const mistakes = mistakesIn(name, () => {
     for (const message of connectionCautions(remoteSettings(storage, haStorage, env), env))
       cautions.push({ name, status: 'warn', message, advice: adviceFor(message) });
-    refuseIgnoredProtections(unstatedTlsNotes({ storage, haStorage }, env));
+    requireStatedTls({ storage, haStorage }, env);
   });
   return [...mistakes, ...cautions];
 }

@@ -4,7 +4,7 @@ import { LOG_LEVELS, systemClock, systemRandom } from '@coffer/kernel';
 import type { Log, LogLevel } from '@coffer/kernel';
 import { StorageError } from '@coffer/storage';
 import type { WriteOp } from '@coffer/storage';
-import { unstatedTlsNotes } from '../settings/unstated-tls.ts';
+import { requireStatedTls } from '../settings/unstated-tls.ts';
 import { stayAlive } from '../process/stay-alive.ts';
 import { LineLog } from '../logging/line-log.ts';
 import { LogLevels } from '../logging/log-levels.ts';
@@ -47,8 +47,7 @@ export async function runMigrate(options: MigrateOptions): Promise<number> {
   try {
     const config = loadMigrateConfig(options.config);
     refuseIgnoredProtections(config.notes);
-    // The source may be a database that an earlier release has used.
-    refuseIgnoredProtections(unstatedTlsNotes({ storage: config.destination }, {}));
+    for (const storage of [config.source, config.destination]) requireStatedTls({ storage }, {});
     for (const { key, position, file } of config.notes)
       log.warn(`${file}:${String(position.line)}: "${key}" is not used by a migration`);
     if (samePlace(config.source, config.destination))

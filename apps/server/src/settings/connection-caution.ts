@@ -61,7 +61,7 @@ function cautionOfPostgresql(
   connectionUrl: string,
   env: Readonly<Record<string, string | undefined>>,
 ): string | undefined {
-  // `unstatedTlsNotes` reports it, as more than a caution.
+  // `requireStatedTls` rejects it.
   if (lacksSslmode(connectionUrl, env)) return undefined;
   const parameters = parametersOf(readConnectionUrl(connectionUrl).connectionString);
   const host = parameters.get('host') ?? parseUrl(connectionUrl)?.hostname ?? '';

@@ -18,7 +18,7 @@ import { swapWarning } from '../process/swap.ts';
 import { nodeIdIn } from '../storage/node-id-file.ts';
 import { fileText } from './listener-tls.ts';
 import { registrationSettings } from './consul-settings.ts';
-import { unstatedTlsNotes } from './unstated-tls.ts';
+import { requireStatedTls } from './unstated-tls.ts';
 import { podRegistrationSettings } from './kubernetes-settings.ts';
 import { lockoutSettings } from './lockout-settings.ts';
 import { remoteSettings } from './remote-settings.ts';
@@ -62,7 +62,8 @@ export function loadSettings(flags: LoadFlags, env: Environment = process.env): 
   const addresses = advertisedAddresses(config, env);
   const storage = storageSettings(config, env);
   const logFile = flags.logFile ?? config.logFile;
-  const notes = [...config.notes.map(withSwapChecked), ...unstatedTlsNotes(config, env)];
+  requireStatedTls(config, env);
+  const notes = config.notes.map(withSwapChecked);
   const cautions = [...(flags.warnings ?? []), ...notes.flatMap((note) => cautionOf(note) ?? [])];
   const registration =
     config.registration ?? (config.storage.kind === 'consul' ? config.storage.registration : undefined);

@@ -6,11 +6,10 @@ import { loadSettings } from './load-settings.ts';
 const folder = mkdtempSync(join(tmpdir(), 'coffer-unstated-tls-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-function reasonsFor(stanzas: string, env: Readonly<Record<string, string>>): readonly (string | undefined)[] {
+function load(stanzas: string, env: Readonly<Record<string, string>>): void {
   const path = join(folder, 'server.hcl');
   writeFileSync(path, `${stanzas}\napi_addr = "http://127.0.0.1:8200"\nlistener "tcp" { tls_disable = true }`);
-  const { ignoredProtections = [] } = loadSettings({ configPaths: [path] }, env);
-  return ignoredProtections.map(({ reason }) => reason);
+  loadSettings({ configPaths: [path] }, env);
 }
 
 const postgresql = (place: string): string => `storage "postgresql" { connection_url = "postgres://u:pw@${place}" }`;
@@ -27,8 +26,8 @@ it.each([
   [consul(''), { CONSUL_HTTP_ADDR: 'consul.test:8500', CONSUL_HTTP_TOKEN: 't' }, 'scheme'],
   [`${postgresql('localhost/x')}\nha_storage "consul" {\n${REMOTE}\ntoken = "t"\n}`, {}, 'scheme'],
   [`storage "inmem" {}\nservice_registration "consul" {\n${REMOTE}\ntoken = "t"\n}`, {}, 'scheme'],
-])('counts plaintext that nobody stated as a missing protection: %s %j', (stanzas, env, wayOut) => {
-  expect(reasonsFor(stanzas, env)).toEqual([expect.stringContaining(wayOut)]);
+])('rejects plaintext that nobody stated, before it connects: %s %j', (stanzas, env, wayOut) => {
+  expect(() => load(stanzas, env)).toThrow(wayOut);
 });
 
 it.each([
@@ -45,5 +44,5 @@ it.each([
   [consul(`${REMOTE}\ntoken = "t"`), { CONSUL_HTTP_SSL: 'false' }],
   [consul('address = "http://consul.test:8500"\ntoken = "t"'), {}],
 ])('accepts a stated mode, a local server, or no token: %s %j', (stanzas, env) => {
-  expect(reasonsFor(stanzas, env)).toEqual([]);
+  expect(() => load(stanzas, env)).not.toThrow();
 });

@@ -1,11 +1,9 @@
 /**
- * Finds the stanzas that would send a password or token to another host in plaintext, although they do not say so.
- * They count as protections without effect: a new node does not start, and an upgraded one raises a condition.
- *
- * They do not default to verified TLS instead. A node of a database learns that it was upgraded only by logging in, so
- * it would have to fall back to plaintext, and then any attacker on the network could force that fallback.
+ * Rejects the stanzas that would send a password or token to another host in plaintext, although they do not say so.
+ * An upgraded node is no exception: with database storage, it could learn that it is one only by logging in.
  */
-import type { ConfigNote, ConfigPlace, ConsulAccess, HaStorageConfig, StorageConfig } from '@coffer/config';
+import { ConfigError } from '@coffer/config';
+import type { ConfigPlace, ConsulAccess, HaStorageConfig, StorageConfig } from '@coffer/config';
 import { needsVerifiedTls, parseUrl } from '@coffer/kernel';
 import { consulConnection } from './consul-settings.ts';
 import { connectionUrlOf, parametersOf } from './remote-settings.ts';
@@ -23,23 +21,22 @@ const TLS_PARAMETERS =
   /^(?:(?:sslmode|ssl|sslrootcert)=.+|channel_binding=require|sslnegotiation=direct|requiressl=1)$/i;
 
 const POSTGRESQL_REMEDY =
-  'connection_url has no sslmode, so it reaches another host in plaintext: add sslmode=verify-full, with ' +
+  'connection_url has no sslmode, so it would reach another host in plaintext: add sslmode=verify-full, with ' +
   'sslrootcert for a private CA, or sslmode=disable';
 const CONSUL_REMEDY =
-  'Consul has no scheme, so the token goes to another host in plaintext: set scheme = "https", or scheme = "http"';
+  'Consul has no scheme, so the token would go to another host in plaintext: set scheme = "https", or scheme = "http"';
 
-/** @throws ConfigError for a stanza that cannot be used at all */
-export function unstatedTlsNotes({ storage, haStorage, registration }: Stanzas, env: Environment): ConfigNote[] {
-  const notes: ConfigNote[] = [];
-  const add = (at: ConfigPlace, reason: string): void =>
-    void notes.push({ ...at, key: 'verified TLS', kind: 'not-in-effect', reason, isProtection: true });
+const errorAt = ({ file, position }: ConfigPlace, message: string): ConfigError =>
+  new ConfigError(file, position, message);
+
+/** @throws ConfigError */
+export function requireStatedTls({ storage, haStorage, registration }: Stanzas, env: Environment): void {
   for (const stanza of [storage, haStorage]) {
     if (stanza?.kind === 'postgresql' && lacksSslmode(connectionUrlOf(stanza, env), env))
-      add(stanza.at, POSTGRESQL_REMEDY);
-    if (stanza?.kind === 'consul' && lacksScheme(stanza, env)) add(stanza.at, CONSUL_REMEDY);
+      throw errorAt(stanza.at, POSTGRESQL_REMEDY);
+    if (stanza?.kind === 'consul' && lacksScheme(stanza, env)) throw errorAt(stanza.at, CONSUL_REMEDY);
   }
-  if (registration && lacksScheme(registration, env)) add(registration.at, CONSUL_REMEDY);
-  return notes;
+  if (registration && lacksScheme(registration, env)) throw errorAt(registration.at, CONSUL_REMEDY);
 }
 
 /** Whether the URL leads to another host, and neither it nor the environment states a TLS mode. */

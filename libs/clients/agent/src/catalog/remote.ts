@@ -1,6 +1,6 @@
 import { text } from 'node:stream/consumers';
 import { ConnectionError, openRequest } from '@coffer/api-client';
-import { readFailureOf, readTextFile } from '@coffer/kernel';
+import { needsVerifiedTls, readFailureOf, readTextFile } from '@coffer/kernel';
 import type { ClientSettings } from '@coffer/api-client';
 import { MissingSecret } from '../secrets/query.ts';
 import type { AgentWorld } from '../world.ts';
@@ -60,6 +60,16 @@ function headersOf(program: Program, env: Environment): Record<string, string> {
   };
 }
 
+/** @throws ConnectionError if credentials would go to another host in plaintext, although no variable says so */
+function requireStatedScheme(program: Program, env: Environment, url: URL): void {
+  const variable = program === 'Consul' ? 'CONSUL_HTTP_ADDR' : 'NOMAD_ADDR';
+  const isStated = env[variable]?.includes('://') || env[`${program.toUpperCase()}_HTTP_SSL`];
+  if (isStated || !needsVerifiedTls(url.hostname)) return;
+  throw new ConnectionError(
+    `the ${program} credentials would go to another host in plaintext: begin ${variable} with https://, or with http:// to accept that`,
+  );
+}
+
 function urlOf(program: Program, { address }: ClientSettings, path: string): URL {
   const base = address.startsWith('unix://') ? 'http://localhost' : address.replace(/\/+$/, '');
   // Errors name the URL, so it must hold no password.
@@ -83,6 +93,7 @@ export async function askRemote(
   for (const [name, value] of [...Object.entries(usual), ...Object.entries(request.parameters)])
     if (value) url.searchParams.set(name, value);
   const headers = headersOf(program, env);
+  if (Object.keys(headers).length > 0) requireStatedScheme(program, env, url);
   const { signal } = request;
   const answer = await openRequest(settings, url, { method: 'GET', headers, body: Buffer.alloc(0), signal });
   const body = await text(answer).catch((cause: unknown) => {
