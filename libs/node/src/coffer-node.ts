@@ -234,6 +234,7 @@ export class CofferNode implements NodeOperations, NodeStatus {
     const restore = (): Promise<RestoreResult> => replication.keepingRole(withRole);
     const result = await (cluster?.keepAuthority?.(restore) ?? restore());
     const wasSealed = this.#barrier.sealed;
+    if (wasSealed) await cluster?.confirmRestored?.();
     await this.#replacement.served;
     if (wasSealed || !this.#barrier.sealed) return this.#life.revocations?.report(result) ?? result;
     return { isUsable: false, warning: 'The active node failed to load the restored data, and sealed. See its log.' };

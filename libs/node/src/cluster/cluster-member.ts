@@ -1,4 +1,5 @@
 import { hostname } from 'node:os';
+import { sleep } from '@coffer/kernel';
 import type { Clock, Log, Random } from '@coffer/kernel';
 import { SEAL_CONFIG_KEY } from '@coffer/barrier';
 import type { AesGcmBarrier, SealManager } from '@coffer/barrier';
@@ -64,6 +65,11 @@ export interface ClusterMemberDeps {
 const LEAVE_MS_MAX = 10_000;
 const LEAVE_MS = 1000;
 const LEAVE_LOOK_MS = 50;
+/** Deleting it appends an entry to the log, and changes nothing. */
+const UNUSED_KEY = 'core/raft/unused';
+const RESTORE_UNCONFIRMED =
+  'this node has restored the snapshot and sealed, but the others have not confirmed that. Keep the former seal and ' +
+  'keys until every node has logged "applied a snapshot restore"';
 /** How long the one member may take to lead in recovery mode, in milliseconds. */
 const LEAD_ALONE_MS_MAX = 30_000;
 
@@ -79,6 +85,7 @@ export class ClusterMember implements RaftOperations, RaftStatusOperations, Auto
   readonly #logAge = new LogAge();
   #seal: SealManager | undefined;
   #formats: FormatKeeper | undefined;
+  #confirmation: Promise<unknown> | undefined;
   #endWatch: (() => void) | undefined;
   #outdatedCa: OutdatedCa | undefined;
   /** The other members, by their API addresses. */
@@ -177,14 +184,29 @@ export class ClusterMember implements RaftOperations, RaftStatusOperations, Auto
     return this.#opened().withoutSuccession(restore);
   }
 
-  /**
-   * After a restore of another cluster's state, which this node cannot read: takes no further part, but not before the
-   * others know that it took effect. They trust this node for as long as they hold the former state.
-   */
-  async leaveRestored(): Promise<void> {
+  confirmRestored(): Promise<void> {
+    const confirmation = this.#replicateCommitIndex();
+    this.#confirmation = Promise.allSettled([confirmation]);
+    return confirmation;
+  }
+
+  /** A member stores the commit index with each new entry, so whoever has a later entry has the restore for good. */
+  async #replicateCommitIndex(): Promise<void> {
+    const { raft } = this.#deps;
+    if (raft.peers().length === 1) return;
+    try {
+      const state = raft.state();
+      if (state.role !== 'active') throw new RequestError('standby');
+      const { index } = await raft.write({ epoch: state.epoch, ops: [{ kind: 'delete', key: UNUSED_KEY }] });
+      await this.#untilStored(index);
+    } catch (cause) {
+      throw new RequestError('in-doubt', RESTORE_UNCONFIRMED, { cause });
+    }
+  }
+
+  /** On the leader, waits for the members that respond, for a limited time. */
+  async #untilStored(index: number): Promise<void> {
     const { raft, clock } = this.#deps;
-    const pause = (ms: number): Promise<void> => new Promise((resolve) => void clock.after(ms, resolve));
-    const index = raft.appliedIndex();
     const untilMs = clock.monotonicMs() + LEAVE_MS_MAX;
     const isBehind = (): boolean => {
       const status = raft.status().raft;
@@ -193,9 +215,19 @@ export class ClusterMember implements RaftOperations, RaftStatusOperations, Auto
         (status?.progress ?? []).some(({ recentlyActive, match }) => recentlyActive && match < index)
       );
     };
-    while (isBehind() && clock.monotonicMs() < untilMs) await pause(LEAVE_LOOK_MS);
+    while (isBehind() && clock.monotonicMs() < untilMs) await sleep(clock, LEAVE_LOOK_MS);
+  }
+
+  /**
+   * After a restore of another cluster's state, which this node cannot read: takes no further part, but not before the
+   * others know that it took effect. They trust this node for as long as they hold the former state.
+   */
+  async leaveRestored(): Promise<void> {
+    const { raft, clock } = this.#deps;
+    await this.#untilStored(raft.appliedIndex());
+    await this.#confirmation;
     // That it is committed, they are told with the next heartbeats.
-    if (raft.peers().length > 1) await pause(LEAVE_MS);
+    if (raft.peers().length > 1) await sleep(clock, LEAVE_MS);
     await this.disconnect();
   }
 

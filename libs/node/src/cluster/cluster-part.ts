@@ -47,6 +47,12 @@ export interface ClusterPart {
   disconnect(): Promise<void>;
   /** Runs a restore without rotating the cluster CA meanwhile, so that the record it carries over stays current. */
   keepAuthority?<T>(restore: () => Promise<T>): Promise<T>;
+  /**
+   * After this node has restored a state that it cannot read: waits until the others would have it after a crash.
+   *
+   * @throws RequestError `in-doubt` unless a majority does
+   */
+  confirmRestored?(): Promise<void>;
   /** After a restore of a state that this node cannot read: leaves once the others have it, too. */
   leaveRestored?(): Promise<void>;
   /** What this node tells the others of itself. */

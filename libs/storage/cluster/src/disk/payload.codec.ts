@@ -64,6 +64,12 @@ export function encodeRestore(step: RestoreStep): Uint8Array {
   return writer.view();
 }
 
+/** Whether a data entry is the step of a restore that replaces the state. */
+export function isRestoreSwitch(data: Uint8Array): boolean {
+  const payload = data[0] === RESTORE ? decodePayload(data) : undefined;
+  return payload?.kind === 'restore' && payload.step.kind === 'switch';
+}
+
 /**
  * Reads a data entry. Values are views into `data`.
  *

@@ -18,6 +18,7 @@ import { valuesInEntries, type BeforeStoring } from '../../disk/before-storing.t
 import type { LevelDisk } from '../../disk/level-disk.ts';
 import { withoutFormerChanges } from '../../disk/lost-majority.ts';
 import type { Members } from '../../disk/members.ts';
+import { isRestoreSwitch } from '../../disk/payload.codec.ts';
 import type { OpenRestore } from '../../disk/restore.codec.ts';
 import { CommitFlow } from './commit-flow.ts';
 import { EntryApplier } from './entry-applier.ts';
@@ -286,6 +287,7 @@ export class RaftDriver {
       this.#flow.tells(ready.hardState.commit);
     }
     if (ready.earlyMessages.length > 0) this.#hooks.send(ready.earlyMessages);
+    if (ready.committed.some(replacesState)) return this.#writeAndSwitch(ready);
     // A commit index alone waits for the next write: after a crash the leader tells it again.
     if (ready.entries.length === 0 && !ready.mustSync && ready.snapshot === undefined) {
       this.#finish(ready, ready.committed);
@@ -305,6 +307,16 @@ export class RaftDriver {
     if (ready.entries.length > 0 || ready.mustSync) await this.#commit(ready.entries);
     if (ready.snapshot !== undefined) await this.#install(ready.snapshot.meta);
     if (!this.#stopped) this.#finish(ready, appliesFirst ? NOTHING : ready.committed);
+  }
+
+  /**
+   * Stores the commit index before a restore takes effect. After a crash, the node may have only the seal of the
+   * restored state, so it could not unseal the former one to hear that index from a leader.
+   */
+  async #writeAndSwitch(ready: Ready): Promise<void> {
+    await this.#commit(ready.entries);
+    if (ready.snapshot !== undefined) await this.#install(ready.snapshot.meta);
+    if (!this.#stopped) this.#finish(ready, ready.committed);
   }
 
   #finish(ready: Ready, committed: readonly Entry[]): void {
@@ -429,6 +441,8 @@ export class RaftDriver {
     });
   }
 }
+
+const replacesState = (entry: Entry): boolean => entry.kind === 'data' && isRestoreSwitch(entry.data);
 
 /** Whether the committed entries are plain ones that were on the disk before this `Ready`, in a reign that goes on. */
 function mayApplyFirst({ committed, entries, status }: Ready): boolean {
