@@ -125,7 +125,8 @@ async function restoreOnce(fault, { id, bytes }) {
     // not first through the node to which the fault is done
     const node = cluster.nodes[++turn % cluster.nodes.length];
     const ended = history.restoring(id);
-    const answer = await ask(node, 'POST', restore.force ? `${PATH}-force` : PATH, {
+    // The history's checker takes a restore for an exact rollback, also of tokens.
+    const answer = await ask(node, 'POST', `${PATH}${restore.force ? '-force' : ''}?repeat_revocations=false`, {
       token: cluster.token,
       body: bytes,
       timeoutMs: RESTORE_MS_MAX,

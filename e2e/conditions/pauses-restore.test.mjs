@@ -122,6 +122,33 @@ conditionTest('snapshot-paused', 'a schedule comes from another cluster', async 
   verify: () => eventually('a snapshot is saved', () => existsSync(backups)),
 }));
 
+async function restoreFile(saved, ...flags) {
+  const file = join(cluster.folder, 'other.snap');
+  writeFileSync(file, saved);
+  const { code, stderr } = await cluster.cli(await site.leader(), [
+    'operator',
+    'raft',
+    'snapshot',
+    'restore',
+    ...flags,
+    file,
+  ]);
+  assert.equal(code, 0, stderr);
+}
+
+conditionTest('restore-leftovers', 'a lease was issued after the snapshot', async () => {
+  await site.must('POST', 'sys/mounts/ssh', { type: 'ssh' });
+  await site.must('POST', 'ssh/roles/otp', { key_type: 'otp', default_user: 'app', cidr_list: '127.0.0.0/8' });
+  const saved = await save(cluster, await site.leader());
+  const { lease_id: id } = await site.must('POST', 'ssh/creds/otp', { ip: '127.0.0.1' });
+  await restoreFile(saved);
+  const repair = async () => {
+    const { stdout } = await cluster.cli(site.nodes[0], ['list', '-detailed', 'sys/storage/raft/restore-leftovers']);
+    assert.ok(stdout.includes(id), stdout);
+  };
+  return { cluster, repair };
+});
+
 conditionTest('import-hold', 'a mount was imported', async () => {
   await site.must('POST', 'sys/mounts/imported', { type: 'ssh', import_hold: 'vault' });
   const lease = { lease_id: 'imported/creds/role/1' };
@@ -134,5 +161,15 @@ conditionTest('import-hold', 'a mount was imported', async () => {
 conditionTest('import-left-behind', 'a mount was not imported', async () => {
   const items = [{ component: "ann's/ (terraform)", what: 'all stored data', count: 3, why: 'it needs a plugin' }];
   await site.must('POST', 'sys/import-left-behind/vault', { items });
+  return { cluster };
+});
+
+conditionTest('takeover-pending', "another cluster's snapshot was restored", async (t) => {
+  const source = await Site.start();
+  t.after(() => source.stop());
+  await restoreFile(await save(source.cluster, source.nodes[0]), '-force');
+  Object.assign(cluster, { keys: source.cluster.keys, token: source.cluster.token });
+  await Promise.all(site.nodes.map((node) => cluster.unseal(node)));
+  await cluster.ready();
   return { cluster };
 });

@@ -103,7 +103,7 @@ describe('an operator with snapshots at the web interface', () => {
     await page.getByRole('alert').filter({ hasText: 'with a warning. Some records do not decrypt.' }).waitFor();
   });
 
-  it('must choose whether to hold a forced restore, which checks the seal first', async (t) => {
+  it('can quarantine a forced restore, which checks the seal first', async (t) => {
     const other = await Site.start({ sealKey: 'a'.repeat(64) });
     t.after(() => other.stop());
     const foreign = join(folder, 'foreign.snap');
@@ -113,7 +113,6 @@ describe('an operator with snapshots at the web interface', () => {
       await page.getByLabel('Force').check();
       await page.getByRole('button', { name: 'Restore' }).click();
       const confirm = page.getByRole('dialog').getByRole('button', { name: 'Restore' });
-      assert.equal(await confirm.isDisabled(), true);
       await page.getByLabel('Restore in quarantine').check();
       await confirm.click();
     };

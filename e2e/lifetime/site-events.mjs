@@ -125,8 +125,10 @@ export async function snapshot(world, variant) {
 /** Earlier releases advise force for a snapshot under other keys, and the operator follows that. */
 async function restoreOn(site, { archive }) {
   let force = false;
+  // The ledger takes a restore for an exact rollback, after which the site does all its work.
+  const query = site.program.format < 8 ? '' : '?repeat_revocations=false&take_over=true';
   await eventually(`site ${site.name} restores a snapshot`, async () => {
-    const { status, text } = await upload(site.cluster, await site.leader(), archive, { force });
+    const { status, text } = await upload(site.cluster, await site.leader(), archive, { force, query });
     if (status === 204) return true;
     if (status === 400 && !force && site.program.format < 5 && /force/.test(text)) force = true;
     else

@@ -12,12 +12,14 @@ const FORMAT_INDEPENDENT = [
   'sys/import/*/log/*', // `log_version` protects built-in cloud mounts, which need the format themselves
   'sys/import-left-behind/*', // older releases do not read its record
   'sys/plugins/check/*/*', // stores nothing
+  'sys/storage/raft/restore-leftovers/*', // older releases do not read its records
   'sys/upgrade/finalize', // checks the members itself
 ];
 /** An older node behaves as if this field were set, and it is needed beside such nodes. */
 const isImplied = (route, field) =>
   (field === 'allow_final_pin_attempt' && route === 'sys/managed-keys/pkcs11/*') ||
   (field === 'skip_seal_check' && route === 'sys/storage/raft/snapshot-force') ||
+  (field === 'take_over' && route.startsWith('sys/storage/raft/snapshot')) ||
   (field === 'force' && /^sys\/replication\/(dr\/secondary\/)?re(cover|index)$/.test(route));
 /** It only adds to the response. An older node warns that it ignored the field. */
 const storesNothing = (route, field) => field === 'conditions' && route === 'sys/capabilities-self';

@@ -1,11 +1,10 @@
-/** What a forced restore checks and asks before it replaces the data. */
+/** What a forced restore checks before it replaces the data, and that it lasts. */
 import assert from 'node:assert/strict';
-import { spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
+import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, it } from 'node:test';
-import { coffer, eventually } from '../harness/program.mjs';
+import { eventually } from '../harness/program.mjs';
 import { Site, staticSeal } from '../harness/sites.mjs';
 import { restore, save } from '../harness/snapshots.mjs';
 import { environment, skipWithout, vault } from '../vault/programs.mjs';
@@ -36,18 +35,11 @@ async function assertRestored(site) {
   await eventually("the snapshot's token works", () => site.must('GET', 'auth/token/lookup-self'));
 }
 
-async function onTerminal(site, typed, ...args) {
-  const command = [coffer, ...RESTORE, ...args].join(' ');
-  const terminal = spawn('script', ['-qec', command, '/dev/null'], { env: envOf(site), timeout: 60_000 });
-  let [text, wasAsked] = ['', false];
-  terminal.stdout.on('data', (data) => {
-    text += data;
-    if (wasAsked || !/another cluster.*Without -hold.*Type "yes"/s.test(text)) return;
-    wasAsked = true;
-    terminal.stdin.write(typed);
-  });
-  const [code] = await once(terminal, 'close');
-  return { code, wasAsked };
+async function killAndStartWithSeal({ cluster }) {
+  await Promise.all(cluster.nodes.map((node) => cluster.kill(node)));
+  cluster.settings = staticSeal(KEY);
+  for (const node of cluster.nodes) cluster.configure(node);
+  await Promise.all(cluster.nodes.map((node) => cluster.launch(node)));
 }
 
 before(async () => {
@@ -76,42 +68,34 @@ for (const [name, options] of [
     assert.match((await cli(site, '-skip-seal-check', file)).stderr, /cannot\s+unseal.*installed, but is not usable/s);
     for (const node of nodes)
       await eventually('it seals', async () => (await site.must('GET', 'sys/seal-status', undefined, { node })).sealed);
-    // A node that is killed before it has flushed the restore starts with its former seal.
-    await Promise.all(nodes.map(({ process }) => process.end()));
-    cluster.settings = staticSeal(KEY);
-    for (const node of nodes) cluster.configure(node);
-    await Promise.all(nodes.map((node) => cluster.launch(node)));
+    await killAndStartWithSeal(site);
     await assertRestored(site);
   });
 
-it("names -hold to a script, for another cluster's snapshot only", async (t) => {
+it('survives kill -9 of all nodes right after its response', async (t) => {
+  const site = await start(t, { nodes: 3, sealKey: 'b'.repeat(64) });
+  const options = { force: true, query: '?skip_seal_check=true' };
+  const { status, text } = await restore(site.cluster, await site.leader(), readFileSync(file), options);
+  assert.equal(status, 200, text);
+  await killAndStartWithSeal(site);
+  await assertRestored(site);
+  await site.cluster.ready();
+});
+
+it("waits for a takeover, for another cluster's snapshot only", async (t) => {
   const site = await start(t, { sealKey: KEY });
+  const isPending = async () => (await site.must('GET', 'sys/storage/raft/restore-hold')).data.takeover_pending;
   assert.deepEqual(await cli(site, await saveFile(site)), { code: 0, stdout: '', stderr: '' });
-  assert.match((await restore(site.cluster, site.nodes[0], readFileSync(file))).text, /snapshot-force.*Without -hold/);
+  assert.equal(await isPending(), false);
   // The second time, the cluster has the snapshot's keys.
   for (let round = 0; round < 2; round++) {
     const { code, stderr } = await cli(site, file);
     assert.equal(code, 0, stderr);
-    assert.match(stderr.replace(/\s+/g, ' '), /another cluster. Without -hold .* revokes the leases/);
+    assert.match(stderr.replace(/\s+/g, ' '), /another cluster.*release-hold/);
     await assertRestored(site);
+    assert.equal(await isPending(), true);
+    await site.must('DELETE', 'sys/storage/raft/restore-hold');
   }
+  const both = await cli(site, '-hold', '-take-over', file);
+  assert.deepEqual([both.code, await isPending()], [2, false]);
 });
-
-it("asks on a terminal, for another cluster's snapshot only", async (t) => {
-  const site = await start(t, { sealKey: KEY });
-  assert.deepEqual(await onTerminal(site, '\n', await saveFile(site)), { code: 0, wasAsked: false });
-  assert.deepEqual(await onTerminal(site, '\n', file), { code: 1, wasAsked: true });
-  assert.notEqual((await onTerminal(site, '\x04', file)).code, 0);
-  await assertUnchanged(site);
-  site.cluster.token = (await site.must('POST', 'auth/token/create', { num_uses: 1 })).auth.client_token;
-  assert.deepEqual(await onTerminal(site, 'yes\n', file), { code: 0, wasAsked: true });
-  await assertRestored(site);
-});
-
-for (const flag of ['-hold', '-yes'])
-  it(`does not ask with ${flag}`, async (t) => {
-    const site = await start(t, { sealKey: KEY });
-    assert.deepEqual(await onTerminal(site, '\n', flag, file), { code: 0, wasAsked: false });
-    await assertRestored(site);
-    assert.equal((await site.must('GET', 'sys/storage/raft/restore-hold')).data.held, flag === '-hold');
-  });

@@ -8,7 +8,7 @@ import { eventually, pause } from '../harness/program.mjs';
 import { DR, Site, assertEqualCopy, caughtUp, link } from '../harness/sites.mjs';
 import { save } from '../harness/snapshots.mjs';
 
-const RESTORE = ['operator', 'raft', 'snapshot', 'restore', '-repeat-revocations'];
+const RESTORE = ['operator', 'raft', 'snapshot', 'restore'];
 const TOKENS = Number(process.env.COFFER_TEST_REVOCATIONS ?? 500);
 
 let site;
@@ -47,7 +47,7 @@ async function neverAccepted(tokens, work) {
   return result;
 }
 
-it('repeats each kind, brings a deleted secret back, and rejects a second run', async () => {
+it('repeats each kind, brings deleted objects back, and does so again', async () => {
   const auditFile = join(site.cluster.folder, 'audit.log');
   await post('sys/audit/file', { type: 'file', options: { file_path: auditFile } });
   await post('sys/mounts/kv', { type: 'kv' });
@@ -95,17 +95,13 @@ it('repeats each kind, brings a deleted secret back, and rejects a second run', 
     'revoked secret-id': 2,
     'revoked certificate': 1,
     'disabled entity': 1,
-    'disabled mount': 1,
-    'deleted role': 1,
-    'deleted user': 2,
-    'deleted policy': 1,
     'locked namespace': 1,
   });
   assert.match(stderr, /deleted\s+secret/);
   assert.equal(await statusOf('GET', 'kv/a'), 200);
   assert.equal(await lookUp(orphan), 200);
   await post('sys/namespaces/api-lock/unlock/team');
-  for (const path of [...deleted, 'auth/former/users/eve']) assert.equal(await statusOf('GET', path), 404, path);
+  for (const path of [...deleted, 'auth/former/users/eve']) assert.equal(await statusOf('GET', path), 200, path);
   assert.equal(await statusOf('POST', 'team/auth/approle/login', { role_id: 'app', secret_id: secretIds.app }), 400);
   assert.ok((await site.must('GET', `pki/cert/${serial}`)).data.revocation_time > 0);
   assert.ok((await site.must('GET', `identity/entity/id/${entity.id}`)).data.disabled);
@@ -113,9 +109,9 @@ it('repeats each kind, brings a deleted secret back, and rejects a second run', 
   assert.match(readFileSync(auditFile, 'utf8'), /"repeat-revocations".*"pki\/revoke"/);
 
   await site.must('DELETE', 'sys/audit/file');
-  const again = await restore(file);
-  assert.equal(again.code, 2);
-  assert.match(again.stderr, /replaced the data since.*nothing was changed/);
+  const again = await neverAccepted([token, batch, parent], () => restore(file));
+  assert.equal(again.code, 0, again.stderr);
+  await site.must('DELETE', 'sys/audit/file');
 });
 
 it('names what it does not repeat, and leaves a deleted engine and namespace whole', async () => {
@@ -127,8 +123,8 @@ it('names what it does not repeat, and leaves a deleted engine and namespace who
   await eventually('it is deleted', async () => (await statusOf('GET', 'sys/namespaces/team')) === 404);
   const { code, stdout, stderr } = await restore(file);
   assert.equal(code, 3, stderr);
-  assert.match(stdout, /Repeated: none\nNot repeated: .*1 deleted namespace/);
-  assert.match(stderr.replace(/\s+/g, ' '), /1 changed user \(auth\/people\/ bob\)/);
+  assert.match(stdout, /Repeated: none\nNot repeated: none/);
+  assert.match(stderr.replace(/\s+/g, ' '), /Rolled back: .*1 changed user \(auth\/people\/ bob\)/);
   for (const path of ['pki/roles/any', 'team/auth/approle/role/app', 'team/sys/policies/acl/own'])
     await site.must('GET', path);
 });
@@ -149,10 +145,7 @@ it('revokes tokens during a hold and with a full lease quota, and leases after t
   await eventually('the lease ends', async () => (await statusOf('POST', 'sys/leases/lookup', lease)) === 400);
 });
 
-it("rejects another cluster's snapshot, and a misspelt option", async (t) => {
-  const other = await Site.start();
-  t.after(() => other.stop());
-  assert.match((await restore('-force', await saveToFile(other))).stderr, /another cluster; nothing was changed/);
+it('rejects a misspelt option', async () => {
   await site.refuses('POST', 'sys/storage/raft/snapshot?repeat-revocations=true', {}, 400, /mean repeat_revocations/);
   assert.equal(await lookUp(site.cluster.token), 200);
 });
@@ -180,10 +173,10 @@ it('waits for a restored audit device that fails, and loses no withdrawal', asyn
   await own.must('POST', 'sys/audit/old', { type: 'file', options: { file_path: join(directory, 'audit.log') } });
   const filtered = { file_path: `${directory}-kv.log`, filter: 'mount_type == "kv"' };
   await own.must('POST', 'sys/audit/kv', { type: 'file', options: filtered });
-  await own.must('POST', 'sys/auth/userpass', { type: 'userpass' });
-  await own.must('POST', 'auth/userpass/users/gone', { password: 'p' });
+  await own.must('POST', 'identity/entity/name/eve');
   const file = await saveToFile(own);
-  for (const path of ['sys/audit/old', 'auth/userpass/users/gone']) await own.must('DELETE', path);
+  await own.must('DELETE', 'sys/audit/old');
+  await own.must('POST', 'identity/entity/name/eve', { disabled: true });
   rmSync(directory, { recursive: true });
   writeFileSync(directory, '');
   const { code, stderr } = await own.cluster.cli(own.nodes[0], [...RESTORE, file]);
@@ -194,16 +187,16 @@ it('waits for a restored audit device that fails, and loses no withdrawal', asyn
   mkdirSync(directory);
   own.nodes[0].process.signal('SIGHUP');
   await own.cluster.ready();
-  assert.equal((await own.request('GET', 'auth/userpass/users/gone')).status, 404);
+  assert.equal((await own.must('GET', 'identity/entity/name/eve')).data.disabled, true);
   assert.match(stderr, /audit-device-failing/);
 });
 
-it('is rejected while the clock is in doubt, and says what a deleted engine hides', async (t) => {
+it('repeats revocations while the clock is in doubt, and says what a deleted engine hides', async (t) => {
   let errorMs = 0;
   const own = await Site.start({ runtime: () => ({ clock: { ...systemClock, nowMs: () => Date.now() + errorMs } }) });
   t.after(() => own.stop());
   await own.must('POST', 'sys/mounts/pki', { type: 'pki' });
-  await own.must('POST', 'pki/roles/web', {});
+  await own.must('POST', 'pki/root/generate/internal', { common_name: 'root', key_type: 'ec' });
   errorMs = 86_400_000;
   const batch = (await own.must('POST', 'auth/token/create', { type: 'batch', policies: ['default'] })).auth;
   errorMs = 0;
@@ -213,11 +206,10 @@ it('is rejected while the clock is in doubt, and says what a deleted engine hide
   await own.must('POST', 'auth/token/revoke-batch', { issued_after: '2020-01-01T00:00:00Z' });
   await own.must('DELETE', 'sys/mounts/pki');
   errorMs = 86_400_000;
-  assert.match((await own.cluster.cli(own.nodes[0], [...RESTORE, file])).stderr, /clock confirm.*nothing was changed/);
-  errorMs = 0;
   const { code, stderr } = await own.cluster.cli(own.nodes[0], [...RESTORE, file]);
+  errorMs = 0;
   assert.equal(code, 3);
-  assert.match(stderr.replace(/\s+/g, ' '), /revoked in a mount/);
+  assert.match(stderr.replace(/\s+/g, ' '), /revoked in a mount.*clock confirm/);
   for (const revoked of [token, batch.client_token])
     assert.equal((await own.request('GET', 'auth/token/lookup-self', undefined, { token: revoked })).status, 403);
 });

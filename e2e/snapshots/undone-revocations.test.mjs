@@ -12,8 +12,8 @@ describe('the warning of a restore', () => {
   const newToken = async (body) => (await post('auth/token/create', { policies: ['default'], ...body })).auth;
   const saveOf = ({ cluster, nodes }) => save(cluster, nodes[0]);
 
-  async function restore(body) {
-    const url = `${site.nodes[0].url}/v1/sys/storage/raft/snapshot-force`;
+  async function restore(body, query = '') {
+    const url = `${site.nodes[0].url}/v1/sys/storage/raft/snapshot-force${query}`;
     const response = await fetch(url, { method: 'POST', headers: { 'X-Vault-Token': site.cluster.token }, body });
     assert.equal(response.status, 204);
     return response.headers.get('x-coffer-warning');
@@ -59,7 +59,7 @@ describe('the warning of a restore', () => {
     await site.must('DELETE', 'sys/policies/acl/reader');
     await post('pki/revoke', { serial_number: serial });
     await post('sys/config/cors', { allowed_origins: 'https://example.com' });
-    const warning = String(await restore(archive));
+    const warning = String(await restore(archive, '?repeat_revocations=false'));
     for (const text of [
       `1 revoked token (auth/token/ ${accessor})`,
       '1 revoked batch-token (',
@@ -69,8 +69,6 @@ describe('the warning of a restore', () => {
       '1 disabled entity (identity/ ?ve ?)',
       '1 deleted policy (sys/ reader)',
       `1 revoked certificate (pki/ ${serial})`,
-      'unknown: 1 other record(s)',
-      '-repeat-revocations',
     ])
       assert.ok(warning.includes(text), `${text} is not in: ${warning}`);
     assert.match(site.nodes[0].process.log, new RegExp(`the restore undoes.*${serial}`));

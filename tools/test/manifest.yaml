@@ -867,6 +867,7 @@ tasks:
   security/wycheproof: { tier: rotating, seconds: 37, needs: [python], skips: [COFFER_WYCHEPROOF] }
   security/x509-limbo: { tier: optional, seconds: 20, needs: [limbo] }
 
+  snapshots/beside-source: { tier: rotating, seconds: 60, needs: [mariadb, postgresql] }
   snapshots/clouds: { tier: rotating, seconds: 14, needs: [azurite, netns] }
   snapshots/damage: { tier: rotating, seconds: 35, needs: [netns, releases, vault] }
   snapshots/foreign-snapshot: { tier: rotating, seconds: 23 }

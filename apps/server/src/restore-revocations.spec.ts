@@ -12,15 +12,19 @@ afterAll(() => server.stop());
 const SNAPSHOT = 'sys/storage/raft/snapshot';
 const POLICY = { policy: 'path "a" { capabilities = ["read"] }' };
 const save = async () => buffer(await server.begin({ path: SNAPSHOT }));
-const restore = (body: Buffer, query = '?repeat_revocations=true') =>
-  server.call({ method: 'POST', path: SNAPSHOT + query, body });
+const restore = (body: Buffer, query = '', token?: string) =>
+  server.call({ method: 'POST', path: SNAPSHOT + query, body, ...(token && { token }) });
+const reportOf = async (body: Buffer) => {
+  const headers = { prefer: 'return=representation' };
+  return JSON.parse((await server.call({ method: 'POST', path: SNAPSHOT, body, headers })).text).data;
+};
 const remove = (path: string) => server.must({ method: 'DELETE', path });
 const statusOf = async (path: string) => (await server.call({ path })).status;
 const isValid = async (token: string) => (await server.call({ path: 'auth/token/lookup-self', token })).status === 200;
 const newToken = async (body = {}, parent?: string) =>
   (await server.write('auth/token/create', body, parent)).auth.client_token;
 
-it('repeats each withdrawal, keeps the other access, and brings data back', async () => {
+it('repeats each revocation, keeps the other access, and brings data back', async () => {
   await server.write('sys/mounts/kv', { type: 'kv' });
   await server.write('kv/a', { value: 1 });
   await server.write('sys/namespaces/team');
@@ -43,32 +47,92 @@ it('repeats each withdrawal, keeps the other access, and brings data back', asyn
   const deleted = ['team/auth/approle/role/old', 'sys/policies/acl/reader'];
   for (const path of [...deleted, 'kv/a']) await remove(path);
 
-  expect(JSON.parse((await restore(snapshot)).text)).toMatchObject({ data: { repeated: { 'revoked token': 3 } } });
-  const tokens = [kept, orphan, revoked, child, parent, batch];
-  expect(await Promise.all(tokens.map(isValid))).toEqual([true, true, false, false, false, false]);
-  expect(await Promise.all([...deleted, 'kv/a'].map(statusOf))).toEqual([404, 404, 200]);
-  expect((await server.must({ path: 'identity/entity/name/eve' })).data.disabled).toBe(true);
-  await expect(server.write('team/auth/approle/login', { role_id: 'app', secret_id })).rejects.toThrow('400');
+  for (let round = 0; round < 2; round++) {
+    expect(await restore(snapshot)).toMatchObject({ status: 204 });
+    const tokens = [kept, orphan, revoked, child, parent, batch];
+    expect(await Promise.all(tokens.map(isValid))).toEqual([true, true, false, false, false, false]);
+    expect(await Promise.all([...deleted, 'kv/a'].map(statusOf))).toEqual([200, 200, 200]);
+    expect((await server.must({ path: 'identity/entity/name/eve' })).data.disabled).toBe(true);
+    await expect(server.write('team/auth/approle/login', { role_id: 'app', secret_id })).rejects.toThrow('400');
+  }
+});
 
-  // The present state no longer shows what was withdrawn since that snapshot.
-  await server.write('kv/b', { value: 2 });
-  expect(await restore(snapshot)).toMatchObject({ status: 400, text: expect.stringContaining('nothing was changed') });
-  expect(await statusOf('kv/b')).toBe(200);
+it('brings back a deleted user and auth method, but not their tokens', async () => {
+  const logIn = async (mount: string) =>
+    (await server.write(`auth/${mount}/login/ann`, { password: 'password' })).auth.client_token;
+  const tokens = [];
+  for (const mount of ['people', 'guests']) {
+    await server.write(`sys/auth/${mount}`, { type: 'userpass' });
+    await server.write(`auth/${mount}/users/ann`, { password: 'password' });
+    tokens.push(await logIn(mount));
+  }
+  const snapshot = await save();
+  await remove('auth/people/users/ann');
+  await remove('sys/auth/guests');
+  await restore(snapshot);
+  tokens.push(await logIn('people'), await logIn('guests'));
+  expect(await Promise.all(tokens.map(isValid))).toEqual([false, false, true, true]);
+});
+
+it("keeps the caller's newer token, which still ends with its parent", async () => {
+  await server.write('sys/policies/acl/admin', { policy: 'path "*" { capabilities = ["update", "sudo"] }' });
+  const terms = { policies: ['admin'], ttl: '1h' };
+  const former = await newToken(terms);
+  const snapshot = await save();
+  const [parent, bystander] = [await newToken(terms), await newToken(terms)];
+  const caller = await newToken(terms, parent);
+  await server.write('auth/token/revoke', { token: former });
+  await restore(snapshot, '', caller);
+  expect(await Promise.all([caller, former, bystander].map(isValid))).toEqual([true, false, false]);
+  await server.write('auth/token/revoke', { token: parent });
+  expect(await isValid(caller)).toBe(false);
+});
+
+it('takes no token for revoked that only an earlier restore has lost', async () => {
+  const older = await save();
+  const token = await newToken();
+  const newer = await save();
+  await restore(older);
+  const data = await reportOf(newer);
+  expect([data.complete, data.not_repeated, await isValid(token)]).toEqual([false, { 'revoked token': 1 }, true]);
+});
+
+it('lists the leases that it loses, until they are dismissed or restored', async () => {
+  const LEFTOVERS = 'sys/storage/raft/restore-leftovers';
+  const listed = async (): Promise<Record<string, { name: string }>> =>
+    JSON.parse((await server.call({ path: `${LEFTOVERS}?list=true` })).text).data?.key_info ?? {};
+  const issue = async (): Promise<string> =>
+    JSON.parse((await server.call({ method: 'POST', path: 'ssh/creds/otp', body: { ip: '127.0.0.1' } })).text).lease_id;
+  await server.write('sys/mounts/ssh', { type: 'ssh' });
+  await server.write('ssh/roles/otp', { key_type: 'otp', default_user: 'app', cidr_list: '127.0.0.0/8' });
+  const older = await save();
+  await issue();
+  const newer = await save();
+  const lost = await issue();
+  await restore(older);
+  expect(Object.keys(await listed())).toHaveLength(2);
+  await restore(newer);
+  const left = await listed();
+  expect(Object.values(left).map(({ name }) => name)).toEqual([lost]);
+  await remove(`${LEFTOVERS}/${Object.keys(left).join()}`);
+  expect(await listed()).toEqual({});
 });
 
 it('is complete only if all was repeated, and leaves a deleted engine whole', async () => {
   const token = await newToken();
   const first = await save();
   await server.write('auth/token/revoke', { token });
-  expect(JSON.parse((await restore(first)).text)).toMatchObject({ data: { complete: true } });
+  const { data } = JSON.parse((await restore(first, '?repeat_revocations=true')).text);
+  expect(data).toMatchObject({ complete: true, repeated: { 'revoked token': 1 } });
 
   await server.write('sys/policies/acl/reader', POLICY);
   await server.write('sys/mounts/pki', { type: 'pki' });
   await server.write('pki/roles/web');
+  await server.write('pki/root/generate/internal', { common_name: 'root', key_type: 'ec' });
   const second = await save();
   await server.write('sys/policies/acl/reader', { policy: 'path "a" { capabilities = ["deny"] }' });
   await remove('sys/mounts/pki');
-  expect(JSON.parse((await restore(second)).text)).toMatchObject({ data: { complete: false } });
+  expect(await reportOf(second)).toMatchObject({ complete: false });
   expect(await statusOf('pki/roles/web')).toBe(200);
 });
 
@@ -96,33 +160,30 @@ it('keeps tokens ended whose role was deleted and created again, or whose auth m
   await server.write('sys/remount', { from: 'auth/old', to: 'auth/new' });
   await eventually('the auth method has moved', async () => (await statusOf('auth/new/role/web')) === 200);
 
-  expect((await restore(snapshot)).status).toBe(200);
+  await restore(snapshot);
   expect(await Promise.all([replaced, moved, kept, successor].map(isValid))).toEqual([false, false, true, true]);
   expect(await isValid(service)).toBe(false);
   expect(await isValid(await logIn('auth/old', 'web'))).toBe(true);
 });
 
-it('without the option, warns of the access that it brings back', async () => {
+it('with repeat_revocations=false, names the access that it brings back', async () => {
   const token = await newToken();
   const snapshot = await save();
   await server.write('auth/token/revoke', { token });
-  const { status, headers } = await restore(snapshot, '');
+  const { status, headers } = await restore(snapshot, '?repeat_revocations=false');
   expect([status, await isValid(token)]).toEqual([204, true]);
-  expect(decodeURIComponent(String(headers[WARNING_HEADER]))).toMatch(/1 revoked token.*-repeat-revocations/);
+  expect(decodeURIComponent(String(headers[WARNING_HEADER]))).toMatch(/1 revoked token/);
 });
 
-it('after a failed comparison, restores only without the option, and says what is unknown', async () => {
+it('after a failed comparison, restores, and says what is unknown', async () => {
   const token = await newToken();
   const snapshot = await save();
   await server.write('auth/token/revoke', { token });
   const spy = jest.spyOn(AesGcmBarrier.prototype, 'withOtherKeyring').mockRejectedValue(new TypeError('plaintext'));
   try {
-    const { status, text } = await restore(snapshot);
-    expect([status, await isValid(token)]).toEqual([400, false]);
-    expect(text).toContain('the comparison failed (TypeError); nothing was changed');
-    const { headers } = await restore(snapshot, '');
-    expect(await isValid(token)).toBe(true);
-    expect(decodeURIComponent(String(headers[WARNING_HEADER]))).toContain('the comparison failed (TypeError)');
+    const { text } = await restore(snapshot, '?repeat_revocations=true');
+    expect([JSON.parse(text).data.complete, await isValid(token)]).toEqual([false, true]);
+    expect(text).toContain('the comparison failed (TypeError)');
   } finally {
     spy.mockRestore();
   }

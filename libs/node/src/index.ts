@@ -18,7 +18,7 @@ export { DECRYPTION_DUE_KEY } from './integrity/decryption-check.ts';
 export * from './stored-format.ts';
 export * from './cluster/standby-list.ts';
 export * from './monitoring/time-leads.ts';
-export { RESTORE_HOLD_KEY } from '@coffer/replication';
+export { RESTORE_HOLD_KEY, TAKEOVER_PENDING_KEY } from '@coffer/replication';
 export type { ReplicationParts } from './replication/replication-deps.ts';
 export { CONDITION_TYPES } from './conditions/condition-types.ts';
 export { ServiceLifecycle } from './service-lifecycle.ts';

@@ -1,5 +1,5 @@
 import type { ExternalEffects } from '@coffer/core-api';
-import { pauseOf } from '@coffer/core-records';
+import { awaitsTakeover, pauseOf } from '@coffer/core-records';
 import { RESTORED_KEY } from '@coffer/barrier';
 import type { AesGcmBarrier } from '@coffer/barrier';
 import { timed } from '@coffer/metrics';
@@ -61,6 +61,7 @@ export class ServiceLifecycle {
   #activeEpoch: number | undefined;
   /** On the leader. `paused`: active, but the snapshot schedules have not started. */
   #activity: 'inactive' | 'paused' | 'active' = 'inactive';
+  #awaitedTakeover = false;
 
   constructor(deps: ServiceLifecycleDeps) {
     this.#deps = deps;
@@ -184,11 +185,21 @@ export class ServiceLifecycle {
     }
     if (this.#activity === 'inactive') await this.#activate(services);
     else await services.sequence.resume(this.effects);
+    this.#followTakeover(services);
     if (this.#activity === 'active') return;
     const isPaused = pauseOf(this, 'snapshot') !== undefined;
     this.#activity = isPaused ? 'paused' : 'active';
     const system = services.router.mount(ROOT_NAMESPACE, 'sys/');
     if (system && !isPaused) this.#deps.snapshots()?.schedules.start(system.context);
+  }
+
+  /** The queues have skipped the restored work, and find it again only if they are told to look. */
+  #followTakeover({ leases, mounts }: NodeServices): void {
+    const wasPending = this.#awaitedTakeover;
+    this.#awaitedTakeover = awaitsTakeover(this);
+    if (!wasPending || this.#awaitedTakeover) return;
+    leases.resumeDue();
+    mounts.resume();
   }
 
   #deactivate(services: NodeServices): void {

@@ -49,6 +49,7 @@ import { primaryPaths } from './replication/primary.path.ts';
 import { secondaryPaths } from './replication/secondary.path.ts';
 import { replicationStatusPaths } from './replication/status.path.ts';
 import type { NodeSnapshots } from './snapshots/cluster-snapshots.ts';
+import { leftoverPaths } from './snapshots/leftovers.path.ts';
 import { restoreHoldPath } from './snapshots/restore-hold.path.ts';
 import type { NodeServices } from './services.ts';
 import type { ClockHold } from './clock/clock-hold.ts';
@@ -169,6 +170,7 @@ function snapshotPaths(services: () => NodeServices, parts: SystemParts): readon
     ...withEffect('site', [
       ...raftSnapshotPaths(snapshots, () => decryptionCheck?.status?.status === 'failed'),
       restoreHoldPath(replication, parts.conditions),
+      ...leftoverPaths(replication),
       ...snapshotAutoPaths(snapshots.schedules),
     ]),
     ...recoverPaths(snapshots, () => services().secrets),

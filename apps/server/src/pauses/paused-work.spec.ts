@@ -14,30 +14,31 @@ const REASONS: readonly PauseReason[] = [
   'rotation-postponed',
   'webhook-paused',
   'snapshot-paused',
+  'takeover-pending',
 ];
 const CELLS = { x: 'stops', w: 'warns', '.': 'runs' };
 
 /** One column for each of `REASONS`. */
 // prettier-ignore
 const EXPECTED: Readonly<Record<WorkKind, string>> = {
-  'scheduled':          'xxxxx....',
-  'rotation':           'xxxxx.x..',
-  'maintenance':        'xxxx.....',
-  'validation':         'xxx......',
-  'derived-data':       '.xx......',
-  'expiry':             '....x....',
-  'token-expiry':       '...xx....',
-  'lease-expiry':       'xxxxx....',
-  'lease-request':      'x........',
-  'external-call':      'xxx......',
-  'plugin-start':       'x........',
-  'credential-signing': '.xx......',
-  'key-use':            '.ww......',
-  'issuance':           '.ww......',
-  'load-balancing':     '.xx......',
-  'sync':               'xxxx.x...',
-  'webhook':            '.xxx...x.',
-  'snapshot':           '.xxx....x',
+  'scheduled':          'xxxxx....x',
+  'rotation':           'xxxxx.x..x',
+  'maintenance':        'xxxx.....x',
+  'validation':         'xxx.......',
+  'derived-data':       '.xx.......',
+  'expiry':             '....x.....',
+  'token-expiry':       '...xx.....',
+  'lease-expiry':       'xxxxx....x',
+  'lease-request':      'x.........',
+  'external-call':      'xxx.......',
+  'plugin-start':       'x.........',
+  'credential-signing': '.xx.......',
+  'key-use':            '.ww.......',
+  'issuance':           '.ww.......',
+  'load-balancing':     '.xx.......',
+  'sync':               'xxxx.x....',
+  'webhook':            '.xxx...x..',
+  'snapshot':           '.xxx....x.',
 };
 const KINDS = Object.keys(EXPECTED) as WorkKind[];
 const expected = (kind: WorkKind, reason: PauseReason): string =>
@@ -56,6 +57,7 @@ it.each(REASONS)('the table has the cells of %s', (reason) => {
       entry: { heldFor: reason === 'import-hold' ? 'vault' : undefined } as never,
       cluster: reason === `${kind}-paused` ? 'other' : 'own',
       pausedBy: reason === 'sync-paused' ? ('restore' as const) : undefined,
+      isRestored: true,
       lacksSecondary: reason === 'rotation-postponed',
     };
     const cell = expected(kind, reason);
@@ -64,15 +66,18 @@ it.each(REASONS)('the table has the cells of %s', (reason) => {
   }
 });
 
-// The last two reasons need Raft: see `e2e/conditions/pauses-restore.test.mjs`.
-it.each(REASONS.slice(0, -2))('a node does the work that %s allows, and no other', async (reason) => {
-  const { outcomes, messages } = await observeWork(reason);
-  expect(outcomes).toEqual(outcomes.map(([kind]) => [kind, expected(kind, reason)]));
-  for (const message of messages) {
-    expect(message).toContain(`(condition: ${reason})`);
-    expect(message.includes('drill')).toBe(reason === 'dr-drill');
-  }
-});
+// Webhooks and snapshots need Raft: see `e2e/conditions/pauses-restore.test.mjs`.
+it.each(REASONS.filter((reason) => !/^(webhook|snapshot)-/.test(reason)))(
+  'a node does the work that %s allows, and no other',
+  async (reason) => {
+    const { outcomes, messages } = await observeWork(reason);
+    expect(outcomes).toEqual(outcomes.map(([kind]) => [kind, expected(kind, reason)]));
+    for (const message of messages) {
+      expect(message).toContain(`(condition: ${reason})`);
+      expect(message.includes('drill')).toBe(reason === 'dr-drill');
+    }
+  },
+);
 
 it('maps the released flags of a task onto kinds', () => {
   const tasks = [{}, { rotates: true }, { runsWhileHeld: true }, { runsDuringClockHold: true, rotates: true }] as const;

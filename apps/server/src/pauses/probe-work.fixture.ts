@@ -114,7 +114,8 @@ export async function observeWork(reason: PauseReason): Promise<{ outcomes: Outc
     await world.pass(1000);
     const outcomes = [
       ...[...TASKS, 'lease-expiry' as const].map((kind) => ran(kind, done.has(kind))),
-      ran('scheduled', done.has('periodic')),
+      // A takeover is no reason to pause the periodic work of a built-in engine.
+      ran(reason === 'takeover-pending' ? 'expiry' : 'scheduled', done.has('periodic')),
       ran('sync', 'new-key' in world.store.values),
       ran('token-expiry', (await world.call('auth/token/lookup-self', {}, 'read', child)).status === 403),
       ran('load-balancing', (await world.call('sys/health', {}, 'read')).status === 200),

@@ -191,7 +191,8 @@ export interface LeaseManager {
   ): Promise<readonly string[]>;
   /** Looks again for due leases, since a mount is no longer held. */
   resumeDue(): void;
-  revokeByToken(saltedTokenId: string): Promise<void>;
+  /** @param isBelowExpired tells whether the token ends because it or an ancestor has expired */
+  revokeByToken(saltedTokenId: string, isBelowExpired?: () => Promise<boolean>): Promise<void>;
   list(namespace: NamespaceRef, prefix: string): MaybePromise<readonly string[]>;
   /** Shows all leases that have an end, some in each transaction. */
   each(visit: (tx: Transaction, lease: NewLease) => MaybePromise<void>): Promise<void>;

@@ -3,7 +3,7 @@ import type { BackgroundWork, RequestWork } from '@coffer/sdk';
 import type { MountEntry } from './mount-table.ts';
 
 /** The reasons that the replication records hold. */
-export type ClusterPause = 'restore-hold' | 'dr-drill' | 'primary-unconfirmed';
+export type ClusterPause = 'restore-hold' | 'dr-drill' | 'primary-unconfirmed' | 'takeover-pending';
 
 /** Each is also the code of a condition. */
 export type PauseReason =
@@ -51,6 +51,8 @@ export interface PauseSubject {
   readonly cluster?: string | undefined;
   /** Of the configuration of secrets sync. */
   readonly pausedBy?: 'restore' | 'promotion' | undefined;
+  /** Of work on another system: it may have come with a snapshot. See `isRestored`. */
+  readonly isRestored?: boolean | undefined;
   /** Of a task that is due: no secondary has confirmed a write just now. */
   readonly lacksSecondary?: boolean | undefined;
 }

@@ -3,9 +3,9 @@ import type { Clock, Log, MaybePromise } from '@coffer/kernel';
 import { KeyedLock } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import { isAway } from '@coffer/core-engine-host';
-import { keyPages, pauseOf } from '@coffer/core-records';
+import { isRestored, keyPages, pauseOf } from '@coffer/core-records';
 import { timed } from '@coffer/metrics';
-import type { LiveMount, Meter, Quotas } from '@coffer/core-api';
+import type { LiveMount, Meter, PauseSources, PauseSubject, Quotas } from '@coffer/core-api';
 import { StorageError } from '@coffer/storage';
 import type { ParsingBackend, Transactor } from '@coffer/storage';
 import { AwayWatch } from './away-watch.ts';
@@ -33,7 +33,7 @@ interface Remainder {
   readonly hasExpired?: boolean;
 }
 
-export interface LeaseRevokerDeps extends SecretCallDeps {
+export interface LeaseRevokerDeps extends SecretCallDeps, Pick<PauseSources, 'ownClusterId'> {
   readonly transactor: Transactor;
   readonly backend: ParsingBackend;
   readonly clock: Clock;
@@ -114,7 +114,7 @@ export class LeaseRevoker {
     const key = idKey(name.namespaceId, name.id);
     return this.#locks.run(key, async () => {
       const lease = await this.#deps.backend.getParsed(key, parseLease);
-      if (lease && this.#hasFailed(lease)) await this.#end(name, lease.dueMs);
+      if (lease && this.#hasFailed(lease) && !(await this.#isPaused(lease))) await this.#end(name, lease.dueMs);
     });
   }
 
@@ -138,8 +138,8 @@ export class LeaseRevoker {
       });
       return;
     }
-    // It stays in the index, where `resumeDue` finds it again. The queue has allowed for a clock hold.
-    if (lease.secret && pauseOf({ effects: this.#deps.effects }, 'lease-expiry', await this.#mountOf(lease))) return;
+    // It stays in the index, where `resumeDue` finds it again.
+    if (lease.secret && (await this.#isPaused(lease))) return;
     if (lease.tokenEnded && (await this.#deps.hasToken(lease.saltedTokenId))) return this.#reinstate(name);
     if (lease.secret && trustedMs(this.#deps.clock) - dueMs < PACED_MS) await this.#pace.next();
     try {
@@ -170,7 +170,19 @@ export class LeaseRevoker {
   }
 
   async isExpiryPaused(lease: StoredLease): Promise<boolean> {
-    return pauseOf(this.#deps, 'lease-expiry', await this.#mountOf(lease)) !== undefined;
+    return pauseOf(this.#deps, 'lease-expiry', await this.#subjectOf(lease)) !== undefined;
+  }
+
+  /** Leaves out the clock hold, which the queue has allowed for. */
+  async #isPaused(lease: StoredLease): Promise<boolean> {
+    return pauseOf({ effects: this.#deps.effects }, 'lease-expiry', await this.#subjectOf(lease)) !== undefined;
+  }
+
+  /** A revocation that somebody has asked for does not wait for a takeover. */
+  async #subjectOf(lease: StoredLease): Promise<PauseSubject> {
+    const mount = await this.#mountOf(lease);
+    const hasOnlyExpired = lease.secret !== undefined && !lease.wasRevoked;
+    return { entry: mount?.entry, isRestored: hasOnlyExpired && isRestored(this.#deps, lease) };
   }
 
   async #holderOf(lease: StoredLease): Promise<LiveMount | undefined> {
@@ -343,8 +355,8 @@ export class LeaseRevoker {
   }
 
   /** As `makeDue`, for the leases of a token that ends. If that has merely expired, so have they. */
-  makeDueWithToken(saltedTokenId: string, names: readonly LeaseName[]): Promise<void> {
-    return this.#expire(names, 0, this.#expiringTokens.has(saltedTokenId));
+  makeDueWithToken(saltedTokenId: string, names: readonly LeaseName[], isExpiry = false): Promise<void> {
+    return this.#expire(names, 0, isExpiry || this.#expiringTokens.has(saltedTokenId));
   }
 
   /** From now on they are no good, and nobody renews them. What is due earlier stays so. */

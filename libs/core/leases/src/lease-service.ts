@@ -3,7 +3,16 @@ import type { MaybePromise, Secret } from '@coffer/kernel';
 import { ROOT_NAMESPACE, RequestError, badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import { decideLease, refuseUnlisted } from '@coffer/core-engine-host';
-import { formatAllows, idIn, keyPages, namespaceIdOf, pauseOf, rejectIfPaused } from '@coffer/core-records';
+import {
+  awaitsTakeover,
+  creatingCluster,
+  formatAllows,
+  idIn,
+  keyPages,
+  namespaceIdOf,
+  pauseOf,
+  rejectIfPaused,
+} from '@coffer/core-records';
 import { DueQueue } from '@coffer/core-scheduler';
 import { timed, ttlBucket } from '@coffer/metrics';
 import type {
@@ -190,6 +199,7 @@ export class LeaseService implements LeaseManager {
       maxTtlSeconds: grant.maxTtlSeconds,
       ...(batchTokenExpiresMs > 0 ? { batchTokenExpiresMs } : {}),
       ...(batchToken && { batchToken }),
+      createdOn: creatingCluster(this.#deps),
       secret: { type: grant.type, internal: grant.internal, data: from.data },
     });
     return { leaseId: id, ttlSeconds, renewable: grant.renewable, warnings: decided.warnings };
@@ -211,7 +221,8 @@ export class LeaseService implements LeaseManager {
     if (before) deleteLease(tx, before);
     const saltedTokenId = token ? this.#deps.saltedIdOf(token) : '';
     const path = id.slice(0, id.lastIndexOf('/'));
-    putLease(tx, { ...lease, path, saltedTokenId, mountAccessor: mount.entry.accessor, dueMs: lease.expiresMs });
+    const stored = { ...lease, path, saltedTokenId, createdOn: creatingCluster(this.#deps) };
+    putLease(tx, { ...stored, mountAccessor: mount.entry.accessor, dueMs: lease.expiresMs });
     if (!before) await this.#deps.quotas().addLease(tx, { namespace, path, mountAccessor: mount.entry.accessor, id });
   }
 
@@ -413,13 +424,16 @@ export class LeaseService implements LeaseManager {
     });
   }
 
-  async revokeByToken(saltedTokenId: string): Promise<void> {
+  async revokeByToken(saltedTokenId: string, isBelowExpired?: () => Promise<boolean>): Promise<void> {
     const prefix = leasesOfToken(saltedTokenId);
     if (this.#markedTokens.delete(saltedTokenId)) await this.#markBelow(prefix);
+    // The original cluster may have renewed the token's ancestor, so nobody has asked for this revocation.
+    const isExpiry = awaitsTakeover(this.#deps) && (await isBelowExpired?.()) === true;
     for await (const keys of keyPages(this.#deps.backend, prefix, REVOKED_AT_ONCE))
       await this.#revoker.makeDueWithToken(
         saltedTokenId,
         keys.map((key) => leaseNameOf(key, prefix)),
+        isExpiry,
       );
   }
 

@@ -36,6 +36,7 @@ export const leases = definePart({
       awaken: (namespace) => mounts.awaken(namespace),
       meter,
       effects: context.effects,
+      ownClusterId: context.ownClusterId,
       irrevocableSecondsMax: context.settings.irrevocableLeaseSecondsMax,
       endToken: (saltedId) => tokens().revokeTree(saltedId),
       hasToken: async (saltedId) => (await tokens().revocable.bySaltedId(saltedId)) !== undefined,

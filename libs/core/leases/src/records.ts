@@ -1,5 +1,6 @@
 import { withoutEndSlashes } from '@coffer/kernel';
 import { RowForm, encodeJson, isRecordOf, isRow, placeOf, placeOfId } from '@coffer/core-records';
+import type { OwnedWork } from '@coffer/core-records';
 import { DueIndex } from '@coffer/core-scheduler';
 import type { LeaseEntry, TokenLease } from '@coffer/core-api';
 
@@ -15,7 +16,7 @@ export const AWAY_KEYS = 'sys/expire/away/';
 const TOKEN_KEYS = 'sys/expire/token/';
 const IRREVOCABLE_KEYS = 'sys/expire/irrevocable/';
 
-export interface StoredLease extends LeaseEntry {
+export interface StoredLease extends LeaseEntry, OwnedWork {
   /** When it is due: its end, or the next attempt to revoke it. 0: never. */
   readonly dueMs: number;
   /** Its token ended during a hold. It is revoked after the cut-over, unless the token was imported again. */

@@ -48,7 +48,9 @@ export class PeriodicRounds {
   #round(): void {
     for (const mount of this.#mounts()) {
       const { type, unavailable, starting, entry } = mount;
-      if (pauseOf(this.#sources, workOfPeriodic(type), mount)) continue;
+      // Built-in engines change other systems only in tasks. What an external plugin does is unknown.
+      const subject = { entry, isRestored: entry.external !== undefined };
+      if (pauseOf(this.#sources, workOfPeriodic(type), subject)) continue;
       if (type.periodic && unavailable === undefined && !starting && !this.#underWay.has(entry.uuid))
         void this.#visit(mount);
     }

@@ -14,6 +14,7 @@ export * from './opened-addresses.ts';
 export * from './pauses/declared-work.ts';
 export * from './pauses/pause-messages.ts';
 export * from './pauses/pause-table.ts';
+export * from './pauses/restored-work.ts';
 export * from './row-form.ts';
 export * from './storage-layout.ts';
 export * from './tenant-cache.ts';

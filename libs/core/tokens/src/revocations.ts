@@ -155,12 +155,18 @@ export class Revocations {
     this.#parents.delete(saltedId);
     if (!doomed) return;
     try {
-      await this.#deps.leases().revokeByToken(saltedId);
+      await this.#deps.leases().revokeByToken(saltedId, () => this.#isBelowExpired(saltedId));
       await this.#emptyOwnedMounts(saltedId);
       await this.#remove(saltedId);
     } catch (cause) {
       throw isLeadLost(cause) ? new LeftToSuccessor(cause.message, { cause }) : cause;
     }
+  }
+
+  /** Its ancestors are still stored, because a parent goes after all below it. */
+  async #isBelowExpired(saltedId: string): Promise<boolean> {
+    const line = await lineFrom(this.#deps.backend, saltedId);
+    return line.some(({ expiresMs }) => expiresMs > 0 && expiresMs <= this.#deps.clock.nowMs());
   }
 
   /** Each begins with a wait, so that a deep tree takes no stack. @throws LeftToSuccessor only if all failures are */

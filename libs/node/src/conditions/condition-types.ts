@@ -9,6 +9,7 @@ import { formatHold, restartRequired } from '../upgrade.conditions.ts';
 import { linkConditions } from '../replication/link.conditions.ts';
 import { snapshotFailing } from '../snapshots/snapshot-failure.conditions.ts';
 import { pauseConditions } from '../replication/pause.conditions.ts';
+import { restoreLeftovers, takeoverPending } from '../snapshots/restore.conditions.ts';
 import { snapshotPaused } from '../snapshots/snapshot-pause.conditions.ts';
 import { sealConditions } from '../seals/seal.conditions.ts';
 import { protectionIgnored } from '../configuration.conditions.ts';
@@ -31,6 +32,8 @@ export const NODE_CONDITIONS: readonly NodeCondition[] = [
   ...storageConditions,
   ...pauseConditions,
   snapshotPaused,
+  takeoverPending,
+  restoreLeftovers,
   ...integrityConditions,
   formatHold,
   restartRequired,

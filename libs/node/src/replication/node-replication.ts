@@ -319,7 +319,7 @@ export class NodeReplication {
   #applied(batch: AppliedBatch): void {
     if (batch.everything) this.resign();
     if (this.#gate && this.waits.markers.applied(batch)) this.waits.release();
-    const hasRecords = this.#gate !== undefined || this.#records.isHeld;
+    const hasRecords = this.#gate !== undefined || this.#records.isHeld === true || this.#records.awaitsTakeover;
     if (!batch.everything && !(hasRecords ? batch.keys.some(isRecordKey) : batch.keys.includes(SITE_KEY))) return;
     try {
       const records = readRecords(this.deps.raft, this.deps.barrier);

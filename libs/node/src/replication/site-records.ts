@@ -15,7 +15,7 @@ import { wipe } from '@coffer/kernel';
 import { LOCAL_KEYS, LOCAL_PREFIXES, POSITION_KEY } from '@coffer/replication';
 import type { Reader } from '@coffer/storage';
 
-/** Its ciphertext changes whenever the state is replaced, and only then. */
+/** Its ciphertext changes whenever the state is replaced, and only then. A restore stores the ancestry in it. */
 export const REPLACED_KEY = 'core/raft/replaced';
 
 /** The keyring does not encrypt these. */
@@ -47,7 +47,7 @@ export async function siteRecords(
   overrides: ReadonlyMap<string, Uint8Array>,
 ): Promise<StateRecord[]> {
   const records: StateRecord[] = [];
-  const values = new Map(overrides).set(REPLACED_KEY, Uint8Array.of(1));
+  const values = new Map([[REPLACED_KEY, Uint8Array.of(1)], ...overrides]);
   try {
     let keys = [...LOCAL_KEYS];
     for (const from of LOCAL_PREFIXES) keys = keys.concat(await storage.keys({ from, to: `${from}\u{10ffff}` }));

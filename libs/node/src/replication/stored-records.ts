@@ -3,20 +3,30 @@ import type { RaftNode } from '@coffer/cluster';
 import { parseFrozen } from '@coffer/core-records';
 import { whenReady } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
-import { POSITION_KEY, RESTORE_HOLD_KEY, SET_KEY, SITE_KEY } from '@coffer/replication';
+import { POSITION_KEY, RESTORE_HOLD_KEY, SET_KEY, SITE_KEY, TAKEOVER_PENDING_KEY } from '@coffer/replication';
 import type { Position, Records, ReplicationSet } from '@coffer/replication';
 
 export const NO_RECORDS: Records = { site: undefined, set: undefined, position: undefined };
 
 /** Whether a storage key is one of those that `readRecords` reads. */
 export const isRecordKey = (key: string): boolean =>
-  key === SITE_KEY || key === SET_KEY || key === POSITION_KEY || key === RESTORE_HOLD_KEY;
+  key === SITE_KEY ||
+  key === SET_KEY ||
+  key === POSITION_KEY ||
+  key === RESTORE_HOLD_KEY ||
+  key === TAKEOVER_PENDING_KEY;
 
 /** The replication records of this cluster; at once, unless the disk has just failed. @throws as the barrier */
 export function readRecords(raft: Pick<RaftNode, 'get' | 'clusterId'>, barrier: AesGcmBarrier): MaybePromise<Records> {
   if (barrier.sealed) return NO_RECORDS;
   return whenReady(raft.get(RESTORE_HOLD_KEY), (hold) =>
-    whenReady(readRole(raft, barrier), (records) => (hold ? { ...records, isHeld: true } : records)),
+    whenReady(raft.get(TAKEOVER_PENDING_KEY), (takeover) =>
+      whenReady(readRole(raft, barrier), (records) => ({
+        ...records,
+        ...(hold && { isHeld: true }),
+        ...(takeover && { awaitsTakeover: true }),
+      })),
+    ),
   );
 }
 

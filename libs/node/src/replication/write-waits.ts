@@ -37,8 +37,9 @@ export class WriteWaits implements ExternalEffects {
   }
 
   hasPause(reason: ClusterPause): boolean {
-    const { site, isHeld } = this.#records();
+    const { site, isHeld, awaitsTakeover } = this.#records();
     if (reason === 'restore-hold') return isHeld === true;
+    if (reason === 'takeover-pending') return awaitsTakeover === true;
     if (site?.mode === 'disabled') return reason === 'dr-drill' && site.isDrill === true;
     return reason === 'primary-unconfirmed' && site?.pausedUntilMs !== undefined;
   }

@@ -9,7 +9,7 @@ import { EMPTY } from '@coffer/core-scheduler';
 import type { RestoreOptions, RestoreResult, SnapshotOperations, SnapshotSchedules } from '@coffer/core-system';
 import type { SnapshotReader } from '@coffer/core-secrets';
 import type { Clock, Log, Random } from '@coffer/kernel';
-import { RESTORE_HOLD_KEY } from '@coffer/replication';
+import { RESTORE_HOLD_KEY, TAKEOVER_PENDING_KEY } from '@coffer/replication';
 import { RequestError, badRequest } from '@coffer/sdk';
 import { ArchiveError, readArchive, stateFormat, writeArchive } from '@coffer/snapshot';
 import type { ArchiveMeta, StateLayout } from '@coffer/snapshot';
@@ -73,12 +73,9 @@ const RECORDS_BYTES_MAX = 64 << 20;
 const ON_HOLD =
   'The cluster is in quarantine: it revokes no leases, rotates no credentials, and sends no webhooks or scheduled ' +
   'snapshots until "operator raft snapshot release-hold". sys/health returns 472 meanwhile.';
-const WITHOUT_HOLD =
-  'Without -hold (API: hold=true), this cluster revokes the leases that have expired in the snapshot, and rotates its ' +
-  'passwords, as soon as it is unsealed. That breaks the credentials of the original cluster.';
-const NOT_HELD =
-  `The snapshot is from another cluster. ${WITHOUT_HOLD} If that is still in use, stop this one now, and restore ` +
-  'into an empty cluster with -hold.';
+const AWAITS_TAKEOVER =
+  'The data is from another cluster, so the expiry of its leases and its scheduled rotations wait. If this cluster ' +
+  'replaces that one, run "operator raft snapshot release-hold". (condition: takeover-pending)';
 
 /** Snapshots by hand and by themselves. */
 export interface NodeSnapshots extends SnapshotOperations, SnapshotReader {
@@ -209,8 +206,18 @@ export class ClusterSnapshots implements NodeSnapshots {
   async restore(
     archive: AsyncIterable<Uint8Array>,
     force: boolean,
-    { hold = false, skipSealCheck = false, repeatRevocations = false }: RestoreOptions = {},
+    {
+      hold = false,
+      takeOver = false,
+      skipSealCheck = false,
+      repeatRevocations = true,
+      callerAccessor,
+    }: RestoreOptions = {},
   ): Promise<RestoreResult> {
+    if (takeOver && (hold || this.#deps.isHeld()))
+      throw badRequest(
+        'take_over: a cluster in quarantine cannot take over. Leave it out, and run "operator raft snapshot release-hold"',
+      );
     if (this.#restoring) throw badRequest('another snapshot is being restored');
     this.#restoring = true;
     const { folder, log, raft, random, restoring } = this.#deps;
@@ -218,33 +225,36 @@ export class ClusterSnapshots implements NodeSnapshots {
       await rm(folder, { recursive: true, force: true });
       await makeFolders(folder, 0o700);
       const file = join(folder, `${random.uuid()}.state`);
-      const { meta, keys } = await this.#receive(archive, force, file);
+      const { meta, keys, wasAwaitingTakeover } = await this.#receive(archive, force, file);
       const id = meta.ID;
       // Only a release ends a hold: the next snapshot of a drill has production's credentials too.
       const isHeld = hold || this.#deps.isHeld();
       const isOwn = meta.ClusterID === raft.clusterId() || this.#deps.isSite(meta.ClusterID);
+      const awaitsTakeover = !takeOver && (!isOwn || wasAwaitingTakeover);
       const marks: StateRecord[] = [restoreMark(meta), [DECRYPTION_DUE_KEY, EMPTY]];
       if (isHeld) marks.push([RESTORE_HOLD_KEY, EMPTY]);
+      if (awaitsTakeover) marks.push([TAKEOVER_PENDING_KEY, EMPTY]);
       log.warn('restoring a snapshot', { id, force, hold: isHeld });
       const result = await restoring({
         keys,
         meta,
         skipSealCheck,
         repeatRevocations,
+        callerAccessor,
         pages: () => recordsOf(contentsOf(file), {}),
         install: (kept, isOmitted) =>
           raft.restore(
             () => contentsOf(file),
             REQUIRED_BARRIER_KEYS,
             [...kept, ...marks],
-            (key) => key === RESTORE_HOLD_KEY || isOmitted?.(key) === true,
+            (key) => key === RESTORE_HOLD_KEY || key === TAKEOVER_PENDING_KEY || isOmitted?.(key) === true,
           ),
       });
-      const warning = [isHeld ? ON_HOLD : !isOwn && NOT_HELD, result.warning].filter(Boolean).join(' ');
+      const warning = [isHeld ? ON_HOLD : awaitsTakeover && AWAITS_TAKEOVER, result.warning].filter(Boolean).join(' ');
       log.warn('restored a snapshot', { id, ...(warning && { warning }) });
       return { ...result, warning };
     } catch (error) {
-      throw restoreError(error);
+      throw told(error);
     } finally {
       this.#restoring = false;
       await rm(folder, { recursive: true, force: true });
@@ -256,9 +266,10 @@ export class ClusterSnapshots implements NodeSnapshots {
     archive: AsyncIterable<Uint8Array>,
     force: boolean,
     file: string,
-  ): Promise<{ readonly meta: ArchiveMeta; readonly keys: StoredKeys }> {
+  ): Promise<{ readonly meta: ArchiveMeta; readonly keys: StoredKeys; readonly wasAwaitingTakeover: boolean }> {
     const { bavail, bsize } = await statfs(this.#deps.folder);
     const keys = new SnapshotKeys();
+    let wasAwaitingTakeover = false;
     const handle = await open(file, 'wx', 0o600);
     try {
       const meta = await readArchive(archive, {
@@ -266,12 +277,15 @@ export class ClusterSnapshots implements NodeSnapshots {
         state: async (contents, described) => {
           await this.#deps.formats.require('the snapshot', knownFormat(described.Format));
           for await (const piece of asFrames(contents, described)) await handle.write(piece);
-          for await (const page of recordsOf(contentsOf(file), {})) keys.collect(page);
+          for await (const page of recordsOf(contentsOf(file), {})) {
+            keys.collect(page);
+            wasAwaitingTakeover ||= page.some(([key]) => key === TAKEOVER_PENDING_KEY);
+          }
         },
         ...(force ? {} : { unseal: (sealed: Uint8Array) => this.#deps.openSums(keys.stored, sealed) }),
       });
       if (!keys.stored) throw badRequest('the snapshot is not from an initialized cluster');
-      return { meta, keys: keys.stored };
+      return { meta, keys: keys.stored, wasAwaitingTakeover };
     } finally {
       await handle.close();
     }
@@ -285,13 +299,6 @@ export class ClusterSnapshots implements NodeSnapshots {
 }
 
 const contentsOf = (file: string): AsyncIterable<Uint8Array> => createReadStream(file, { highWaterMark: 1 << 20 });
-
-/** Vault's CLI shows no warning of a restore, but it shows the error that comes before a forced one. */
-function restoreError(cause: unknown): unknown {
-  const error = told(cause);
-  if (!(error instanceof RequestError && cause instanceof ArchiveError && cause.code === 'other-keys')) return error;
-  return new RequestError(error.code, [cause.message, WITHOUT_HOLD], { cause });
-}
 
 /** For reading single secrets. It must not advise a forced restore, which would replace all data of the cluster. */
 function recoveryError(cause: unknown): unknown {

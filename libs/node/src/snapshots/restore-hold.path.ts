@@ -15,7 +15,7 @@ export const restoreHoldPath = (
   definePath('storage/raft/restore-hold', {
     fields: {},
     help: {
-      synopsis: 'Shows and ends the quarantine of a restored cluster.',
+      synopsis: 'Shows and ends the quarantine of a restored cluster, and its wait for a takeover.',
       description: 'After the release, the cluster revokes expired leases and rotates credentials.',
     },
     sudo: ['delete'],
@@ -26,12 +26,19 @@ export const restoreHoldPath = (
       runs: 'active',
       response: returns.data({
         held: schema.bool('Whether the cluster is in quarantine.'),
+        takeover_pending: schema.bool('Whether the expiry of restored leases and scheduled rotations wait.'),
         can_repeat_revocations: schema.bool('Absent if the active node would ignore `repeat_revocations`.'),
       }),
-      handler: () => ({ data: { held: replication?.records.isHeld === true, can_repeat_revocations: true } }),
+      handler: () => ({
+        data: {
+          held: replication?.records.isHeld === true,
+          takeover_pending: replication?.records.awaitsTakeover === true,
+          can_repeat_revocations: true,
+        },
+      }),
     },
     delete: {
-      summary: 'End the quarantine',
+      summary: 'End the quarantine, and take over',
       response: returns.empty,
       handler: (_: unknown, _fields, context) => ({
         afterCommit: async () => {

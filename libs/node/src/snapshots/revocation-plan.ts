@@ -1,12 +1,7 @@
 /* The withdrawals that a restore has to repeat. They are installed with the snapshot, so that no crash loses them. */
-import { FEATURE_FORMATS, encodeJson } from '@coffer/core-records';
-import { badRequest } from '@coffer/sdk';
-import { digestOf } from '../replication/lost-writes/stored-report.ts';
+import { encodeJson } from '@coffer/core-records';
+import type { LostObject } from '@coffer/sdk';
 import type { StoredObject } from '../replication/lost-writes/stored-report.ts';
-import type { ReplicationDeps } from '../replication/replication-deps.ts';
-import { REPLACED_KEY } from '../replication/site-records.ts';
-import { knownFormat } from './known-format.ts';
-import type { ReceivedSnapshot } from './site-restore.ts';
 
 /** It is replicated, so that a secondary which copies the state meanwhile waits too. */
 export const PLAN_PREFIX = 'core/repeat-revocations/';
@@ -14,28 +9,19 @@ export const PLAN_PREFIX = 'core/repeat-revocations/';
 export const LAST_PAGE_KEY = `${PLAN_PREFIX}last`;
 const PAGE_SIZE = 100;
 
-export const cannotRepeat = (reason: string): Error =>
-  badRequest(`repeat_revocations: ${reason}; nothing was changed. Restore without this option, and use the audit log`);
-
 /**
- * What only the snapshot has was withdrawn since, provided that the present state has grown out of it.
- *
- * @throws RequestError otherwise
+ * Whether a change has ended a credential, or blocked an entity or a namespace. All other changes are data that a
+ * restore rolls back, such as deleted users, roles, policies and mounts.
  */
-export async function requireAncestor({ raft }: ReplicationDeps, { meta, pages }: ReceivedSnapshot): Promise<void> {
-  if (meta.ClusterID !== raft.clusterId()) throw cannotRepeat('the snapshot was saved by another cluster');
-  if (knownFormat(meta.Format) < FEATURE_FORMATS.replacedStateMark)
-    throw cannotRepeat('the snapshot has a data format below 7');
-  let mark: Uint8Array | undefined;
-  for await (const page of pages()) mark ??= page.find(([key]) => key === REPLACED_KEY)?.[1];
-  if (meta.Index > raft.appliedIndex() || digestOf(mark) !== digestOf(await raft.get(REPLACED_KEY)))
-    throw cannotRepeat('a restore or replication has replaced the data since the snapshot was saved');
+export function isRevocation({ impact, change, type }: LostObject): boolean {
+  if (impact !== 'access' || type === 'mount' || type === 'secret') return false;
+  return ['revoked', 'disabled', 'locked', 'rotated'].includes(change);
 }
 
-/** Disabled mounts and locks would block the other requests. What has no request may end with its mount. */
-function stepOf({ change, type, repeat }: StoredObject): number {
+/** Locks would block the other requests. */
+function stepOf({ change }: StoredObject): number {
   if (change === 'revoked') return 0;
-  return repeat ? 2 + ['mount', 'namespace'].indexOf(type) : 4;
+  return change === 'locked' ? 2 : 1;
 }
 
 /** The plaintext records of a plan, whose keys sort in the order of the work. */

@@ -68,7 +68,8 @@ export class RevocationRepeater {
     const warning = [result.warning, this.#left.warning, !isKnown && (obstacle ?? INTERRUPTED)]
       .filter(Boolean)
       .join(' ');
-    return { ...result, warning, revocations: { complete, repeated: this.#repeated, not_repeated: this.#left.counts } };
+    const notRepeated = { ...result.plan.notRepeated, ...this.#left.counts };
+    return { ...result, warning, revocations: { complete, repeated: this.#repeated, not_repeated: notRepeated } };
   }
 
   async #run(): Promise<void> {

@@ -10,9 +10,9 @@ import { badRequest } from '@coffer/sdk';
 import type { ArchiveMeta } from '@coffer/snapshot';
 import type { Reader } from '@coffer/storage';
 import type { ReplicationDeps } from '../replication/replication-deps.ts';
-import { siteRecords } from '../replication/site-records.ts';
+import { REPLACED_KEY, siteRecords } from '../replication/site-records.ts';
 import type { NodeSeal } from '../seals/node-seal.ts';
-import { cannotRepeat, planRecords, requireAncestor } from './revocation-plan.ts';
+import { ancestryOf } from './ancestry.ts';
 import { reportingUndone } from './undone-revocations.ts';
 
 /** A snapshot that has been received and verified. */
@@ -20,6 +20,8 @@ export interface ReceivedSnapshot {
   readonly keys: StoredKeys;
   readonly meta: ArchiveMeta;
   readonly repeatRevocations: boolean;
+  /** Of the token that asked for the restore. */
+  readonly callerAccessor: string | undefined;
   /** Install it even if the configured seals cannot decrypt it. */
   readonly skipSealCheck: boolean;
   readonly pages: () => AsyncIterable<readonly StateRecord[]>;
@@ -45,7 +47,7 @@ const SEAL_KEPT =
   'The snapshot was saved under another seal key. This cluster keeps its current seal and its current unseal or ' +
   "recovery keys; the snapshot's are not restored.";
 const SEALED = "All nodes have sealed, because the snapshot has other keys. This cluster's former keys are invalid.";
-const NOT_COMPARED = 'Which revocations the restore undid is unknown: this cluster could not decrypt the snapshot.';
+const NOT_COMPARED = 'Any revocations that the original cluster made after the snapshot are unknown here.';
 const SKIP = 'use -force -skip-seal-check (API: snapshot-force?skip_seal_check=true)';
 const TO_UNSEAL = {
   shares: "Unseal each node with the snapshot's unseal keys.",
@@ -61,9 +63,7 @@ const TO_UNSEAL = {
  */
 export function restoreSite(target: RestoreTarget, snapshot: ReceivedSnapshot): Promise<RestoreResult> {
   return target.seal.manager.changes.suspendedDuring(async () => {
-    if (snapshot.repeatRevocations) await requireAncestor(target.comparison, snapshot);
     const keyring = target.barrier.exportKeyringOf(snapshot.keys);
-    if (!keyring && snapshot.repeatRevocations) throw cannotRepeat('this cluster cannot decrypt the snapshot');
     if (!keyring) return replacingSeal(target, snapshot);
     try {
       return await keepingSeal(target, snapshot, keyring);
@@ -75,9 +75,10 @@ export function restoreSite(target: RestoreTarget, snapshot: ReceivedSnapshot): 
 
 async function keepingSeal(
   target: RestoreTarget,
-  { keys, skipSealCheck, repeatRevocations, pages, install }: ReceivedSnapshot,
+  snapshot: ReceivedSnapshot,
   keyring: Uint8Array,
 ): Promise<RestoreResult> {
+  const { keys, skipSealCheck, pages, install } = snapshot;
   const { storage, barrier, seal, systemPrefix, role } = target;
   const { merged, unreadableCount } = await seal.manager.wrap.mergedWith(keys, pages);
   const unreadable =
@@ -93,10 +94,12 @@ async function keepingSeal(
     if (backup) values.set(key, new Uint8Array(backup));
   }
   const isSameSeal = await hasSameSealKey(target, keys);
-  const undone = await reportingUndone(target.comparison, pages(), keyring, repeatRevocations, async (plan) => {
-    const overrides = new Map([...values, ...plan.records, ...planRecords(plan.objects)]);
-    const kept = await siteRecords(storage, barrier, keyring, overrides);
-    await install(kept, (key) => isSiteLocal(key) || backups.includes(key));
+  const { doubt, record } = await ancestryOf(target.comparison, snapshot);
+  values.set(REPLACED_KEY, record);
+  const undone = await reportingUndone(target.comparison, { snapshot, keyring, doubt }, async (additions) => {
+    const kept = await siteRecords(storage, barrier, keyring, new Map([...values, ...additions.records]));
+    const current = kept.filter(([key]) => !additions.obsoleteKeys.has(key));
+    await install(current, (key) => isSiteLocal(key) || backups.includes(key));
   });
   const isUsable = unreadableCount === 0;
   const warning = [isUsable ? !isSameSeal && SEAL_KEPT : unreadable, undone.warning].filter(Boolean).join(' ');

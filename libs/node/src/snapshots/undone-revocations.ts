@@ -1,17 +1,16 @@
 /* Finds the withdrawals that a restore undoes: a snapshot is like a new primary that lacks them. */
 import type { OtherKeyring } from '@coffer/barrier';
-import type { StateRecord } from '@coffer/cluster';
 import { leaseRecords } from '@coffer/core-leases';
 import { ENDED_TOKENS, tokenRecords } from '@coffer/core-parts';
-import { namespaceIdOfKey } from '@coffer/core-records';
+import { encodeJson } from '@coffer/core-records';
 import type { RestoreResult } from '@coffer/core-system';
-import { AssertionFailure, confirmedMs } from '@coffer/kernel';
+import { AssertionFailure, confirmedMs, isoTime } from '@coffer/kernel';
 import { canBeLost } from '@coffer/replication';
 import type { Fork } from '@coffer/replication';
 import type { ComparedView, LostObject } from '@coffer/sdk';
-import { mountOfKey } from '../replication/describe-key.ts';
 import { ComparedStates } from '../replication/lost-writes/compared-states.ts';
 import { findDifferences } from '../replication/lost-writes/differences.ts';
+import type { Difference } from '../replication/lost-writes/differences.ts';
 import { inTurns } from '../replication/lost-writes/in-turns.ts';
 import { PresentState } from '../replication/lost-writes/present-state.ts';
 import { RecordDescriber } from '../replication/lost-writes/record-describer.ts';
@@ -19,8 +18,12 @@ import { withSafeRequest } from '../replication/lost-writes/safe-request.ts';
 import { digestOf } from '../replication/lost-writes/stored-report.ts';
 import type { StoredObject } from '../replication/lost-writes/stored-report.ts';
 import type { ReplicationDeps } from '../replication/replication-deps.ts';
+import { keptCaller } from './kept-caller.ts';
 import { keptWithdrawals } from './kept-withdrawals.ts';
-import { cannotRepeat } from './revocation-plan.ts';
+import { leftoverKey } from './leftovers.ts';
+import type { Leftover } from './leftovers.ts';
+import { isRevocation, planRecords } from './revocation-plan.ts';
+import type { ReceivedSnapshot } from './site-restore.ts';
 import { UndoneSummary } from './undone-summary.ts';
 
 /** For finding the differences, and again for describing them. Clients time out after a minute. */
@@ -29,20 +32,42 @@ const PHASE_MS_MAX = 10_000;
 const PLAN_PHASE_MS_MAX = 120_000;
 /** Only the report of a DR failover needs these. */
 const NO_FAILOVER = { id: '', snapshotPath: '', nodeId: '', promotedMs: 0, sharedTerm: Number.MAX_SAFE_INTEGER };
-const OPTION = 'Next time, -repeat-revocations (API: repeat_revocations=true) can repeat revocations before serving.';
 const CLOCK_IN_DOUBT =
   'after a clock jump or an outage, credentials may only appear expired (correct the clock, or run "coffer operator ' +
   'clock confirm")';
 const NO_TRACE = 'certificates and batch tokens revoked in a mount or namespace before its deletion left no record';
 const FORK = { wal: undefined, isLogComplete: false, written: new Map() };
 
-type Pages = AsyncIterable<readonly StateRecord[]>;
+/** A snapshot that this cluster can decrypt. */
+interface Restore {
+  readonly snapshot: ReceivedSnapshot;
+  /** Of the snapshot, serialized. */
+  readonly keyring: Uint8Array;
+  /** See `Ancestry.doubt`. */
+  readonly doubt: string | undefined;
+}
 
-/** What a restore installs with the snapshot, so that withdrawn access stays withdrawn. */
-interface Plan {
-  readonly objects: StoredObject[];
-  /** See `keptWithdrawals`. */
-  records: ReadonlyMap<string, Uint8Array>;
+/** What a restore installs with the snapshot. */
+interface Additions {
+  /** In plaintext. */
+  readonly records: Map<string, Uint8Array>;
+  /** The leftovers of earlier restores whose records this snapshot has. */
+  readonly obsoleteKeys: Set<string>;
+}
+
+/** What the comparison has found so far. */
+interface Findings extends Additions {
+  readonly summary: UndoneSummary;
+  /** The revocations to repeat; undefined if none are repeated. */
+  readonly plan: StoredObject[] | undefined;
+}
+
+/** An object that differs, with the record that it was found in. */
+interface Found {
+  readonly object: LostObject;
+  readonly place: Record<'namespace' | 'mount', string>;
+  readonly key: string;
+  readonly difference: Difference;
 }
 
 async function expiryOf(object: LostObject, key: string, restored: ComparedView): Promise<number | undefined> {
@@ -51,36 +76,46 @@ async function expiryOf(object: LostObject, key: string, restored: ComparedView)
   return (await restored.getParsed(tokenRecords.tokenKey(object.saltedTokenId), tokenRecords.parseToken))?.expiresMs;
 }
 
-/** The contents of a deleted namespace or secrets engine are what the restore is meant to bring back. */
-function isInDeletedContainer({ mounts, namespaces }: PresentState, key: string): boolean {
-  const uuid = mountOfKey(key)?.uuid;
-  return uuid === undefined ? !namespaces.some(({ id }) => id === namespaceIdOfKey(key)) : !mounts.has(uuid);
+function addFinding(findings: Findings, { object, place, key, difference }: Found, nowMs: number): void {
+  const { summary, plan, records, obsoleteKeys } = findings;
+  const { impact, type, change, name, details = {}, remedy } = object;
+  if (change === 'deleted' && (type === 'namespace' || type === 'issuer')) summary.addUnknown(NO_TRACE);
+  if (impact === 'external') {
+    const leftover: Leftover = { type, change, ...place, name, details, remedy, restore_time: isoTime(nowMs) };
+    records.set(leftoverKey(key, name), encodeJson(leftover));
+  } else if (!difference.isInFormer) obsoleteKeys.add(leftoverKey(key, name));
+  if (!plan || !isRevocation(object)) return summary.add(object, place);
+  const { repeat } = withSafeRequest(object, difference, true);
+  plan.push({ ...object, ...place, ...NO_FAILOVER, repeat, contents: [], key, digest: digestOf(difference.current) });
 }
 
-/** @param plan takes the withdrawals in place of the summary @returns why the comparison is incomplete */
+/** @returns why the comparison is incomplete */
 async function compare(
   deps: ReplicationDeps,
-  current: Pages,
+  { pages, callerAccessor }: ReceivedSnapshot,
   { decrypt }: OtherKeyring,
-  summary: UndoneSummary,
-  plan: Plan | undefined,
+  findings: Findings,
 ): Promise<string | undefined> {
   const { raft, barrier, clock } = deps;
+  const { summary, plan, records } = findings;
   const phaseMs = plan ? PLAN_PHASE_MS_MAX : PHASE_MS_MAX;
-  // With a plan, all of the snapshot is known to precede the present state: see `requireAncestor`.
+  // With a plan, all of the snapshot is known to precede the present state: see `ancestryOf`.
   const fork: Fork = { ...FORK, isPromotion: plan !== undefined, endMs: clock.nowMs() };
-  const isClockInDoubt = confirmedMs(clock) < fork.endMs;
+  const expiredUntilMs = Math.min(confirmedMs(clock), fork.endMs);
   const present = await PresentState.of(deps);
   let endMs = clock.monotonicMs() + phaseMs;
   const isLate = (): boolean => clock.monotonicMs() > endMs;
   const isIgnored = await present.derivedRecordCheck();
   const own = await raft.snapshot();
   const { byKey, isTruncated } = await findDifferences(
-    { former: own.pages(), current, isIgnored, isLate },
+    { former: own.pages(), current: pages(), isIgnored, isLate },
     fork,
     Infinity,
   ).finally(() => own.close());
   const states = new ComparedStates(barrier, byKey, decrypt);
+  const restored = states.views('').current;
+  if (plan && callerAccessor)
+    for await (const [key, value] of keptCaller(present.services, restored, callerAccessor)) records.set(key, value);
   const describer = new RecordDescriber(present, states, fork);
   await describer.load();
   endMs = clock.monotonicMs() + phaseMs;
@@ -88,53 +123,30 @@ async function compare(
   // Tokens and policies have the last keys.
   for await (const [key, difference] of inTurns([...byKey].reverse())) {
     if (isLate()) break;
-    if (plan && isInDeletedContainer(present, key) && !(await describer.locate(key)).mount.startsWith('auth/'))
-      summary.addUnknown(NO_TRACE);
     const objects = await describer.describe(key, difference).catch((): readonly LostObject[] => {
       summary.addUnknown('some records could not be read');
       return [];
     });
     for (const object of objects) {
-      // Without a plan, the summary names the user, role or auth method itself.
-      if (object.type === ENDED_TOKENS) {
-        sourceKeys.push(key);
-        continue;
-      }
-      if (((await expiryOf(object, key, states.views('').current)) || Infinity) <= fork.endMs) continue;
-      const place = await describer.locate(key);
-      if (plan && object.impact === 'access' && object.type !== 'secret') {
-        const isKept = object.change !== 'revoked' && isInDeletedContainer(present, key);
-        const repeat = isKept ? undefined : withSafeRequest(object, difference, true).repeat;
-        plan.objects.push({
-          ...object,
-          ...place,
-          ...NO_FAILOVER,
-          repeat,
-          contents: [],
-          key,
-          digest: digestOf(difference.current),
-        });
-      } else summary.add(object, place);
+      const hasExpired = ((await expiryOf(object, key, restored)) || Infinity) <= expiredUntilMs;
+      if (plan && object.type === ENDED_TOKENS) sourceKeys.push(key);
+      else if (!hasExpired)
+        addFinding(findings, { object, place: await describer.locate(key), key, difference }, fork.endMs);
     }
   }
-  if (plan) plan.records = await keptWithdrawals(barrier, states, sourceKeys);
+  if (plan) for (const [key, value] of await keptWithdrawals(barrier, states, sourceKeys)) records.set(key, value);
   if (isTruncated || isLate()) return 'the comparison reached its limit of time or memory';
-  return isClockInDoubt ? CLOCK_IN_DOUBT : undefined;
+  return expiredUntilMs < fork.endMs ? CLOCK_IN_DOUBT : undefined;
 }
 
 /**
- * Compares a snapshot with the present state, logs what it undoes, and installs it. A failed comparison does not
- * prevent that: the present state may be damaged.
- *
- * @param keyring of the snapshot, serialized
- * @param repeats `install` gets the withdrawals to repeat, and is not called if the comparison fails
+ * Compares a snapshot with the present state, logs what it undoes, and installs it with the revocations to repeat. A
+ * failed comparison does not prevent that: the present state may be damaged.
  */
 export async function reportingUndone(
   deps: ReplicationDeps,
-  pages: Pages,
-  keyring: Uint8Array,
-  repeats: boolean,
-  install: (plan: Plan) => Promise<unknown>,
+  { snapshot, keyring, doubt }: Restore,
+  install: (additions: Additions) => Promise<unknown>,
 ): Promise<Pick<RestoreResult, 'warning' | 'plan'>> {
   const { barrier, log } = deps;
   const summary = new UndoneSummary(log);
@@ -143,22 +155,24 @@ export async function reportingUndone(
       summary.addUnknown('writes during the restore were not compared');
   });
   try {
-    const installed: Plan = { objects: [], records: new Map() };
-    const plan = repeats ? installed : undefined;
+    const plan: Findings['plan'] = snapshot.repeatRevocations && doubt === undefined ? [] : undefined;
+    const findings: Findings = { summary, plan, records: new Map(), obsoleteKeys: new Set() };
     const failure = await barrier
-      .withOtherKeyring(keyring, (other) => compare(deps, pages, other, summary, plan))
+      .withOtherKeyring(keyring, (other) => compare(deps, snapshot, other, findings))
       .catch((error: unknown) => {
         if (error instanceof AssertionFailure) throw error;
         // Its message could quote plaintext.
         return `the comparison failed (${(error as Error).name})`;
       });
-    if (failure && plan) throw cannotRepeat(failure);
     if (failure) summary.addUnknown(failure);
-    await install(installed);
-    const { warning = '', counts, hasUnknown } = summary;
-    if (plan) return { warning, plan: { count: plan.objects.length, isComplete: !hasUnknown } };
+    for (const [key, page] of planRecords(plan ?? [])) findings.records.set(key, page);
+    await install(findings);
+    const { warning = '', counts: notRepeated, hasUnknown } = summary;
+    if (!snapshot.repeatRevocations) return { warning };
+    const hasUndone = Object.keys(notRepeated).length > 0;
     return {
-      warning: Object.keys(counts).every((kind) => kind.endsWith(' secret')) ? warning : `${warning} ${OPTION}`,
+      warning: hasUndone && doubt ? `Revocations were not repeated, because ${doubt}. ${warning}` : warning,
+      plan: { count: plan?.length ?? 0, isComplete: !hasUnknown && !hasUndone, notRepeated },
     };
   } finally {
     unsubscribe();

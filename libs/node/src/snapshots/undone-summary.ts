@@ -1,10 +1,12 @@
 import type { Log } from '@coffer/kernel';
 import type { LostObject } from '@coffer/sdk';
+import { LEFTOVERS_PATH } from './leftovers.ts';
+import { isRevocation } from './revocation-plan.ts';
 
 const LOGGED_PER_KIND = 5000;
 const NAMED_PER_KIND = 3;
 /** Proxies reject responses with over 4 KiB of headers. */
-const LIST_LENGTH_MAX = 2000;
+const LIST_LENGTH_MAX = 900;
 const EXTERNAL_LENGTH_MAX = 600;
 
 type Kinds = Map<string, { count: number; readonly names: string[] }>;
@@ -30,6 +32,7 @@ function listOf(kinds: Kinds, lengthMax: number, namesMax = NAMED_PER_KIND): str
 export class UndoneSummary {
   readonly #log: Pick<Log, 'warn'>;
   readonly #kinds: Kinds = new Map();
+  readonly #rolledBack: Kinds = new Map();
   readonly #external: Kinds = new Map();
   readonly #unknown = new Set<string>();
   #unclassified = 0;
@@ -38,14 +41,15 @@ export class UndoneSummary {
     this.#log = log;
   }
 
-  add({ impact, change, type, name, details, remedy }: LostObject, place: Record<'namespace' | 'mount', string>): void {
+  add(object: LostObject, place: Record<'namespace' | 'mount', string>): void {
+    const { impact, change, type, name, details, remedy } = object;
     const [kind, mount] = [`${change} ${type}`, place.namespace + place.mount];
     const fields = { kind, mount, object: name, ...(details && { details: JSON.stringify(details) }) };
     if (impact === 'review' && ++this.#unclassified <= LOGGED_PER_KIND)
       this.#log.warn('the restore undoes a change that may restrict access', fields);
     if (impact === 'external' && tally(this.#external, kind, `${mount} ${name}`))
       this.#log.warn('the restore undoes the record of a change in another system', { ...fields, remedy });
-    if (impact === 'access' && tally(this.#kinds, kind, `${mount} ${name}`))
+    if (impact === 'access' && tally(isRevocation(object) ? this.#kinds : this.#rolledBack, kind, `${mount} ${name}`))
       this.#log.warn('the restore undoes a withdrawal of access', fields);
   }
 
@@ -53,34 +57,31 @@ export class UndoneSummary {
     this.#unknown.add(reason);
   }
 
+  /** Of the revocations that the restore undoes, by kind. */
   get counts(): Record<string, number> {
     return Object.fromEntries([...this.#kinds].map(([kind, { count }]) => [kind, count]));
   }
 
   get hasUnknown(): boolean {
-    return this.#unknown.size + this.#unclassified > 0;
+    return this.#unknown.size > 0;
   }
 
   /** In printable ASCII. Undefined if the restore is known to need no action. */
   get warning(): string | undefined {
     const unknown = [...this.#unknown];
-    if (this.#unclassified > 0) unknown.unshift(`${String(this.#unclassified)} other record(s) differ`);
     const sentences = [];
-    if (this.#kinds.has('deleted secret'))
-      sentences.push('A secret that was moved is listed as deleted: move it again, and do not delete it.');
     if (this.#kinds.size > 0)
-      sentences.push(
-        `The restore undid these withdrawals of access. Repeat them: ${listOf(this.#kinds, LIST_LENGTH_MAX)}.`,
-      );
+      sentences.push(`The restore undid these revocations. Repeat them: ${listOf(this.#kinds, LIST_LENGTH_MAX)}.`);
     if (unknown.length > 0)
       sentences.push(
         `Whether the restore undid ${sentences.length > 0 ? 'more' : 'any'} revocations is unknown: ${unknown.join('; ')}.`,
       );
+    if (this.#rolledBack.size > 0) sentences.push(`Rolled back: ${listOf(this.#rolledBack, LIST_LENGTH_MAX)}.`);
     if (this.#external.size > 0)
       sentences.push(
-        `These changes stay in other systems without a record. Clean up there: ${listOf(this.#external, EXTERNAL_LENGTH_MAX)}.`,
+        `These stay in other systems, and are listed in ${LEFTOVERS_PATH}: ${listOf(this.#external, EXTERNAL_LENGTH_MAX)}.`,
       );
-    if (this.#kinds.size + this.#external.size + this.#unclassified > 0)
+    if (this.#kinds.size + this.#rolledBack.size > 0)
       sentences.push(`The active node's log lists up to ${String(LOGGED_PER_KIND)} of each kind.`);
     return sentences.join(' ').replace(/[^ -~]/gu, '?') || undefined;
   }

@@ -8,6 +8,8 @@ export const POSITION_KEY = `${SITE_PREFIX}position`;
 export const LOST_WRITES_KEY = `${SITE_PREFIX}lost-writes`;
 /** Empty, since it is installed with snapshots that the cluster cannot decrypt yet: see `Records.isHeld`. */
 export const RESTORE_HOLD_KEY = `${SITE_PREFIX}restore-hold`;
+/** An empty record that exists from the restore of another cluster's snapshot until this cluster takes over. */
+export const TAKEOVER_PENDING_KEY = `${SITE_PREFIX}takeover-pending`;
 /** `ReplicationSet`, under the keyring. It is copied like any other record. */
 export const SET_KEY = 'core/cluster/replication';
 
@@ -290,6 +292,8 @@ export interface Records {
   readonly position: Position | undefined;
   /** A snapshot was restored on hold: the cluster has no external effects, whatever its role. */
   readonly isHeld?: boolean;
+  /** See `TAKEOVER_PENDING_KEY`. */
+  readonly awaitsTakeover?: boolean;
 }
 
 /** The site's record, while replication is enabled. */

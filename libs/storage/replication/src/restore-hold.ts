@@ -1,4 +1,4 @@
-import { RESTORE_HOLD_KEY } from './records.ts';
+import { RESTORE_HOLD_KEY, TAKEOVER_PENDING_KEY } from './records.ts';
 import type { Records } from './records.ts';
 import { rejected } from './replication-error.ts';
 import type { SiteContext } from './site-context.ts';
@@ -12,9 +12,10 @@ export function requireNoHold({ isHeld }: Records): void {
     );
 }
 
-/** Ends the hold of a restore, if there is one. */
+/** Ends the quarantine of a restore and its wait for a takeover, if there are any. */
 export async function releaseHold({ store, update, log }: SiteContext): Promise<void> {
-  if (!store.records().isHeld) return;
-  await update(() => ({ ops: [{ kind: 'delete', key: RESTORE_HOLD_KEY }] }));
-  log.warn('ended the quarantine of a restore: revocations and rotations resume');
+  const { isHeld, awaitsTakeover } = store.records();
+  if (!isHeld && !awaitsTakeover) return;
+  await update(() => ({ ops: [RESTORE_HOLD_KEY, TAKEOVER_PENDING_KEY].map((key) => ({ kind: 'delete', key })) }));
+  log.warn('released the hold of a restore: revocations and rotations resume');
 }

@@ -12,7 +12,6 @@ import { CommandError, withErrorPrefix } from '../../command-error.ts';
 import { UsageError } from '../../flags.ts';
 import { reason } from '../../key-values.ts';
 import { table, titledTable } from '../../output/table.ts';
-import { confirmRestore } from './restore-confirm.ts';
 import { resumeRestored } from './resume-restored.ts';
 
 const PATH = 'sys/storage/raft/snapshot';
@@ -99,7 +98,7 @@ const restore: Command = {
   name: 'operator raft snapshot restore',
   synopsis: 'Installs the provided snapshot, returning the cluster to the state defined in it',
   usage: '<snapshot_file>',
-  help: 'Restores a snapshot from a file. On a terminal, it asks before it restores the snapshot of another cluster with -force and without -hold.\n\n    $ vault operator raft snapshot restore raft.snap',
+  help: 'Restores a snapshot from a file. Credentials that were revoked since stay revoked, and your token stays valid. Exits with 3 if the snapshot was restored, but a revoked credential is or may be valid again.\n\nAfter the snapshot of another cluster, the expiry of its leases and its scheduled rotations wait for "operator raft snapshot release-hold".\n\n    $ vault operator raft snapshot restore raft.snap',
   http: true,
   output: 'format',
   flags: [
@@ -112,14 +111,19 @@ const restore: Command = {
     {
       name: 'repeat-revocations',
       kind: 'bool',
-      help: 'Before serving, repeat the revocations made since the snapshot, and the deletions of users, roles and auth methods. Make sure that you have a login that is in the snapshot and was not withdrawn since: no other works afterwards. Exits with 3 if the snapshot was restored, but some withdrawn access is or may be valid again.',
+      help: 'Before serving, repeat the revocations of credentials, the disabling of entities and the locks of namespaces since the snapshot. The default is true; false brings back tokens that were revoked by mistake.',
     },
     {
       name: 'skip-seal-check',
       kind: 'bool',
       help: 'With -force: replace the data even if no configured seal decrypts the snapshot. The nodes may stay sealed until they restart with its seal.',
     },
-    { name: 'yes', kind: 'bool', help: 'Do not ask for confirmation.' },
+    {
+      name: 'take-over',
+      kind: 'bool',
+      help: 'This cluster replaces the one that saved the snapshot: expire its leases and rotate its passwords without waiting for "operator raft snapshot release-hold".',
+    },
+    { name: 'yes', kind: 'bool', help: 'Has no effect: the command asks nothing.' },
   ],
   arguments: { min: 1, max: 1 },
   async run(context) {
@@ -132,26 +136,32 @@ const restore: Command = {
       if (!flags.bool('force')) throw new UsageError('-skip-seal-check needs -force');
       query.skip_seal_check = 'true';
     }
-    await confirmRestore(context, bodyFile, async () => {
-      const { verifySnapshotFile } = await snapshotFiles();
-      return (await reading('Error reading the snapshot', verifySnapshotFile(bodyFile))).ClusterID;
-    });
+    if (flags.bool('take-over')) query.take_over = 'true';
     // An older server would ignore the parameter, and restore without a hold.
-    if (query.hold) await isHeld(client);
+    if (query.hold) await requireHoldStatus(client);
     if (flags.bool('repeat-revocations')) {
       if (!(await readHold(client))?.can_repeat_revocations)
         throw new CommandError('-repeat-revocations needs Raft storage, and Coffer 0.6.0 or later.', 2);
       query.repeat_revocations = 'true';
-    }
+    } else if (flags.has('repeat-revocations')) query.repeat_revocations = 'false';
     const { body } = await withErrorPrefix(
       'Error installing the snapshot',
       client
-        .transfer({ method: 'POST', path, query, bodyFile, timeoutMsMin: SILENCE_MS_MAX })
+        .transfer({
+          method: 'POST',
+          path,
+          query,
+          headers: { Prefer: 'return=representation' },
+          bodyFile,
+          timeoutMsMin: SILENCE_MS_MAX,
+        })
         .catch((error: unknown) => withSealState(client, error)),
     );
     const response: ApiResponse = jsonObjectIn(body.toString()) ?? {};
     if (response.data?.usable === false) throw new CommandError('The snapshot was installed, but is not usable.', 2);
-    return query.repeat_revocations ? reportRevocations(context, response.data) : 0;
+    const hasRepeated = Object.keys(response.data?.repeated ?? {}).length > 0;
+    const hasReport = query.repeat_revocations === 'true' || hasRepeated || response.data?.complete === false;
+    return hasReport ? reportRevocations(context, response.data) : 0;
   },
 };
 
@@ -176,9 +186,10 @@ async function readHold(client: ApiClient): Promise<ApiResponse['data']> {
 }
 
 /** @throws CommandError, also if the server does not support a hold */
-async function isHeld(client: ApiClient): Promise<boolean> {
-  const held = (await readHold(client))?.held;
-  if (typeof held === 'boolean') return held;
+async function requireHoldStatus(client: ApiClient): Promise<Record<'isHeld' | 'awaitsTakeover', boolean>> {
+  const status = await readHold(client);
+  if (typeof status?.held === 'boolean')
+    return { isHeld: status.held, awaitsTakeover: status.takeover_pending === true };
   throw new CommandError(
     'The server cannot quarantine a restore: that needs Raft storage, and Coffer 0.5.0 or later.',
     2,
@@ -187,9 +198,9 @@ async function isHeld(client: ApiClient): Promise<boolean> {
 
 const releaseHold: Command = {
   name: 'operator raft snapshot release-hold',
-  synopsis: 'Ends the quarantine of a restored cluster',
+  synopsis: 'Lets a restored cluster take over, and ends its quarantine',
   usage: '[options]',
-  help: 'Ends the quarantine that "operator raft snapshot restore -hold" started. The cluster then revokes expired leases and rotates credentials. Never run it on a copy while the original cluster is in use.\n\nIt then lists what a restore, with or without quarantine, has left paused. On a terminal, it offers for 30 seconds to resume that.\n\n    $ vault operator raft snapshot release-hold',
+  help: 'Declares that this cluster replaces the one whose snapshot it restored, and ends the quarantine of "operator raft snapshot restore -hold". The cluster then revokes expired leases and rotates credentials. Never run it on a copy while the original cluster is in use.\n\nIt then lists what a restore, with or without quarantine, has left paused. On a terminal, it offers for 30 seconds to resume that.\n\n    $ vault operator raft snapshot release-hold',
   http: true,
   flags: [
     {
@@ -201,11 +212,13 @@ const releaseHold: Command = {
   arguments: { min: 0, max: 0 },
   async run(context) {
     const { client, print } = context;
-    const wasHeld = await isHeld(client);
-    const response = wasHeld
-      ? await withErrorPrefix('Error ending the quarantine', client.send({ method: 'DELETE', path: HOLD_PATH }))
-      : undefined;
-    print.line(wasHeld ? 'Success! Ended the quarantine.' : 'The cluster is not in quarantine.');
+    const { isHeld, awaitsTakeover } = await requireHoldStatus(client);
+    const response =
+      isHeld || awaitsTakeover
+        ? await withErrorPrefix('Error releasing the hold', client.send({ method: 'DELETE', path: HOLD_PATH }))
+        : undefined;
+    if (isHeld) print.line('Success! Ended the quarantine.');
+    else print.line(awaitsTakeover ? 'Success! This cluster has taken over.' : 'The cluster is not in quarantine.');
     // A release that waits for approval has not happened.
     if (!response?.wrap_info) await resumeRestored(context);
     return 0;

@@ -11,16 +11,15 @@ interface RestoreQuestionProps {
   readonly close: () => void;
 }
 
-/** Confirms a restore. For another cluster's snapshot, the operator must choose whether to hold it. */
+/** Confirms a restore. */
 export function RestoreQuestion({ takenMs, isForced, restore, close }: RestoreQuestionProps): ReactElement {
-  const [hold, setHold] = useState<boolean>();
+  const [hold, setHold] = useState(false);
   const [skipsCheck, setSkipsCheck] = useState(false);
   return (
     <Question
       title={`Restore the cluster to ${moment(takenMs)}?`}
       action="Restore"
       takesAway
-      isReady={!isForced || hold !== undefined}
       act={() => {
         restore({ ...(hold && { hold: 'true' }), ...(skipsCheck && { skip_seal_check: 'true' }) });
         return Promise.resolve();
@@ -28,22 +27,19 @@ export function RestoreQuestion({ takenMs, isForced, restore, close }: RestoreQu
       close={close}
     >
       <p>
-        All data written since then is lost on every node. Tokens that were revoked since then become valid again.
+        All data written since then is lost on every node.{' '}
+        {!isForced && 'Credentials that were revoked since then stay revoked.'}
         {isForced && ' If the snapshot has different keys, all nodes seal and need its key shares to unseal.'}
       </p>
       {isForced && (
         <>
           <p>
-            Without quarantine, this cluster revokes the leases that have expired in the snapshot, and rotates its
-            passwords. That breaks the credentials of the original cluster.
+            The expiry of restored leases and scheduled rotations wait until you run{' '}
+            <code>coffer operator raft snapshot release-hold</code>.
           </p>
           <label className="check">
-            <input type="radio" name="hold" checked={hold === true} onChange={() => setHold(true)} />
-            Restore in quarantine: the original cluster is still in use
-          </label>
-          <label className="check">
-            <input type="radio" name="hold" checked={hold === false} onChange={() => setHold(false)} />
-            Restore without quarantine: this cluster replaces the original
+            <input type="checkbox" checked={hold} onChange={(event) => setHold(event.target.checked)} />
+            Restore in quarantine, for a drill
           </label>
           <label className="check">
             <input type="checkbox" checked={skipsCheck} onChange={(event) => setSkipsCheck(event.target.checked)} />

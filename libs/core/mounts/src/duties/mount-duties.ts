@@ -1,5 +1,5 @@
 import { faultOf } from '@coffer/core-engine-host';
-import { pauseOf, workOfTask } from '@coffer/core-records';
+import { awaitsTakeover, pauseOf, workOfTask } from '@coffer/core-records';
 import { DueQueue } from '@coffer/core-scheduler';
 import type { LiveMount, PauseReason, WorkKind } from '@coffer/core-api';
 import type { DueQueueDeps } from '@coffer/core-scheduler';
@@ -76,10 +76,10 @@ export class MountDuties {
         index: duties.index,
         ...rules,
         workOf,
-        settle: (name, dueMs) => {
-          if (!this.#pauseOf(workOf(name), shift)) return this.#noted(duties.settleDue(shift.live, name, dueMs, until));
-          shift.hasSkipped = true;
-          return Promise.resolve();
+        settle: async (name, dueMs) => {
+          const isRestored = awaitsTakeover(this.#deps) && (await duties.isRestored(name, shift.live));
+          if (this.#pauseOf(workOf(name), shift, isRestored)) shift.hasSkipped = true;
+          else await this.#noted(duties.settleDue(shift.live, name, dueMs, until));
         },
       });
     const byKind = {
@@ -99,8 +99,8 @@ export class MountDuties {
   }
 
   /** Without the clock hold, whose end the queues watch for themselves. */
-  #pauseOf(kind: WorkKind, { live }: Shift): PauseReason | undefined {
-    return pauseOf({ effects: this.#deps.effects }, kind, live);
+  #pauseOf(kind: WorkKind, { live }: Shift, isRestored = false): PauseReason | undefined {
+    return pauseOf({ effects: this.#deps.effects }, kind, { entry: live.entry, isRestored });
   }
 
   /** A pause may have ended. */

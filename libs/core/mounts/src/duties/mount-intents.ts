@@ -2,10 +2,18 @@ import { randomUUID } from 'node:crypto';
 import { NO_JITTER, backoffMs } from '@coffer/kernel';
 import type { Clock, Log } from '@coffer/kernel';
 import { callEngine, faultOf, isAway, currentIntents, workForCore } from '@coffer/core-engine-host';
-import { MountView, encodeJson, keyPages, parseFrozen, rejectIfPaused } from '@coffer/core-records';
+import {
+  MountView,
+  creatingCluster,
+  encodeJson,
+  isRestored,
+  keyPages,
+  parseFrozen,
+  rejectIfPaused,
+} from '@coffer/core-records';
 import { DueIndex, EMPTY, dueTime } from '@coffer/core-scheduler';
-import type { ExternalEffects, LiveMount } from '@coffer/core-api';
-import type { ParsingReader } from '@coffer/core-records';
+import type { ExternalEffects, LiveMount, PauseSources } from '@coffer/core-api';
+import type { OwnedWork, ParsingReader } from '@coffer/core-records';
 import type { IntentType, Intents, StorageView } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
 import type { Transactor } from '@coffer/storage';
@@ -13,14 +21,14 @@ import { dutiesPrefixOf } from './duty-keys.ts';
 import { isInterrupted } from './is-interrupted.ts';
 import { ResourceLocks } from './resource-locks.ts';
 
-interface StoredIntent {
+interface StoredIntent extends OwnedWork {
   readonly kind: string;
   readonly data: Readonly<Record<string, unknown>>;
   /** Attempts to undo it that failed. */
   readonly failures?: number;
 }
 
-export interface DutyDeps {
+export interface DutyDeps extends Pick<PauseSources, 'ownClusterId'> {
   readonly uuid: string;
   readonly barrier: ParsingReader;
   readonly transactor: Transactor;
@@ -89,8 +97,9 @@ export class MountIntents implements Intents {
     const id = randomUUID();
     begun?.add(id);
     this.#underWay.add(id);
+    const createdOn = creatingCluster(this.#deps);
     await this.#deps.transactor.run((transaction) => {
-      transaction.put(this.#records + id, encodeJson({ kind, data } satisfies StoredIntent));
+      transaction.put(this.#records + id, encodeJson({ kind, data, createdOn } satisfies StoredIntent));
     });
     if (!begun) workForCore(() => this.#deps.clock.after(BEGUN_MS_MAX, () => void this.abandonUnsettled([id], true)));
     // A site that takes over must know of the effect, to undo or finish it.
@@ -157,6 +166,12 @@ export class MountIntents implements Intents {
       log.warn('failed to record pending rollbacks; retrying', { error });
       clock.after(FIRST_PAUSE_MS, () => void this.#hurry(names));
     }
+  }
+
+  /** See `PauseSubject.isRestored`. @param name as it stands in the index */
+  async isRestored(name: string): Promise<boolean> {
+    const intent = await this.#get(name.split('/')[1] ?? '');
+    return intent !== undefined && isRestored(this.#deps, intent);
   }
 
   /**

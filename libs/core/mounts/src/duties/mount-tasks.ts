@@ -1,7 +1,17 @@
 import { NO_JITTER, assert, backoffMs, loopShare, mapInSlices, whenReady } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { BegunIntents, callEngine, faultOf, notingIntents } from '@coffer/core-engine-host';
-import { MountView, encodeJson, isInEffect, isRotation, parseFrozen, pauseOf } from '@coffer/core-records';
+import {
+  MountView,
+  creatingCluster,
+  encodeJson,
+  isInEffect,
+  isRestored,
+  isRotation,
+  parseFrozen,
+  pauseOf,
+} from '@coffer/core-records';
+import type { OwnedWork } from '@coffer/core-records';
 import { DueIndex, EMPTY, dueMsFor, dueTime } from '@coffer/core-scheduler';
 import type { LiveMount } from '@coffer/core-api';
 import type { EngineType, StorageView, Tasks } from '@coffer/sdk';
@@ -10,7 +20,7 @@ import { dutiesPrefixOf } from './duty-keys.ts';
 import { isInterrupted } from './is-interrupted.ts';
 import type { DutyDeps, MountIntents } from './mount-intents.ts';
 
-interface StoredTask {
+interface StoredTask extends OwnedWork {
   /** Of the next attempt: where it stands in the index. */
   readonly dueMs: number;
   /** When it was to run. */
@@ -71,7 +81,10 @@ export class MountTasks implements Tasks {
       let dueMs = dueMsFor(wantedMs);
       // Another wish is told from the one that may be running by its time: also where a third came between.
       while (dueMs === before?.dueMs || dueMs === this.#running.get(id)?.dueMs) dueMs++;
-      this.#replace(store, id, before, { dueMs, wantedMs, failures: 0, plannedMs: this.#deps.clock.nowMs() });
+      // A restored task does not become this cluster's own by being scheduled again.
+      const createdOn = before ? before.createdOn : creatingCluster(this.#deps);
+      const plannedMs = this.#deps.clock.nowMs();
+      this.#replace(store, id, before, { dueMs, wantedMs, failures: 0, plannedMs, createdOn });
     });
   }
 
@@ -111,6 +124,15 @@ export class MountTasks implements Tasks {
     }
     this.hasLoadedFailures = true;
     return times;
+  }
+
+  /** See `PauseSubject.isRestored`. An engine without intents changes no other system. */
+  async isRestored(id: string, { type }: LiveMount): Promise<boolean> {
+    if (!type.intentTypes?.length) return false;
+    // Even a new schedule may rotate an account that the original cluster uses.
+    if (isRotation(type.taskTypes?.find(({ kind }) => kind === MountTasks.kindOf(id)))) return true;
+    const task = (await this.#deps.barrier.getParsed(this.#records + id, parseTask)) as StoredTask | undefined;
+    return task !== undefined && isRestored(this.#deps, task);
   }
 
   async plannedMsOf(id: string, dueMs: number): Promise<number | undefined> {

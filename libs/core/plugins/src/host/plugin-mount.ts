@@ -94,7 +94,8 @@ export class PluginMount {
 
   /** A plugin may do background work of its own. While the cluster's is paused, only a request starts it. */
   restart(): void {
-    if (this.leads) void (pauseOf(this.#deps, 'maintenance', this) ? this.close() : this.#replace());
+    const subject = { entry: this.entry, isRestored: true };
+    if (this.leads) void (pauseOf(this.#deps, 'maintenance', subject) ? this.close() : this.#replace());
   }
 
   /** Nothing could keep a plugin from acting on other systems, so none runs in a drill or under an import's hold. */
@@ -111,7 +112,9 @@ export class PluginMount {
   }
 
   async started(): Promise<void> {
-    await (pauseOf(this.#deps, 'maintenance') ? this.reload() : this.#current?.catch(forOperators));
+    await (pauseOf(this.#deps, 'maintenance', { isRestored: true })
+      ? this.reload()
+      : this.#current?.catch(forOperators));
   }
 
   async hasFailed(): Promise<boolean> {

@@ -7,6 +7,7 @@ import { pauseOf, warningOf } from './pause-table.ts';
 /** The commands that end pauses, for messages and conditions. */
 export const END_COMMANDS = {
   'restore-hold': 'coffer operator raft snapshot release-hold',
+  'takeover-pending': 'coffer operator raft snapshot release-hold',
   'dr-drill': 'coffer write -f sys/replication/dr/resume',
   'import-hold': 'coffer operator import cut-over',
 } as const;

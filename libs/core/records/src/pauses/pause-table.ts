@@ -1,4 +1,5 @@
 import type { PauseReason, PauseSources, PauseSubject, WorkKind } from '@coffer/core-api';
+import { awaitsTakeover } from './restored-work.ts';
 
 /** The cluster is a copy, whose credentials and keys may be in use in production. */
 const COPY = ['restore-hold', 'dr-drill'] as const;
@@ -9,16 +10,16 @@ type Row = Readonly<Partial<Record<'stops' | 'warns', readonly PauseReason[]>>>;
 
 /** Which reasons stop each kind of work, and which let it run with a warning. The first that applies is reported. */
 export const PAUSE_TABLE: Readonly<Record<WorkKind, Row>> = {
-  scheduled: { stops: [...NOT_SOLE_PRIMARY, 'import-hold', 'clock-hold'] },
-  rotation: { stops: [...NOT_SOLE_PRIMARY, 'import-hold', 'clock-hold', 'rotation-postponed'] },
-  maintenance: { stops: [...NOT_SOLE_PRIMARY, 'import-hold'] },
+  scheduled: { stops: [...NOT_SOLE_PRIMARY, 'import-hold', 'clock-hold', 'takeover-pending'] },
+  rotation: { stops: [...NOT_SOLE_PRIMARY, 'import-hold', 'clock-hold', 'rotation-postponed', 'takeover-pending'] },
+  maintenance: { stops: [...NOT_SOLE_PRIMARY, 'import-hold', 'takeover-pending'] },
   validation: { stops: [...COPY, 'import-hold'] },
   // A CRL that a copy renews would be valid in production, without production's later revocations.
   'derived-data': { stops: COPY },
   expiry: { stops: ['clock-hold'] },
   // A successor may have renewed the token, and its revocation here would be reported as a lost write.
   'token-expiry': { stops: ['primary-unconfirmed', 'clock-hold'] },
-  'lease-expiry': { stops: [...NOT_SOLE_PRIMARY, 'import-hold', 'clock-hold'] },
+  'lease-expiry': { stops: [...NOT_SOLE_PRIMARY, 'import-hold', 'clock-hold', 'takeover-pending'] },
   'lease-request': { stops: ['import-hold'] },
   'external-call': { stops: [...COPY, 'import-hold'] },
   'plugin-start': { stops: ['import-hold'] },
@@ -38,6 +39,8 @@ export function isInEffect(sources: PauseSources, reason: PauseReason, subject?:
     case 'dr-drill':
     case 'primary-unconfirmed':
       return sources.effects?.hasPause(reason) === true;
+    case 'takeover-pending':
+      return subject?.isRestored === true && awaitsTakeover(sources);
     case 'import-hold':
       return subject?.entry?.heldFor !== undefined;
     case 'clock-hold':

@@ -6,14 +6,26 @@ export interface RestoreResult {
   /** False: with its present configuration, the cluster cannot unseal, or cannot decrypt all of the data. */
   readonly isUsable: boolean;
   readonly warning?: string;
-  /** How many withdrawals of access were installed to be repeated, and whether there are known to be no others. */
-  readonly plan?: { readonly count: number; readonly isComplete: boolean };
+  /** How many revocations were installed to be repeated, and whether there are known to be no others. */
+  readonly plan?: {
+    readonly count: number;
+    readonly isComplete: boolean;
+    readonly notRepeated: Record<string, number>;
+  };
   /** What became of them, as counts by kind. */
   readonly revocations?: { readonly complete: boolean } & Record<'repeated' | 'not_repeated', Record<string, number>>;
 }
 
 /** See the fields of the routes. */
-export type RestoreOptions = Readonly<Partial<Record<'hold' | 'skipSealCheck' | 'repeatRevocations', boolean>>>;
+export interface RestoreOptions {
+  readonly hold?: boolean;
+  readonly takeOver?: boolean;
+  readonly skipSealCheck?: boolean;
+  /** True if left out. */
+  readonly repeatRevocations?: boolean | undefined;
+  /** The accessor of the token that stays valid. */
+  readonly callerAccessor?: string | undefined;
+}
 
 /** What `sys/storage/raft/snapshot` asks of the node; only where the store is raft. */
 export interface SnapshotOperations {
@@ -41,8 +53,15 @@ const fields = {
     { default: false, sinceFormat: 6 },
   ),
   repeat_revocations: field.bool(
-    'For a restore, in the query string: before serving, repeat the revocations that the restore would undo.',
-    { default: false, sinceFormat: 7, protection: 'safety-option' },
+    'For a restore, in the query string: false brings back the credentials that were revoked after the snapshot. ' +
+      'By default they are revoked again before any node serves. With true, the response also counts them.',
+    { sinceFormat: 7, protection: 'safety-option' },
+  ),
+  // Older nodes behave as if it were set, so it needs no data format.
+  take_over: field.bool(
+    "For a restore of another cluster's snapshot, in the query string: this cluster replaces that one, so it expires " +
+      'the restored leases and runs scheduled rotations at once.',
+    { default: false },
   ),
 };
 
@@ -66,6 +85,9 @@ const UNDECRYPTABLE =
  */
 const isOlderCommandLine = ({ headers }: Request): boolean =>
   headers['x-vault-request'] !== undefined && headers['user-agent'] === undefined;
+
+/** See RFC 7240. Unlike a parameter, it is ignored by every earlier release. */
+const prefersBody = ({ headers }: Request): boolean => String(headers.prefer).includes('return=representation');
 
 const SNAPSHOT_HELP = {
   synopsis: 'Saves and restores the state of the cluster.',
@@ -91,9 +113,12 @@ export function raftSnapshotPaths(
     if (!bodyStream) throw badRequest('the request body must be a snapshot archive');
     return {
       afterCommit: async () => {
-        const { isUsable, warning, revocations } = await snapshots.restore(bodyStream, force, options);
+        const withCaller = { ...options, callerAccessor: context.caller?.accessor };
+        const { isUsable, warning, revocations } = await snapshots.restore(bodyStream, force, withCaller);
         if (warning) context.warn(warning);
-        return isUsable && !revocations ? undefined : { data: { usable: isUsable, ...revocations } };
+        // Vault's clients expect 204.
+        const wantsReport = options.repeatRevocations === true || prefersBody(context.request);
+        return isUsable && !(revocations && wantsReport) ? undefined : { data: { usable: isUsable, ...revocations } };
       },
     };
   };
@@ -126,8 +151,8 @@ export function raftSnapshotPaths(
       update: {
         summary: 'Restore a snapshot',
         runs: 'active',
-        handler: (_: unknown, { hold, repeat_revocations: repeatRevocations }, context) =>
-          restore(context, false, { hold, repeatRevocations }),
+        handler: (_: unknown, { hold, take_over: takeOver, repeat_revocations: repeatRevocations }, context) =>
+          restore(context, false, { hold, takeOver, repeatRevocations }),
       },
     }),
     definePath('storage/raft/snapshot-force', {
@@ -141,9 +166,9 @@ export function raftSnapshotPaths(
         runs: 'active',
         handler: (
           _: unknown,
-          { hold, skip_seal_check: skipSealCheck, repeat_revocations: repeatRevocations },
+          { hold, take_over: takeOver, skip_seal_check: skipSealCheck, repeat_revocations: repeatRevocations },
           context,
-        ) => restore(context, true, { hold, skipSealCheck, repeatRevocations }),
+        ) => restore(context, true, { hold, takeOver, skipSealCheck, repeatRevocations }),
       },
     }),
   ];
