@@ -91,7 +91,7 @@ describe('snapshots of a cluster of three', () => {
         const value = async (path, token) => (await call(node.url, 'GET', path, { token })).status;
         assert.equal(await value('kv/k-8', cluster.token), 200);
         assert.equal(await value('kv/new', cluster.token), 404);
-        assert.equal(await value('kv/k-1', reader), 200, 'the token that was revoked since is back');
+        assert.equal(await value('kv/k-1', reader), 403, 'the token that was revoked since stays so');
         assert.equal(await value('kv/k-1', later.body.auth.client_token), 403, 'the token that was made since is gone');
         assert.equal(await value('sys/policies/acl/later', cluster.token), 404);
         assert.equal(await value('sys/policies/acl/reader', cluster.token), 200);

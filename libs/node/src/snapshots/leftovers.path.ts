@@ -1,7 +1,7 @@
 import { keyPages, parseFrozen } from '@coffer/core-records';
 import { loopShare } from '@coffer/kernel';
 import { RequestError, definePath, field, returns } from '@coffer/sdk';
-import type { PathDeclaration, Response } from '@coffer/sdk';
+import type { PathDeclaration, ResponseWith } from '@coffer/sdk';
 import type { NodeReplication } from '../replication/node-replication.ts';
 import { operate, supported } from '../replication/operation-path.ts';
 import { LEFTOVERS_PREFIX, leftoverShape } from './leftovers.ts';
@@ -21,7 +21,7 @@ async function readLeftovers({ deps: { barrier } }: NodeReplication): Promise<Re
   return byId;
 }
 
-function dismiss(available: NodeReplication | undefined, id: string): Response {
+function dismiss(available: NodeReplication | undefined, id: string): ResponseWith<never> {
   return operate(available, async (site, { deps }) => {
     const pages = id === 'all' ? keyPages(deps.raft, LEFTOVERS_PREFIX, PAGE_SIZE) : [[LEFTOVERS_PREFIX + id]];
     for await (const keys of pages)
@@ -55,7 +55,7 @@ export const leftoverPaths = (replication: NodeReplication | undefined): readonl
     delete: {
       summary: 'Dismiss what a restore has left in another system',
       response: returns.empty,
-      handler: (_: unknown, { id }): Response => dismiss(replication, id),
+      handler: (_: unknown, { id }) => dismiss(replication, id),
     },
   }),
 ];
