@@ -441,7 +441,7 @@ tasks:
   in-process/conditions/clock: { tier: rotating, seconds: 60, cores: 0.5 }
   in-process/conditions/nodes: { tier: core, seconds: 15, cores: 0.5 }
   in-process/conditions/pauses-replication: { tier: rotating, seconds: 60, cores: 0.5 }
-  in-process/conditions/pauses-restore: { tier: rotating, seconds: 55, cores: 0.5 }
+  in-process/conditions/pauses-restore: { tier: rotating, seconds: 68, cores: 0.5 }
   in-process/conditions/deliveries: { tier: core, seconds: 25, cores: 0.5, needs: [netns] }
   in-process/conditions/leases: { tier: rotating, seconds: 40, cores: 0.5, needs: [redis] }
   in-process/conditions/missing-files: { tier: rotating, seconds: 50, cores: 0.5, needs: [softhsm] }
