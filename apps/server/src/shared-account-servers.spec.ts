@@ -149,6 +149,12 @@ it(
     await client.write('second/static-role/team/a', role('app'));
     await client.write('second/rotate-role/team/a');
     await expect(client.write('admin/library/a', library('app'))).rejects.toThrow('used by second/static-role/team/a');
+
+    await client.write('admin/library/b', library('ann'));
+    await client.write('admin/library/b/check-out');
+    for (const mount of ['admin', 'second']) await client.send('delete', `${mount}/config`);
+    await client.write('auth/ldap/config', { binddn: SLAPD_ADMIN.dn, bindpass: SLAPD_ADMIN.password });
+    await expect(client.write('auth/ldap/config/rotate-root')).rejects.toThrow('leases that admin/config issued');
   },
   SLOW_MS,
 );

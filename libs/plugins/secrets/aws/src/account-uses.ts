@@ -1,7 +1,10 @@
 /* The access keys that the mount uses, so that no rotation deletes the key of another mount. */
 import { accessKeyId, accessKeyUse } from '@coffer/schedule';
+import { formerConfigUser } from '@coffer/sdk';
 import type { AccountUse, ExternalAccounts } from '@coffer/sdk';
+import type { Aws } from './aws.ts';
 import { root } from './root.ts';
+import type { Root } from './root.ts';
 import { retiredKeysOf, staticRoles } from './static-role.ts';
 
 /** @param accessKeys those of the role's user */
@@ -11,7 +14,7 @@ export const staticRoleUse = (name: string, accessKeys: readonly string[]): Acco
   isRotated: true,
 });
 
-export const externalAccounts: ExternalAccounts = {
+export const externalAccounts: ExternalAccounts<Aws> = {
   keys: [root.key, staticRoles.prefix],
   async useOf(view, key): Promise<AccountUse | undefined> {
     const name = staticRoles.nameOf(key);
@@ -19,4 +22,5 @@ export const externalAccounts: ExternalAccounts = {
     const role = await staticRoles.get(view, name);
     return role && staticRoleUse(name, [role.key.accessKey, ...(await retiredKeysOf(view, role.username)).slice(-1)]);
   },
+  formerUser: formerConfigUser(root.key, (config: Root) => accessKeyUse('config/root', config)),
 };

@@ -7,12 +7,12 @@ import {
   rootRotation,
   rotateRootPath,
   scheduleRenewal,
-  secretAccount,
   switchingSecret,
 } from '@coffer/schedule/azure';
 import { DEFAULT_CONNECTION } from '@coffer/sdk';
 import type { EngineType, IntentType, MountContext, ReadableView, TaskType } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
+import { externalAccounts } from './account-uses.ts';
 import { Azure } from './azure.ts';
 import { configPath } from './config.path.ts';
 import { clientSecret, credsPath } from './creds.path.ts';
@@ -29,7 +29,7 @@ export class AzureEngine implements EngineType<Azure> {
     synopsis: 'Generates Azure service principals, and client secrets of existing applications.',
     description: 'config holds the Azure credentials, roles/<name> defines what is issued, and creds/<name> issues it.',
   };
-  readonly externalAccounts = secretAccount;
+  readonly externalAccounts = externalAccounts;
   readonly lostWrites = lostWrites;
   readonly warningsKeepStatus = true;
   readonly paths: EngineType<Azure>['paths'] = [

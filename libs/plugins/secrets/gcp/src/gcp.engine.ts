@@ -1,9 +1,9 @@
-import { keyAccount } from '@coffer/schedule/google';
 import type { Connect } from '@coffer/cloud-client';
 import { httpClient } from '@coffer/http-client';
 import { rolePaths } from '@coffer/sdk';
 import type { EngineType, MountContext, ReadableView } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
+import { externalAccounts } from './account-uses.ts';
 import { deleteAllAccounts } from './account-changes.ts';
 import { accounts, storedAccounts } from './account.ts';
 import { accountPaths } from './accounts.path.ts';
@@ -26,7 +26,7 @@ export class GcpEngine implements EngineType<Gcp> {
     description:
       'A roleset has a service account that the mount creates. Static and impersonated accounts use existing ones.',
   };
-  readonly externalAccounts = keyAccount;
+  readonly externalAccounts = externalAccounts;
   readonly lostWrites = lostWrites;
   readonly periodicWork = 'maintenance';
   readonly warningsKeepStatus = true;

@@ -1,10 +1,11 @@
 /* The accounts that the mount uses, so that neither it nor another mount locks the other out. */
 import { assert } from '@coffer/kernel';
 import { bindAccountUse, directoryAccount, escapeDnValue } from '@coffer/ldap-client';
-import { claimAccount, claimTakeover, keysBelow } from '@coffer/sdk';
+import { claimAccount, claimTakeover, formerConfigUser, keysBelow } from '@coffer/sdk';
 import type { AccountUse, ExternalAccounts, ReadableView, RequestContext } from '@coffer/sdk';
 import { CONFIG, bindNameOf, configOf, configs } from './config.ts';
 import type { Config } from './config.ts';
+import type { Ldap } from './ldap.ts';
 import { accountKey, managerOf } from './managed-accounts.ts';
 
 /** The prefixes of the records that hold the passwords. */
@@ -41,7 +42,7 @@ async function managedAt(view: ReadableView, key: string): Promise<Managed | und
   return manager && { ...manager, username: record.username };
 }
 
-export const externalAccounts: ExternalAccounts = {
+export const externalAccounts: ExternalAccounts<Ldap> = {
   keys: [configs.key(CONFIG), STATIC_ROLES, LIBRARY_ACCOUNTS],
   async useOf(view, key): Promise<AccountUse | undefined> {
     const config = await configs.get(view, CONFIG);
@@ -50,6 +51,7 @@ export const externalAccounts: ExternalAccounts = {
     const managed = await managedAt(view, key);
     return managed && managedUse(config, managed);
   },
+  formerUser: formerConfigUser(configs.key(CONFIG), configUse),
 };
 
 /** Call it after `manage`, and before the account's password is changed. @throws RequestError */

@@ -6,6 +6,7 @@ import type { Singleton } from '../collection.ts';
 import type { RequestContext } from '../context.ts';
 import type { MountContext } from '../engine.ts';
 import type { ReadableView } from '../storage-view.ts';
+import type { LeaseServers } from './lease-servers.ts';
 
 /** How a stored record uses an account in another system. */
 export interface AccountUse {
@@ -53,6 +54,26 @@ export function configAccount<C>(
       const config = await record.get(view);
       return config === undefined ? undefined : useOf(config);
     },
+  };
+}
+
+/**
+ * `ExternalAccounts.formerUser` of a mount with one configuration.
+ *
+ * @param key the configuration's storage key, which is also its API path
+ */
+export function formerConfigUser<C>(
+  key: string,
+  useOf: (config: C) => AccountUse | undefined,
+): NonNullable<ExternalAccounts<{ readonly servers: LeaseServers<C> }>['formerUser']> {
+  return async ({ servers }, isSame, rotatedKey) => {
+    // The current configuration then has the same account, and revokes the leases itself.
+    if (rotatedKey === key) return undefined;
+    const found = await servers.copies.findNeeded((copy) => {
+      const use = useOf(copy);
+      return use !== undefined && isSame(use);
+    });
+    return found === undefined ? undefined : key;
   };
 }
 

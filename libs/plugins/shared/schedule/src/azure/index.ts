@@ -1,4 +1,4 @@
-export { secretAccount } from './account-use.ts';
+export { secretAccount, secretUse } from './account-use.ts';
 export { BaseAzureMount } from './base-mount.ts';
 export { deleteRootConfig, describeRootConfig, rootConfigFields, writeRootConfig } from './config-writes.ts';
 export { DEFAULT_ROOT_CONFIG, cloudOf } from './config.ts';

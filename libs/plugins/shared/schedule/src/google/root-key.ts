@@ -47,7 +47,7 @@ export const keyCredential = {
 const CONFIG = 'config';
 
 /** A rotation deletes one key, so mounts with different keys of one service account do not share it. */
-function keyUse(config: KeyConfig): AccountUse | undefined {
+export function keyUse(config: KeyConfig): AccountUse | undefined {
   if (!config.key) return undefined;
   const { client_email: email, private_key_id: id } = config.key;
   return { path: CONFIG, ids: [`google ${email} ${id}`], isRotated: isRotationScheduled(config) };
