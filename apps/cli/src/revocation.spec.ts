@@ -153,10 +153,18 @@ it("keeps the API's status for Vault's clients", async () => {
 it.each(['lease revoke LEASE', 'token revoke TOKEN', 'write sys/leases/revoke lease_id=LEASE'])(
   '%s fails if the revocation is unconfirmed',
   async (template) => {
-    const subject = await holder('service');
-    // Under another address, the server may be a copy of the one that issued the credential.
-    const address = consul.url.replace('http://127.0.0.1', 'localhost');
-    await server.write(`${subject.name}/config/access`, { address, scheme: 'http', token: 'management' });
+    const issued = await holder('service');
+    // An imported lease records no server, so a credential that is missing here may be valid on another.
+    const subject = { ...issued, lease: `${issued.name}/creds/app/imported` };
+    consul.routes['GET acl/token/self'] = { SecretID: 'management' };
+    await server.write('sys/leases/import', {
+      lease_id: subject.lease,
+      token: subject.token,
+      type: 'token',
+      internal: { accessor: 'missing', role: 'app' },
+      issue_time: '2020-01-01T00:00:00Z',
+      expire_time: '2200-01-01T00:00:00Z',
+    });
     expect((await coffer(filled(template, subject))).code).toBe(2);
     const again = `lease revoke ${subject.lease}`;
     expect(await coffer(again)).toMatchObject({ code: 2, out: '', err: expect.stringContaining('-force') });
