@@ -34,8 +34,7 @@ export async function orMissing(work: Promise<ApiResponse | undefined>): Promise
   try {
     return await work;
   } catch (error) {
-    // A 404 without JSON is that of a proxy, or of another program.
-    if (error instanceof ApiError && error.status === 404 && error.body) {
+    if (error instanceof ApiError && error.isMissing) {
       if (error.errors.includes('namespace not found'))
         throw new CommandError('No value found: the namespace does not exist');
       const { body } = error;

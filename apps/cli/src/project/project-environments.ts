@@ -18,7 +18,7 @@ export async function projectEnvironments(probe: ApiClient, { mount, path }: KvP
     const project = projectOf(name, group?.data as Parameters<typeof projectOf>[1]);
     return project?.mount === mount ? project.environments.map((each) => environmentPath(project, each.name)) : [];
   } catch (error) {
-    if (error instanceof ApiError && [403, 404].includes(error.status)) return [];
+    if (error instanceof ApiError && (error.status === 403 || error.isMissing)) return [];
     if (error instanceof ProjectError) return [];
     throw error;
   }

@@ -57,7 +57,7 @@ export async function listChildren(probe: ApiClient, secret: KvPath): Promise<re
   try {
     return ((await namesIn(probe, secret)) ?? []).map((name) => `${secret.path}/${withoutSlashes(name)}`);
   } catch (error) {
-    if (error instanceof ApiError && [403, 404].includes(error.status)) return [];
+    if (error instanceof ApiError && (error.status === 403 || error.isMissing)) return [];
     throw failure(`Error listing ${secret.path}/, which -recursive=false avoids`, error);
   }
 }
@@ -84,7 +84,7 @@ export async function listBelow(probe: ApiClient, root: string): Promise<string[
     if (await containsEnvironments(probe, { ...mount, path: root }, found))
       throw new CommandError(`${root}/ contains environments. Name one of them, or single secrets.`);
   } catch (error) {
-    if (error instanceof ApiError && error.status === 404 && folders.length === 1) return [];
+    if (error instanceof ApiError && error.isMissing && folders.length === 1) return [];
     if (isDenied(error) && folders.length === 1) return undefined;
     throw failure(`Error listing ${root}/`, error);
   }

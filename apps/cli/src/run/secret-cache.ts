@@ -69,7 +69,7 @@ export class SecretCache {
       this.#mounts.delete(path);
       if (this.#needsLogin(error))
         throw new LoginNeeded(`Error reading ${path}: the token is missing, expired or revoked. Run "coffer login".`);
-      if (!(error instanceof ApiError) || error.status !== 404) throw readFailure(`Error reading ${path}`, error);
+      if (!(error instanceof ApiError) || !error.isMissing) throw readFailure(`Error reading ${path}`, error);
       this.#childless.delete(path);
       const hasData = mount?.version === 2 && path.startsWith(`${mount.mount}data/`);
       const hint = error.body?.data ? ': its current version is deleted' : hasData ? ': leave out "data/"' : '';

@@ -4,6 +4,8 @@ export interface RefusedRequest {
   readonly url: string;
   readonly status: number;
   readonly namespace?: string | undefined;
+  /** Of a redirect that was not followed. */
+  readonly location?: string | undefined;
   /** What the server can explain that it was refused: `sys/internal/explain`. */
   readonly denied?: DeniedOperation | undefined;
 }
@@ -27,6 +29,7 @@ export class ApiError extends Error {
   /** The whole answer, where it carries more than errors (`data` of a deleted version, warnings). */
   readonly body: ApiResponse | undefined;
   readonly denied: DeniedOperation | undefined;
+  readonly location: string | undefined;
 
   /** @param errors the server's errors, or the whole answer where it was no JSON */
   constructor(request: RefusedRequest, errors: readonly string[] | string, body: ApiResponse | undefined) {
@@ -37,6 +40,12 @@ export class ApiError extends Error {
     this.errors = typeof errors === 'string' ? (errors === '' ? [] : [errors]) : errors;
     this.body = body;
     this.denied = request.denied;
+    this.location = request.location;
+  }
+
+  /** Whether the server has no such object or route. A proxy's 404 has no JSON, and says nothing about them. */
+  get isMissing(): boolean {
+    return this.status === 404 && this.body !== undefined;
   }
 }
 

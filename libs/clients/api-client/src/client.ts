@@ -248,6 +248,7 @@ export class ApiClient {
         method: request.method,
         url: this.url(request),
         status: answer.status,
+        location: answer.headers.location,
         namespace: this.settings.namespace,
         denied: deniedOperation(request, this.settings.namespace ?? '', answer.headers['x-coffer-explain']),
       },

@@ -36,7 +36,7 @@ export async function findMount(client: ApiClient, path: string): Promise<FoundM
     };
   } catch (error) {
     // A server that does not know the question is so old that it has only version 1.
-    if (error instanceof ApiError && error.status === 404 && error.body) return { mount: '', version: 1 };
+    if (error instanceof ApiError && error.isMissing) return { mount: '', version: 1 };
     throw error;
   }
 }

@@ -33,7 +33,7 @@ async function readStatus({ client }: CommandContext): Promise<HoldStatus | unde
   try {
     return (await client.send({ method: 'GET', path: 'sys/import-hold' }))?.data as HoldStatus | undefined;
   } catch (error) {
-    if (error instanceof ApiError && error.status === 404) return undefined;
+    if (error instanceof ApiError && error.isMissing) return undefined;
     throw error;
   }
 }

@@ -27,7 +27,7 @@ const HEADINGS = new Map([
 export async function readReport(client: ApiClient): Promise<LostWritesReport> {
   const { address } = client.settings;
   const reading = client.send({ method: 'GET', path: LOST_WRITES }).catch((error: unknown) => {
-    if (error instanceof ApiError && error.status === 404) return undefined;
+    if (error instanceof ApiError && error.isMissing) return undefined;
     throw error;
   });
   const response = await withErrorPrefix(`Error reading the lost writes of ${address}`, reading);

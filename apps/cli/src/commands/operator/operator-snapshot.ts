@@ -179,7 +179,7 @@ function reportRevocations({ print }: CommandContext, data: ApiResponse['data'])
 
 async function readHold(client: ApiClient): Promise<ApiResponse['data']> {
   const read = client.send({ method: 'GET', path: HOLD_PATH, wrapTtl: '' }).catch((error: unknown) => {
-    if (error instanceof ApiError && error.status === 404) return undefined;
+    if (error instanceof ApiError && error.isMissing) return undefined;
     throw error;
   });
   return (await withErrorPrefix('Error reading the quarantine status', read))?.data;

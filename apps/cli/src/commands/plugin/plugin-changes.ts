@@ -72,7 +72,7 @@ async function registered(
     return (await client.send({ method: 'GET', path, query }))?.data ?? undefined;
   } catch (error) {
     if (!(error instanceof ApiError)) throw error;
-    return error.status === 404 && error.body ? undefined : {};
+    return error.isMissing ? undefined : {};
   }
 }
 

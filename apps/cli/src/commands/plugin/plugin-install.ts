@@ -33,7 +33,7 @@ function remedyOf({ status, error }: Check['nodes'][number], command: string): s
 async function check({ client }: CommandContext, plugin: string, body: { command: string }): Promise<Check> {
   const sent = client.send({ method: 'POST', path: `sys/plugins/check/${plugin}`, body });
   const response = await sent.catch((error: unknown) => {
-    const isMissing = error instanceof ApiError && error.status === 404;
+    const isMissing = error instanceof ApiError && error.isMissing;
     throw failure(
       `Error checking the plugin${isMissing ? ' (this needs Coffer 0.6 and the root namespace)' : ''}`,
       error,

@@ -90,7 +90,7 @@ export class MountReader {
         const message = 'This check needs an endpoint that the server does not have. The server version is too old.';
         throw new Unreadable({ status: 'invalid_version', endpoint, message });
       }
-      if (error.status === 404 && error.body) return undefined;
+      if (error.isMissing) return undefined;
       throw error;
     }
   }

@@ -127,12 +127,12 @@ const isNoMethod = ({ status, body }: ApiError): boolean =>
  */
 async function ask(client: ApiClient, request: ApiRequest, isAbsent = isNoSuchEntry): Promise<Data | undefined> {
   try {
-    const { status, headers, body } = await client.transfer(request);
-    if (status >= 300) throw redirected(client.url(request), headers.location);
+    const { body } = await client.transfer(request);
     const response = jsonObjectIn(body.toString('utf8'));
     if (!response) throw new SourceError('unreadable', 'the response of the server is not JSON');
     return response;
   } catch (error) {
+    if (error instanceof ApiError && error.status < 400) throw redirected(error.url, error.location);
     if (error instanceof ApiError && isAbsent(error)) return undefined;
     if (error instanceof ApiError && error.status === 404) throw notRaw();
     if (error instanceof ApiError || error instanceof ConnectionError)

@@ -77,9 +77,10 @@ export class Reader {
   /** For what the comparison cannot do without. @throws ApiError, ConnectionError */
   async require(path: string): Promise<Data> {
     try {
-      const { status, body } = await this.#client.transfer({ method: 'GET', path });
-      return this.#dataOf(status, body);
+      const { body } = await this.#client.transfer({ method: 'GET', path });
+      return this.#dataOf(body);
     } catch (error) {
+      if (error instanceof ApiError && error.status < 400) throw this.#fatal(new ConnectionError(this.#redirects()));
       throw this.#fatal(error instanceof Unreadable ? new ConnectionError(error.message) : error);
     }
   }
@@ -95,9 +96,10 @@ export class Reader {
       throw new Unreadable('the name has an empty, "." or ".." segment');
     try {
       const { status, body } = await this.#client.transfer(request);
-      return status === 204 ? undefined : this.#dataOf(status, body);
+      return status === 204 ? undefined : this.#dataOf(body);
     } catch (error) {
       if (!(error instanceof ApiError)) throw this.#fatal(error);
+      if (error.status < 400) throw new Unreadable(this.#redirects());
       if (error.status === 404 && !error.body) throw new Unreadable(`the 404 response of ${this.#name} is not JSON`);
       if (absent.includes(error.status) || (!request.query?.list && ABSENT.test(error.errors.join()))) return undefined;
       const hint = error.status === 403 ? ' (permission denied)' : '';
@@ -105,8 +107,11 @@ export class Reader {
     }
   }
 
-  #dataOf(status: number, body: Buffer): Data {
-    if (status >= 300) throw new Unreadable(`${this.#name} redirects requests: give the address of its active node`);
+  #redirects(): string {
+    return `${this.#name} redirects requests: give the address of its active node`;
+  }
+
+  #dataOf(body: Buffer): Data {
     const response = jsonObjectIn(body.toString('utf8'));
     if (!response) throw new Unreadable(`the response of ${this.#name} is not JSON`);
     return isData(response.data) ? response.data : response;
