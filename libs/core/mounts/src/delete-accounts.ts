@@ -10,13 +10,13 @@ type Deps = PauseSources & { readonly clock: Clock };
 
 /** The accounts of a staged import still belong to its source. */
 export const deletesAccounts = ({ type, entry }: LiveMount): boolean =>
-  type.deleteAccounts !== undefined && entry.heldFor === undefined;
+  type.deleteAccounts !== undefined && !pauseOf({}, 'lease-request', { entry });
 
 /** @throws RequestError */
 async function deleteOrReject(deps: Deps, mount: LiveMount): Promise<void> {
   if (mount.unavailable !== undefined) throw badRequest(mount.unavailable);
   // Where rotations wait, another cluster may be using the same accounts.
-  const pause = pauseOf(deps, 'rotation', mount);
+  const pause = pauseOf(deps, 'rotation', { entry: mount.entry, isRestored: true });
   if (pause) {
     const roles = (await mount.type.retainedRoles?.(mount.context.view)) ?? [];
     if (roles.length > 0) throw badRequest(`another cluster may still use them (${pause})`);
