@@ -124,27 +124,19 @@ describe('a new user', () => {
     await done('identity/entity-alias', { name, canonical_id: id, mount_accessor: accessor });
   }
 
-  it('is not warned of an entity that was just prepared', async () => {
+  it('gets an entity that was prepared for it, however long ago', async () => {
     await prepare('kim');
-    expect(await create('kim')).toEqual([]);
-  });
-
-  it('is warned of an older entity, from which the command separates it', async () => {
-    await prepare('sam');
     await clock.advance(11 * 60_000);
-    const [warning = ''] = await create('SAM');
-    expect(warning).toContain('the entity "sam", whose policies');
-    await done(String(/coffer delete (.*)$/.exec(warning)?.[1]), {}, 'delete');
-    const former = await done('identity/entity/name/sam', {}, 'read');
-    expect((await userLogin('sam')).entity_id).not.toBe(former.id);
+    expect(await create('KIM')).toEqual([]);
+    expect((await userLogin('kim')).entity_id).toBe((await done('identity/entity/name/kim', {}, 'read')).id);
   });
 
-  it('is warned of a disabled entity, and of an old alias', async () => {
+  it('is warned of a disabled entity, from which the command separates it', async () => {
     await prepare('lee', true);
-    expect(await create('lee')).toEqual([containing('which is disabled')]);
-    await prepare('max');
-    await clock.advance(11 * 60_000);
-    expect(await create('max')).toEqual([containing('already belongs')]);
-    expect(await create('max')).toEqual([]);
+    const [warning = ''] = await create('lee');
+    expect(warning).toContain('cannot log in while that is disabled');
+    await done(String(/coffer delete (.*)$/.exec(warning)?.[1]), {}, 'delete');
+    const former = await done('identity/entity/name/lee', {}, 'read');
+    expect((await userLogin('lee')).entity_id).not.toBe(former.id);
   });
 });
