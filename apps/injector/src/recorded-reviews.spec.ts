@@ -44,7 +44,10 @@ const conversations = readdirSync(FOLDER).flatMap((file) =>
     .slice(1)
     .map((block, at) => {
       const [pod = '', stored = ''] = block.split(/^----\n200\n/m);
-      return [file, at + 1, JSON.parse(pod) as V1Pod, JSON.parse(stored) as V1Pod] as const;
+      // Unlike that of vault-k8s, the default template omits keys whose value is null.
+      const line = String.raw`{{ $k }}: {{ $v }}\n`;
+      const expected = stored.replaceAll(line, () => `{{ if ne $v nil }}${line}{{ end }}`);
+      return [file, at + 1, JSON.parse(pod) as V1Pod, JSON.parse(expected) as V1Pod] as const;
     }),
 );
 

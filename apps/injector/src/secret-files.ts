@@ -65,5 +65,7 @@ function usualTemplate(annotations: Annotations, path: string): string {
   const kind = annotations.text('agent-inject-default-template').toLowerCase();
   if (kind === 'json') return `{{ with secret "${path}" }}{{ .Data | toJSON }}\n{{ end }}`;
   if (kind !== 'map') throw annotations.refusal('agent-inject-default-template', 'map or json');
-  return `{{ with secret "${path}" }}{{ range $k, $v := .Data }}{{ $k }}: {{ $v }}\n{{ end }}{{ end }}`;
+  // The agent prints no null, which engines return for the fields that do not apply.
+  const line = '{{ if ne $v nil }}{{ $k }}: {{ $v }}\n{{ end }}';
+  return `{{ with secret "${path}" }}{{ range $k, $v := .Data }}${line}{{ end }}{{ end }}`;
 }

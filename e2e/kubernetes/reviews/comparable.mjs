@@ -40,6 +40,9 @@ function amountOf(quantity) {
 function configOf(text) {
   const config = JSON.parse(text);
   for (const template of config.template ?? []) template.destination = posix.normalize(template.destination);
+  // Our default template omits keys whose value is null.
+  for (const template of config.template ?? [])
+    template.contents &&= template.contents.replace(/\{\{ if ne \$v nil \}\}(.*\n)\{\{ end \}\}/, '$1');
   // Vault's injector leaves it out, as it is the default of Vault's agent.
   for (const template of config.template ?? [])
     if (template.error_on_missing_key === false) delete template.error_on_missing_key;

@@ -5,7 +5,7 @@ import { parse } from './parse/parser.ts';
 import type { Templates } from './parse/parser.ts';
 import { placeOf } from './parse/place.ts';
 import { templateBudget } from './run/budget.ts';
-import type { MissingKey, Run } from './run/run.ts';
+import type { MissingKey, RejectsMissing, Run } from './run/run.ts';
 import { walk } from './run/walk.ts';
 import { TemplateError } from './template-error.ts';
 import type { TemplateFunction, Value } from './value.ts';
@@ -24,11 +24,8 @@ export interface TemplateOptions {
 export interface TemplateWorld {
   readonly functions?: Iterable<readonly [string, TemplateFunction]>;
   readonly missingKey?: MissingKey;
-  /**
-   * Makes it an error to print a missing key, or to give it to a function without `acceptsMissing`. The advice ends the
-   * error's message. Go has no such mode.
-   */
-  readonly rejectsMissing?: { readonly advice: string } | undefined;
+  /** Go has no such mode. */
+  readonly rejectsMissing?: RejectsMissing | undefined;
   /** Bounds the work; a template of somebody else's needs one. */
   readonly budget?: TextBudget;
 }

@@ -15,10 +15,17 @@ interface Given {
 const NOTHING: Given = { operands: [], piped: [] };
 
 /** @throws TemplateError if the value is that of a missing key */
-export function requirePresent(value: Value, at: Pick<Operand, 'at' | 'end'>, run: Run): void {
+function requirePresent(value: Value, at: Pick<Operand, 'at' | 'end'>, run: Run): void {
   if (!(value instanceof MissingValue)) return;
   const key = value.key === undefined ? 'such key' : `key ${JSON.stringify(value.key)}`;
   run.fail(`the map has no ${key} (${run.rejectsMissing?.advice ?? ''})`, at);
+}
+
+/** @throws TemplateError if the value is that of a missing key, or is null where missing keys are rejected */
+export function requirePrintable(value: Value, at: Pick<Operand, 'at' | 'end'>, run: Run): void {
+  requirePresent(value, at, run);
+  if (run.rejectsMissing && (value === undefined || value === null))
+    run.fail(`the value is null (${run.rejectsMissing.advice})`, at);
 }
 
 /** The value of a pipeline; its variables are set. @throws TemplateError */
@@ -172,6 +179,7 @@ function call(name: string, declared: TemplateFunction, operand: Operand, site: 
   for (const piped of given.piped) values.push(fitting(piped, typeAt(declared, values.length), operand, run));
   const absent = values.find((value) => value instanceof MissingValue);
   if (!declared.acceptsMissing) requirePresent(absent, operand, run);
+  if (run.rejectsMissing?.printers.has(name)) for (const value of values) requirePrintable(value, operand, run);
   run.budget.spend(values.reduce<number>((sum, value) => sum + (typeof value === 'string' ? value.length : 1), 0));
   try {
     const result = applied(declared, absent ? values.map(withoutMissing) : values);

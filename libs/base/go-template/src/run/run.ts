@@ -6,13 +6,21 @@ import type { TemplateFunction, Value } from '../value.ts';
 /** What a key gives that a map does not have: no value, the zero of its members (which has no fields), or an error. */
 export type MissingKey = 'default' | 'zero' | 'error';
 
+/** Makes it an error to print null or a missing key, or to give the latter to a function without `acceptsMissing`. */
+export interface RejectsMissing {
+  /** It ends the error's message. */
+  readonly advice: string;
+  /** The names of the functions that print their arguments. */
+  readonly printers: ReadonlySet<string>;
+}
+
 /** One execution of a template. */
 export interface Run {
   readonly templates: Templates;
   readonly functions: ReadonlyMap<string, TemplateFunction>;
   readonly missingKey: MissingKey;
   /** See `TemplateWorld`. */
-  readonly rejectsMissing: { readonly advice: string } | undefined;
+  readonly rejectsMissing: RejectsMissing | undefined;
   readonly budget: TextBudget;
   readonly write: (text: string) => void;
   /** Fails at an operand, or at a node. @throws TemplateError */

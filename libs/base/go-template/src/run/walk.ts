@@ -2,7 +2,7 @@ import type { Branches, Node, Pipeline } from '../parse/tree.ts';
 import { GoIterator, MissingValue, SizedInt, isList, isMap, isTrue, sortedEntries, typeOf } from '../value.ts';
 import type { GoList, Value } from '../value.ts';
 import { printed } from '../format/print.ts';
-import { pipelineValue, requirePresent } from './evaluate.ts';
+import { pipelineValue, requirePrintable } from './evaluate.ts';
 import type { Run, Scope } from './run.ts';
 
 /** Templates that call templates: Go allows 100,000, which no stack of JavaScript holds. */
@@ -28,7 +28,7 @@ function step(node: Node, dot: Value, scope: Scope, run: Run): Left {
     case 'action': {
       const value = pipelineValue(node.pipeline, dot, scope, run);
       if (node.pipeline.variables.length === 0) {
-        requirePresent(value, node.pipeline, run);
+        requirePrintable(value, node.pipeline, run);
         const text = value === undefined || value === null ? '<no value>' : printed([value]);
         run.budget.spend(text.length);
         run.write(text);

@@ -15,7 +15,7 @@ import type { Functions } from './functions/define.ts';
 import { ELSEWHERE_FUNCTIONS } from './functions/elsewhere.ts';
 import { ENCODING_FUNCTIONS } from './functions/encoding.ts';
 import { machineFunctions } from './functions/machine.ts';
-import { MISSING_KEY_ADVICE, withTestsOfMissingKeys } from './functions/missing-keys.ts';
+import { REJECTS_MISSING, withTestsOfMissingKeys } from './functions/missing-keys.ts';
 import { NUMBER_FUNCTIONS } from './functions/numbers.ts';
 import { secretFunctions } from './functions/secrets.ts';
 import type { Look } from './functions/secrets.ts';
@@ -100,7 +100,7 @@ export class AgentTemplate {
     const world = {
       functions: [] as (readonly [string, TemplateFunction])[],
       missingKey: this.#source.failsOnMissingKey ? ('error' as const) : ('zero' as const),
-      rejectsMissing: this.#source.failsOnMissingKey === false ? undefined : { advice: MISSING_KEY_ADVICE },
+      rejectsMissing: this.#source.failsOnMissingKey === false ? undefined : REJECTS_MISSING,
     };
     const execute = (name: string, dot: Value): Value => this.#template.run(dot, world, name);
     const wait = (): void => void (isWhole = false);

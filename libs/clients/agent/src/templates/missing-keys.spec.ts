@@ -50,9 +50,25 @@ it.each([
   ['{{ sprig_ternary .Data.port 80 false }} {{ sprig_kindIs "invalid" .Data.port }}', '80 true'],
   ['{{ .Data.hosts | contains "a" }} {{ if (.Data.db).host }}yes{{ end }}', 'false '],
   ['{{ toJSON .Data.none }} {{ index .Data "none" | toJSON }}', 'null null'],
-  ['{{ range $k, $v := .Data }}{{ $k }}: {{ $v }};{{ end }}', 'none: <no value>;user: ann;'],
+  ['{{ or .Data.none "80" }} {{ .Data.none | sprig_default 80 }}', '80 80'],
+  ['{{ range $k, $v := .Data }}{{ if ne $v nil }}{{ $k }}: {{ $v }};{{ end }}{{ end }}', 'user: ann;'],
+  [
+    '{{ range sprig_list 0 false "" sprig_dict sprig_list }}{{ if ne . nil }}{{ . }};{{ end }}{{ end }}',
+    '0;false;;map[];[];',
+  ],
 ])('%s renders by default', (actions, text) => {
   expect([render(actions), render(actions, false)]).toEqual([text, text]);
+});
+
+it.each([
+  ['{{ .Data.none }}', '<no value>'],
+  ['{{ $p := index .Data "none" }}{{ $p }}', '<no value>'],
+  ['{{ range $k, $v := .Data }}{{ $k }}: {{ $v }};{{ end }}', 'none: <no value>;user: ann;'],
+  ['{{ printf "%s" .Data.none }}', '%!s(<nil>)'],
+  ['{{ .Data.none | sprig_quote }}', ''],
+])('%s fails for a stored null, unless error_on_missing_key is false', (actions, text) => {
+  expect(() => render(actions)).toThrow(/is null.*error_on_missing_key = false/);
+  expect(render(actions, false)).toBe(text);
 });
 
 it('a field of a missing key fails, also in a condition', () => {

@@ -2,7 +2,14 @@
 import { acceptingMissing } from '@coffer/go-template';
 import type { Functions } from './define.ts';
 
-export const MISSING_KEY_ADVICE = 'test it with "if", give a default with "or", or set error_on_missing_key = false';
+/** See `TemplateWorld.rejectsMissing`. */
+export const REJECTS_MISSING = {
+  advice: 'test it with "if", give a default with "or", or set error_on_missing_key = false',
+  printers: new Set([
+    ...['print', 'printf', 'println', 'html', 'js', 'urlquery'],
+    ...['sprig_cat', 'sprig_quote', 'sprig_squote', 'sprig_toString', 'spew_sprintf'],
+  ]),
+} as const;
 
 /** Go's own are `and`, `or`, `not` and the comparisons. */
 const TESTS = new Set([
