@@ -56,10 +56,9 @@ describe('a static role with a key pair', { skip: skipWithoutGo }, () => {
     await cluster.must('POST', destination, { ...store.fields, secret_name_template: '{{.SecretBaseName}}' });
     await cluster.must('POST', `${destination}/associations/set`, { mount: 'db', secret_name: 'static-roles/synced' });
     await eventually('a copy', () => store.value('synced'));
-    await cluster.must('POST', 'db/static-roles/synced', KEY);
-    for (let rotation = 0; rotation < 2; rotation++) {
+    for (const [path, body] of [['db/static-roles/synced', KEY], ['db/rotate-role/synced']]) {
       const former = store.value('synced');
-      await cluster.must('POST', 'db/rotate-role/synced');
+      await cluster.must('POST', path, body);
       await eventually('a new copy', () => store.value('synced') !== former);
       const { username, rsa_private_key } = await creds('synced');
       assert.deepEqual(JSON.parse(store.value('synced')), { username, rsa_private_key });
@@ -78,13 +77,29 @@ describe('a static role with a key pair', { skip: skipWithoutGo }, () => {
     assert.equal(lastCall().public_key, pending);
   });
 
-  it('replaces a password whose rotation is stuck', async () => {
+  it('ends the former credential when the type changes', async () => {
+    const calls = () => readFileSync(file, 'utf8').trim().split('\n').slice(-2).map(JSON.parse);
+    const PASSWORD = { credential_type: 'password', rotation_statements: ["ALTER USER {{name}} '{{password}}'"] };
+    await cluster.must('POST', 'db/static-roles/both', { ...ROLE, ...PASSWORD, username: 'both' });
+    await cluster.must('POST', 'db/static-roles/both', KEY);
+    const key = await servedKey('both');
+    assert.equal(calls()[0].public_key, key);
+    assert.deepEqual(calls()[1].statements, PASSWORD.rotation_statements);
+    await cluster.must('POST', 'db/static-roles/both', PASSWORD);
+    assert.ok((await creds('both')).password);
+    assert.deepEqual(calls()[0].statements, PASSWORD.rotation_statements);
+    assert.match(calls()[1].public_key, /PUBLIC KEY/);
+    assert.notEqual(calls()[1].public_key, key);
+  });
+
+  it('keeps its type while the former credential cannot be replaced', async () => {
     await cluster.must('POST', 'db/static-roles/old', { ...ROLE, username: 'old' });
     await cluster.must('POST', 'db/static-roles/old', { rotation_statements: ['lose the response'] });
     assert.match((await post('rotate-role/old')).body.errors[0], /connection reset/);
-    await cluster.must('POST', 'db/static-roles/old', KEY);
-    await assert.rejects(creds('old'), /private key .* is not known until its first rotation/);
-    await cluster.must('POST', 'db/rotate-role/old');
+    assert.match((await post('static-roles/old', KEY)).body.errors[0], /connection reset.*delete the role/);
+    assert.equal((await cluster.must('GET', 'db/static-roles/old')).data.credential_type, 'password');
+    await cluster.must('DELETE', 'db/static-roles/old');
+    await cluster.must('POST', 'db/static-roles/old', { ...ROLE, ...KEY, username: 'old' });
     assert.equal(lastCall().public_key, await servedKey('old'));
   });
 

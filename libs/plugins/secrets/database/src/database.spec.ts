@@ -239,6 +239,9 @@ describe('the database engine', () => {
     expect(await served()).toMatchObject({ password, rotation_period: 7200 });
 
     await world.run(`ALTER ROLE ${name} PASSWORD 'reset'`);
+    const mistyped = engine.update('static-roles/twice', { password: 'mistyped', rotation_period: '3h' });
+    await expect(mistyped).rejects.toThrow('Omit password, or set a new one with rotate-role');
+    expect(await served()).toMatchObject({ password, rotation_period: 7200 });
     await engine.update('static-roles/twice', { password: 'reset' });
     expect(await served()).toMatchObject({ password: 'reset' });
   });

@@ -57,12 +57,3 @@ export async function setPublicKey(
   const change = { name: role.username, publicKeyPem, statements: role.rotationStatements };
   await database.ask(role.dbName, connection, signal, (driver, until) => driver.changePublicKey(change, until));
 }
-
-/** As in Vault, another type takes effect at the next rotation. The new statements cannot finish a pending one. */
-export function withChangedType(before: StaticRole, after: StaticRole, warn: (text: string) => void): StaticRole {
-  if (before.credential.type === after.credential.type) return after;
-  warn('credential_type: write rotate-role to set the new credential. The former one stays valid in the database');
-  if (after.nextPassword === undefined) return after;
-  const uncertain = isPrivateKey(after.nextPassword) ? { privateKey: undefined } : { password: '' };
-  return { ...after, ...uncertain, nextPassword: undefined };
-}

@@ -1,5 +1,6 @@
 import { describeRotation, nextChangeOf, nextRotationMs, rotationOf } from '@coffer/schedule';
 import {
+  RequestError,
   badRequest,
   credentialGuard,
   defineIntent,
@@ -22,7 +23,7 @@ import { warnOfUnsavedUsers } from './redis/unsaved-users.ts';
 import { replacementPassword } from './replacement-password.ts';
 import { roles } from './role.ts';
 import { statementsField } from './statements-field.ts';
-import { checkStaticCredential, isPrivateKey, staticCredentialFields, withChangedType } from './static-key-pair.ts';
+import { checkStaticCredential, isPrivateKey, staticCredentialFields } from './static-key-pair.ts';
 import { staticRoles, withNewServer } from './static-role.ts';
 import type { StaticRole } from './static-role.ts';
 import { newSecret, setPassword, staticRotation } from './static-rotation.ts';
@@ -149,7 +150,7 @@ export const staticRolePath = definePath('static-roles/:name', {
       rejectCredentialFault(connection, after);
       await claimRoleAccount(context, name, after, connection);
       const stored = before
-        ? withChangedType(before, after, context.warn)
+        ? await withChangedType(database, name, before, after, context)
         : await takeOver(database, name, after, fields.skip_import_rotation, context);
       // Scheduled rotations have no response that could warn.
       if (!before && (!stored.skippedImportRotation || connection?.verifies))
@@ -194,4 +195,33 @@ async function takeOver(
     const secret = isPrivateKey(password) ? { privateKey: password } : { password };
     return { ...role, ...secret, changedMs, nextChangeMs: nextRotationMs(role.rotation, changedMs) };
   });
+}
+
+/** No later rotation would end a credential of the former type, so a change of the type is a rotation of both. */
+async function withChangedType(
+  database: Database,
+  name: string,
+  before: StaticRole,
+  after: StaticRole,
+  context: RequestContext,
+): Promise<StaticRole> {
+  const hasCredential = Boolean(before.password || before.privateKey || before.nextPassword);
+  if (before.credential.type === after.credential.type || !hasCredential) return after;
+  if (before.dbName !== after.dbName) throw badRequest('change credential_type and db_name in separate requests');
+  const blank = { ...after, password: '', privateKey: undefined, nextPassword: undefined };
+  // The new credential comes first, so that a mistake in its statements changes nothing.
+  const rotated = await takeOver(database, name, blank, false, context);
+  const connection = await connectionForRole(context.view, before.dbName, name);
+  await context.outside(takingOver, async (_begin, signal) => {
+    try {
+      await setPassword(database, connection, before, await newSecret(database, connection, before), signal);
+    } catch (error) {
+      if (!(error instanceof RequestError)) throw error;
+      throw badRequest(
+        `credential_type: the former credential could not be replaced: ${error.message}. ` +
+          'Try again, or remove it in the database, delete the role and create it again',
+      );
+    }
+  });
+  return { ...rotated, addressChangesAtRotation: after.addressChanges };
 }
