@@ -83,6 +83,21 @@ it.each(CASES)('%s, for a %s token, fails until the credential is gone', async (
   expect((await coffer(line)).code).toBe(0);
 });
 
+// These wait for the leases of all batch tokens, so they come before the tests that leave one behind.
+it.each(['write auth/token/revoke-batch issued_after=1', 'write -f sys/rotate/batch-token-key/retire'])(
+  '%s fails until the credential is gone',
+  async (line) => {
+    const { lease } = await holder('batch');
+    await server.write('sys/rotate/batch-token-key');
+    rejects = true;
+    const failed = { code: 2, err: expect.stringContaining(lease) as string };
+    expect(await coffer(line)).toMatchObject(failed);
+    expect(await coffer(line)).toMatchObject(failed);
+    rejects = false;
+    expect([(await coffer(line)).code, valid.size]).toEqual([0, 0]);
+  },
+);
+
 it.each([
   ['token revoke -self', 'parent'],
   ['token revoke -mode=orphan TOKEN', 'service'],
@@ -150,25 +165,42 @@ it("keeps the API's status for Vault's clients", async () => {
   await expect(server.write('auth/token/revoke', { token })).resolves.toBeUndefined();
 });
 
+async function holderOfImportedLease(): Promise<Holder> {
+  const issued = await holder('service');
+  // An imported lease records no server, so a credential that is missing here may be valid on another.
+  const subject = { ...issued, lease: `${issued.name}/creds/app/imported` };
+  consul.routes['GET acl/token/self'] = { SecretID: 'management' };
+  await server.write('sys/leases/import', {
+    lease_id: subject.lease,
+    token: subject.token,
+    type: 'token',
+    internal: { accessor: 'missing', role: 'app' },
+    issue_time: '2020-01-01T00:00:00Z',
+    expire_time: '2200-01-01T00:00:00Z',
+  });
+  return subject;
+}
+
 it.each(['lease revoke LEASE', 'token revoke TOKEN', 'write sys/leases/revoke lease_id=LEASE'])(
   '%s fails if the revocation is unconfirmed',
   async (template) => {
-    const issued = await holder('service');
-    // An imported lease records no server, so a credential that is missing here may be valid on another.
-    const subject = { ...issued, lease: `${issued.name}/creds/app/imported` };
-    consul.routes['GET acl/token/self'] = { SecretID: 'management' };
-    await server.write('sys/leases/import', {
-      lease_id: subject.lease,
-      token: subject.token,
-      type: 'token',
-      internal: { accessor: 'missing', role: 'app' },
-      issue_time: '2020-01-01T00:00:00Z',
-      expire_time: '2200-01-01T00:00:00Z',
-    });
-    expect((await coffer(filled(template, subject))).code).toBe(2);
+    const subject = await holderOfImportedLease();
+    const line = filled(template, subject);
+    expect([(await coffer(line)).code, (await coffer(line)).code]).toEqual([2, 2]);
     const again = `lease revoke ${subject.lease}`;
     expect(await coffer(again)).toMatchObject({ code: 2, out: '', err: expect.stringContaining('-force') });
     expect((await coffer(`lease revoke -force -prefix ${subject.lease}`)).code).toBe(0);
-    expect((await coffer(again)).code).toBe(0);
+    expect([(await coffer(again)).code, (await coffer(line)).code]).toEqual([0, 0]);
   },
 );
+
+it('token revoke keeps failing if its lease ends unconfirmed later', async () => {
+  const { token, lease } = await holderOfImportedLease();
+  const { routes } = consul;
+  consul.routes = { ...routes, 'GET acl/token/missing': [500], 'DELETE acl/token/missing': [500] };
+  expect((await coffer(`token revoke ${token}`)).code).toBe(2);
+  await expect(server.write('sys/leases/lookup', { lease_id: lease })).resolves.toBeDefined();
+  consul.routes = routes;
+  await server.write('sys/leases/revoke', { lease_id: lease });
+  expect(await coffer(`token revoke ${token}`)).toMatchObject({ code: 2, err: expect.stringContaining(lease) });
+});

@@ -222,11 +222,15 @@ function remountPath(kind: MountKind, typed: string): string {
 }
 
 function move(kind: MountKind): Command {
+  const effect =
+    kind.word === 'auth'
+      ? 'Its tokens end, and their leases are revoked in the background.'
+      : 'Its leases are revoked.';
   return {
     name: `${kind.word} move`,
     synopsis: `Move ${kind.word === 'auth' ? 'an auth method' : 'a secrets engine'} to a new path`,
     usage: '[options] SOURCE DESTINATION',
-    help: `Moves the ${kind.noun} with its data. Its leases are revoked.\n\n    $ vault ${kind.word} move old/ new/`,
+    help: `Moves the ${kind.noun} with its data. ${effect}\n\n    $ vault ${kind.word} move old/ new/`,
     http: true,
     flags: [dryRunFlag],
     completes: [kind.word === 'auth' ? 'api-folder' : 'mount'],

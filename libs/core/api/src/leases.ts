@@ -89,6 +89,11 @@ export interface RevokedTokens {
   readonly saltedIds: readonly string[];
   /** Their children become orphans. */
   readonly keepsChildren?: boolean;
+  /** Batch tokens are not stored, so their leases are searched as in `BatchTokenLeases`. They are revoked already. */
+  readonly batch?: {
+    readonly scopes: readonly BatchLeaseScope[];
+    readonly isRevoked: (token: BatchTokenFacts) => MaybePromise<boolean>;
+  };
 }
 
 /** For requests that ask for a confirmation: see `wantsConfirmation`. */

@@ -1,13 +1,14 @@
 import { hash } from 'node:crypto';
 import type { RevokedTokens } from '@coffer/core-api';
 import { formatAllows, keyPages } from '@coffer/core-records';
+import { EMPTY } from '@coffer/core-scheduler';
 import { inParallel, shortList } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
 import type { ParsingBackend, Transactor } from '@coffer/storage';
 import { putLease } from './lease-writer.ts';
-import { awaitedBy, idKey, leaseNameOf, leasesOfToken, parseLease } from './records.ts';
+import { AWAITED_KEYS, awaitedBy, idKey, leaseNameOf, leasesOfToken, parseLease } from './records.ts';
 import type { LeaseName } from './records.ts';
 import { hasUnconfirmed } from './unconfirmed-revocations.ts';
 
@@ -38,8 +39,8 @@ export class ConfirmedRevocations {
     this.#revokeNow = revokeNow;
   }
 
-  /** See `LeaseConfirmation.confirmRevocation`. */
-  async run<T>(revoked: RevokedTokens, revoke: () => Promise<T>): Promise<T> {
+  /** See `LeaseConfirmation.confirmRevocation`. @param batchLeases those that `revoked.batch` finds */
+  async run<T>(revoked: RevokedTokens, batchLeases: readonly LeaseName[], revoke: () => Promise<T>): Promise<T> {
     const subject = hash('sha256', `${revoked.namespace.id}/${revoked.subject}`);
     // Listed before as well as after: by then, the queue may have ended a lease without a confirmation.
     const earlier = new Map<string, readonly LeaseName[]>();
@@ -49,6 +50,7 @@ export class ConfirmedRevocations {
     const add = (names: readonly LeaseName[]): void => {
       for (const name of names) leases.set(idKey(name.namespaceId, name.id), name);
     };
+    add(batchLeases);
     for (const [token, names] of earlier) {
       // A token that the request has left valid keeps its leases.
       if (await this.#deps.hasToken(token)) continue;
@@ -66,6 +68,18 @@ export class ConfirmedRevocations {
       `the tokens are revoked, but the credentials of these leases may still be valid: ` +
         `${shortList(remaining.sort(), NAMED_MAX)}. "coffer lease revoke LEASE_ID" shows the cause, and tries again`,
     );
+  }
+
+  /** Deletes the index entries of the leases whose unconfirmed end an operator has dismissed. */
+  async forgetDismissed(): Promise<void> {
+    for await (const keys of keyPages(this.#deps.backend, AWAITED_KEYS, PAGE))
+      await this.#deps.transactor.run(async (tx) => {
+        for (const key of keys) {
+          const name = leaseNameOf(key, key.slice(0, key.indexOf('/', AWAITED_KEYS.length) + 1));
+          const lease = await tx.getParsed(idKey(name.namespaceId, name.id), parseLease);
+          if (!lease && !(await hasUnconfirmed(tx, name))) tx.delete(key);
+        }
+      });
   }
 
   async #tokensOf({ saltedIds, keepsChildren }: RevokedTokens): Promise<ReadonlySet<string>> {
@@ -91,8 +105,10 @@ export class ConfirmedRevocations {
         if (!(await formatAllows(tx, 'awaitedLeases'))) return;
         for (const { namespaceId, id } of names.slice(start, start + PAGE)) {
           const lease = await tx.getParsed(idKey(namespaceId, id), parseLease);
-          if (!lease || lease.awaitedBy?.includes(subject)) continue;
-          putLease(tx, { ...lease, awaitedBy: [...(lease.awaitedBy ?? []), subject] }, lease);
+          if (lease && !lease.awaitedBy?.includes(subject))
+            putLease(tx, { ...lease, awaitedBy: [...(lease.awaitedBy ?? []), subject] }, lease);
+          if (!lease && (await hasUnconfirmed(tx, { namespaceId, id })))
+            tx.put(`${awaitedBy(subject)}${namespaceId}/${id}`, EMPTY);
         }
       });
   }

@@ -10,7 +10,7 @@ import { StorageError } from '@coffer/storage';
 import type { ParsingBackend, Transactor } from '@coffer/storage';
 import { AwayWatch } from './away-watch.ts';
 import { Pace } from './pace.ts';
-import { deleteLease, indexFailure, putLease } from './lease-writer.ts';
+import { deleteEndedLease, indexFailure, putLease } from './lease-writer.ts';
 import {
   DUE_INDEX,
   dueKey,
@@ -266,7 +266,7 @@ export class LeaseRevoker {
       if (warnings.length > 0) putUnconfirmed(tx, name, warnings.join('; '));
       // The engine takes its time: others that change the count meanwhile would have it called again.
       if (await this.#deps.quotas().isCounted(tx, lease)) return {};
-      deleteLease(tx, lease);
+      await deleteEndedLease(tx, lease);
       return undefined;
     });
     if (!left) return;
@@ -288,7 +288,7 @@ export class LeaseRevoker {
     return this.#deps.transactor.run(async (tx) => {
       const lease = await tx.getParsed(key, parseLease);
       if (!lease) return;
-      deleteLease(tx, lease);
+      await deleteEndedLease(tx, lease);
       await this.#deps.quotas().removeLease(tx, lease);
     });
   }

@@ -21,6 +21,7 @@ import type {
   LeaseEntry,
   LeaseManager,
   LiveMount,
+  RevokedTokens,
   TokenEntry,
   TokenLease,
 } from '@coffer/core-api';
@@ -311,7 +312,16 @@ export class LeaseService implements LeaseManager {
     await this.#revoker.revokeNow(name, options.force ?? false);
   }
 
-  confirmRevocation: LeaseConfirmation['confirmRevocation'] = (tokens, revoke) => this.#confirmed.run(tokens, revoke);
+  confirmRevocation: LeaseConfirmation['confirmRevocation'] = async (tokens, revoke) =>
+    this.#confirmed.run(tokens, await this.#batchLeasesOf(tokens), revoke);
+
+  async #batchLeasesOf({ batch }: RevokedTokens): Promise<readonly LeaseName[]> {
+    if (!batch) return [];
+    const names: LeaseName[] = [];
+    for (const scope of batch.scopes)
+      for await (const page of this.#ofBatchTokens(scope, batch.isRevoked)) names.push(...page);
+    return names;
+  }
 
   /** Leases bear the names of paths as the router folds them. */
   #spellingsOf(namespace: NamespaceRef, prefix: string): ReadonlySet<string> {
@@ -344,6 +354,7 @@ export class LeaseService implements LeaseManager {
         if (options.force) await dismissUnconfirmed(this.#deps, namespace, each);
         else warnings.push(...(await unconfirmedBelow(this.#deps.backend, namespace, each)));
       }
+      if (options.force) await this.#confirmed.forgetDismissed();
     };
     await (options.force ? timed(this.#deps, 'expire.revoke-force', revoke) : revoke());
     return warnings;
@@ -437,23 +448,32 @@ export class LeaseService implements LeaseManager {
       );
   }
 
-  revokeOfBatchTokens: BatchTokenLeases['revokeOfBatchTokens'] = ({ saltedId, owner }, isRevoked) => {
+  revokeOfBatchTokens: BatchTokenLeases['revokeOfBatchTokens'] = (scope, isRevoked) =>
+    this.#makeDue(this.#ofBatchTokens(scope, isRevoked));
+
+  #ofBatchTokens(
+    ...[{ saltedId, owner }, isRevoked]: Parameters<BatchTokenLeases['revokeOfBatchTokens']>
+  ): AsyncGenerator<readonly LeaseName[]> {
     const index = saltedId ? leasesOfTokensIn(namespaceIdOf(saltedId)) : BATCH_OWNER_KEYS;
     const matches = async ({ batchToken }: LeaseEntry): Promise<boolean> => !!batchToken && isRevoked(batchToken);
-    return this.#revokeIndexed(index, saltedId ?? owner, matches);
-  };
+    return this.#matching(index, saltedId ?? owner, matches);
+  }
 
   /** See `LeasesByHolder`. */
   revokeMatching(namespaceId: string, matches: (lease: LeaseEntry) => Promise<boolean>): Promise<void> {
-    return this.#revokeIndexed(leasesOfTokensIn(namespaceId), undefined, matches);
+    return this.#makeDue(this.#matching(leasesOfTokensIn(namespaceId), undefined, matches));
+  }
+
+  async #makeDue(pages: AsyncIterable<readonly LeaseName[]>): Promise<void> {
+    for await (const names of pages) await this.#revoker.makeDue(names);
   }
 
   /** @param index has the keys `<holder>/<namespace ID>/<lease ID>` @param holder undefined for all holders */
-  async #revokeIndexed(
+  async *#matching(
     index: string,
     holder: string | undefined,
     matches: (lease: LeaseEntry) => Promise<boolean>,
-  ): Promise<void> {
+  ): AsyncGenerator<readonly LeaseName[]> {
     const { backend } = this.#deps;
     for await (const keys of keyPages(backend, holder ? `${index}${holder}/` : index, REVOKED_AT_ONCE)) {
       const revoked: LeaseName[] = [];
@@ -463,7 +483,7 @@ export class LeaseService implements LeaseManager {
         const lease = await backend.getParsed(idKey(name.namespaceId, name.id), parseLease);
         if (lease && (await matches(lease))) revoked.push(name);
       }
-      if (revoked.length > 0) await this.#revoker.makeDue(revoked);
+      if (revoked.length > 0) yield revoked;
       await loopShare();
     }
   }

@@ -16,6 +16,7 @@ import {
   tokenLeaseId,
 } from './records.ts';
 import type { StoredLease } from './records.ts';
+import { hasUnconfirmed } from './unconfirmed-revocations.ts';
 
 /**
  * Writes a lease and its indexes.
@@ -66,4 +67,11 @@ export function deleteLease(tx: Transaction, lease: StoredLease): void {
   for (const key of awaitedKeys(lease)) tx.delete(key);
   if (lease.revokeError !== undefined) tx.delete(failingOf(namespace.id) + id);
   if (lease.irrevocable) tx.delete(irrevocableKey(namespace.id, id));
+}
+
+/** As `deleteLease`. If its end is unconfirmed, the token revocations that have waited for it still find its name. */
+export async function deleteEndedLease(tx: Transaction, lease: StoredLease): Promise<void> {
+  deleteLease(tx, lease);
+  if (!lease.awaitedBy || !(await hasUnconfirmed(tx, { namespaceId: lease.namespace.id, id: lease.id }))) return;
+  for (const key of awaitedKeys(lease)) tx.put(key, EMPTY);
 }

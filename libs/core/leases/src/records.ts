@@ -131,8 +131,10 @@ export function batchTokenKeys({ batchToken, namespace, id }: StoredLease): read
   return [tokenKey(batchToken.saltedId, namespace.id, id), ...byOwner];
 }
 
-/** Below this lie the names of the leases that the revocation of a subject waits for. */
-export const awaitedBy = (subject: string): string => `sys/expire/awaited/${subject}/`;
+export const AWAITED_KEYS = 'sys/expire/awaited/';
+
+/** Below this lie the names of the leases that the revocation of a subject waits for, or that ended unconfirmed. */
+export const awaitedBy = (subject: string): string => `${AWAITED_KEYS}${subject}/`;
 
 export const awaitedKeys = ({ awaitedBy: subjects = [], namespace, id }: StoredLease): readonly string[] =>
   subjects.map((subject) => `${awaitedBy(subject)}${namespace.id}/${id}`);

@@ -21,7 +21,7 @@ export function putUnconfirmed(tx: Transaction, { namespaceId, id }: LeaseName, 
   tx.put(keyOf(namespaceId, id), Buffer.from(warning));
 }
 
-export const hasUnconfirmed = async (reader: Reader, { namespaceId, id }: LeaseName): Promise<boolean> =>
+export const hasUnconfirmed = async (reader: Pick<Reader, 'get'>, { namespaceId, id }: LeaseName): Promise<boolean> =>
   (await reader.get(keyOf(namespaceId, id))) !== undefined;
 
 /** The warning of one lease. */

@@ -1,8 +1,10 @@
 import { coreContext, folderAccess } from '@coffer/core-authorizer';
-import { definePath } from '@coffer/sdk';
+import { definePath, wantsConfirmation } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, ResponseOf } from '@coffer/sdk';
 import type { TokenService } from './token-service.ts';
 import { batchKeysResponse } from './responses.ts';
+
+const NO_OLDER_KEY = 'there is no older key, so no token was revoked: rotate the key first';
 
 const timeOf = (ms: number | undefined): string | null => (ms === undefined ? null : new Date(ms).toISOString());
 
@@ -58,9 +60,17 @@ export const batchKeyPaths: readonly PathDeclaration<TokenService>[] = [
       response: batchKeysResponse,
       handler: async (tokens: TokenService, _fields, context) => {
         const revokeLeases = await tokens.batchRevocations.retireKeys(coreContext(context).transaction);
-        const response = await status(tokens, context);
-        if (revokeLeases) return { afterCommit: () => revokeLeases().then(() => response) };
-        return { ...response, warnings: ['there is no older key, so no token was revoked: rotate the key first'] };
+        const current = await status(tokens, context);
+        const response = revokeLeases ? current : { ...current, warnings: [NO_OLDER_KEY] };
+        const finish = async (): Promise<typeof response> => {
+          await revokeLeases?.();
+          return response;
+        };
+        const { request } = context;
+        // Also without an older key: an earlier request may have retired it, but failed to revoke a lease.
+        if (wantsConfirmation(request))
+          return { afterCommit: () => tokens.confirmBatchRevocation(request.namespace, [{}], finish) };
+        return revokeLeases ? { afterCommit: finish } : response;
       },
     },
   }),

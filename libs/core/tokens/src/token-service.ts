@@ -10,6 +10,7 @@ import type {
   CreatedToken,
   Creator,
   Identity,
+  LeaseConfirmation,
   LeaseManager,
   LoginOrigin,
   Meter,
@@ -82,6 +83,7 @@ export interface TokenServiceDeps extends BatchKeyDeps {
   readonly derivationVersion: () => number;
   readonly leases: () => Pick<LeaseManager, 'registerToken' | 'renewToken' | 'dropToken' | 'revokeByToken'> &
     BatchTokenLeases &
+    Pick<LeaseConfirmation, 'confirmRevocation'> &
     ReturnType<CleanupServices['leases']>;
   readonly namespaces: CleanupServices['namespaces'];
   readonly tenantQuotas: () => Pick<TenantQuotas, 'admitLogin'>;
@@ -373,6 +375,17 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer, Tok
   isBatchRevoked(token: BatchTokenFacts): MaybePromise<boolean> {
     if (token.actorId !== undefined) return this.#isJwtRevoked(token);
     return this.batchRevocations.isRevoked(this.#deps.backend, token);
+  }
+
+  /** Calls `revokeLeases`, and waits for the leases of the revoked batch tokens: see `LeaseConfirmation`. */
+  confirmBatchRevocation<T>(
+    namespace: NamespaceRef,
+    scopes: readonly BatchLeaseScope[],
+    revokeLeases: () => Promise<T>,
+  ): Promise<T> {
+    const batch = { scopes, isRevoked: (token: BatchTokenFacts): MaybePromise<boolean> => this.isBatchRevoked(token) };
+    const subject = JSON.stringify(scopes);
+    return this.#deps.leases().confirmRevocation({ namespace, subject, saltedIds: [], batch }, revokeLeases);
   }
 
   async isEntityRevoked(entityId: string, issuedMs: number, tx?: Transaction): Promise<boolean> {

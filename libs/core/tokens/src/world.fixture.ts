@@ -71,6 +71,10 @@ class RecordedLeases implements Pick<LeaseManager, 'registerToken' | 'renewToken
     return Promise.resolve();
   }
 
+  confirmRevocation<T>(_tokens: unknown, revoke: () => Promise<T>): Promise<T> {
+    return revoke();
+  }
+
   /** Only the leases of tokens are recorded. */
   async *ofToken(): AsyncGenerator<never> {
     yield* await Promise.resolve([]);

@@ -1,6 +1,7 @@
 import { coreContext, rationRevocation } from '@coffer/core-authorizer';
+import type { BatchLeaseScope } from '@coffer/core-api';
 import { namespaceIdOf } from '@coffer/core-records';
-import { RequestError, badRequest, definePath, field, returns } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, returns, wantsConfirmation } from '@coffer/sdk';
 import type { FieldValues, PathDeclaration, RequestContext } from '@coffer/sdk';
 import type { RunTask } from '../token-tasks.ts';
 import type { TokenEngineDeps } from './deps.ts';
@@ -30,6 +31,17 @@ const JWTS_LEFT =
   "agents' JWTs for this entity stay valid if their iat claim is missing or later, and on nodes before 0.6.0. " +
   'Their issuer can also issue new ones: disable the entity to reject them all';
 
+/** If the client asks for it, the task also waits until the leases are revoked. */
+function withLeases(
+  deps: TokenEngineDeps,
+  { request }: RequestContext,
+  scopes: readonly BatchLeaseScope[],
+  task: RunTask,
+): RunTask {
+  if (!wantsConfirmation(request)) return task;
+  return () => deps.tokens().confirmBatchRevocation(request.namespace, scopes, task);
+}
+
 async function revokeById(deps: TokenEngineDeps, sent: Sent, context: RequestContext): Promise<RunTask> {
   const tokens = deps.tokens();
   const { namespace } = context.request;
@@ -41,7 +53,8 @@ async function revokeById(deps: TokenEngineDeps, sent: Sent, context: RequestCon
     throw badRequest('id: expected a batch token of this namespace');
   const expiresMs = known?.expiresMs ?? sent.expire_time;
   if (!expiresMs) throw badRequest('expire_time is required: there is no record of a batch token with this id');
-  return tokens.batchRevocations.revoke(coreContext(context).transaction, namespace, sent.id, expiresMs);
+  const task = await tokens.batchRevocations.revoke(coreContext(context).transaction, namespace, sent.id, expiresMs);
+  return withLeases(deps, context, [{ saltedId: sent.id }], task);
 }
 
 async function revokeByTime(deps: TokenEngineDeps, sent: Sent, context: RequestContext): Promise<RunTask> {
@@ -64,11 +77,13 @@ async function revokeByTime(deps: TokenEngineDeps, sent: Sent, context: RequestC
   const range = { fromMs, toMs, ttlSeconds: sent.creation_ttl || undefined, generation };
   const tasks: RunTask[] = [];
   // Stored under each ID that a token may carry, so that no later merge or deletion changes what is revoked.
-  for (const id of entityId === '' ? [''] : await deps.identity().linkedIds(entityId, transaction))
-    tasks.push(await deps.tokens().batchRevocations.revokeRange(transaction, namespace, id, range));
-  return async () => {
+  const ids = entityId === '' ? [''] : [...(await deps.identity().linkedIds(entityId, transaction))];
+  for (const id of ids) tasks.push(await deps.tokens().batchRevocations.revokeRange(transaction, namespace, id, range));
+  const scopes = ids.map((id) => ({ owner: id || namespace.id }));
+  return withLeases(deps, context, scopes, async () => {
     for (const task of tasks) await task();
-  };
+    return undefined;
+  });
 }
 
 /** `auth/token/revoke-batch`. */
