@@ -136,7 +136,7 @@ describe('a second factor', () => {
     const args = ['login', '-no-store', '-method=userpass', 'username=bob', 'password=p'];
     const env = { ...cleanEnvironment(), HOME: cluster.folder, VAULT_ADDR: node.url, COLUMNS: '200' };
     const plain = await cluster.cli(node, args, '');
-    assert.equal(plain.code, 0);
+    assert.equal(plain.code, 2);
     assert.match(plain.stdout, /^mfa_request_id +[0-9a-f-]{36}$/m);
     assert.match(plain.stderr, /\| coffer write sys\/mfa\/validate -/);
     const scripted = await cluster.cli(node, ['login', '-field=token', ...args.slice(1)], '');

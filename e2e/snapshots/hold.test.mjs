@@ -108,6 +108,7 @@ it("holds a primary's own snapshot schedules and copies", async (t) => {
   assert.deepEqual([existsSync(folder), snapshotsOf(b)], [false, 1]);
 
   assert.match((await a.must('POST', `${DR}/resume`)).warnings.join(), /release-hold/);
+  await a.refuses('POST', `${DR}/resume`, {}, 400, /release-hold/, { headers: { 'x-coffer-confirm': 'true' } });
   assert.equal((await a.must('GET', 'sys/storage/raft/restore-hold')).data.held, true);
   await a.must('DELETE', 'sys/storage/raft/restore-hold');
   await eventually('a scheduled snapshot', () => existsSync(folder));

@@ -57,7 +57,9 @@ export class UnfinishedWork {
         this.#wrapped ??= { response, isRead: method === 'GET' || method === 'LIST' };
       },
       onAccessMayRemain: () => {
+        if (isAboutSites(this.#command) || LONG_RUNNING.includes(this.#command)) return;
         this.#mayAccessRemain = true;
+        this.#print.withholdSuccess();
       },
     };
   }
@@ -74,7 +76,7 @@ export class UnfinishedWork {
       if (code !== 0 || this.#wrapped.isRead) return this.#fail(WRAPPED);
       if (shown !== 0) return shown;
     }
-    if (code !== 0 || !this.#mayAccessRemain || isAboutSites(this.#command)) return code;
+    if (code !== 0 || !this.#mayAccessRemain) return code;
     return this.#fail(`The change was made, but ${ACCESS_MAY_REMAIN}`);
   }
 

@@ -74,8 +74,11 @@ async function runLogin(context: CommandContext): Promise<number> {
   const { authenticate } = await import('../login-session.ts');
   const first = await withSecondFactor(context, await authenticate(context, method, path, config));
   if (!first) throw new CommandError('Vault returned an empty secret');
-  // A script that wants the token must not take anything else for it.
-  if (first.auth?.mfa_requirement) return tokenOnly || print.field !== undefined ? 2 : print.secret(first);
+  if (first.auth?.mfa_requirement) {
+    // A script that wants the token must not take anything else for it.
+    if (!tokenOnly && print.field === undefined) print.secret(first);
+    return 2;
+  }
   const answer = await unwrapped(context, first, noStore);
   if (!answer.auth) return tokenOnly ? print.fieldOf(answer, 'wrapping_token') : print.secret(answer);
   if (!noStore) {

@@ -20,6 +20,7 @@ export class Printer {
   readonly #yaml: ((value: unknown) => string) | undefined;
   #isMuted = false;
   #hasShownWrapping = false;
+  #withholdsSuccess = false;
 
   /** @param yaml writes YAML; it is loaded only where it is asked for, since its library is most of the program */
   constructor(
@@ -52,9 +53,14 @@ export class Printer {
     return this.#isMuted;
   }
 
+  /** The command will fail, so later lines say what it has changed without calling that a success. */
+  withholdSuccess(): void {
+    this.#withholdsSuccess = true;
+  }
+
   /** A line for people. */
   line(text: string): void {
-    this.text(`${text}\n`);
+    this.text(`${this.#withholdsSuccess ? text.replace(/^Success! ?/, '') : text}\n`);
   }
 
   /** Without a line end. */

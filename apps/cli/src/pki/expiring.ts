@@ -28,10 +28,14 @@ export async function expiring({ client, probe, args, flags, print }: CommandCon
   if (!(days > 0 && days <= WITHIN_MAX_DAYS))
     throw new UsageError(`Invalid flag -within=${within}: expected a duration of ${String(WITHIN_MAX_DAYS)}d at most`);
   const found: Ending[] = [];
-  for (const mount of args.length > 0 ? args.map(cleanPath) : await pkiMounts(probe))
-    found.push(...(await endingsOf({ client, print }, mount, within, args.length > 0)));
+  let code = 0;
+  for (const mount of args.length > 0 ? args.map(cleanPath) : await pkiMounts(probe)) {
+    const endings = await endingsOf({ client, print }, mount, within, args.length > 0);
+    if (endings) found.push(...endings);
+    else code = 2;
+  }
   found.sort((one, other) => one.not_after.localeCompare(other.not_after));
-  if (print.value(found)) return 0;
+  if (print.value(found)) return code;
   const nowMs = systemClock.nowMs();
   const ends = found.map(({ not_after: end }) => Date.parse(end));
   print.line(picture(nowMs, nowMs + days * DAY_MS, new Set(ends.map(dayOf))));
@@ -46,7 +50,7 @@ export async function expiring({ client, probe, args, flags, print }: CommandCon
       ? titledTable(['Expires (UTC)', 'Days', 'Name', 'Mount'], rows)
       : `No certificate expires in this period${args.length > 0 ? '' : ' in the mounts that the token may list'}.`,
   );
-  return 0;
+  return code;
 }
 
 /** PKI mounts that the token may see something of. @throws CommandError */
@@ -55,13 +59,17 @@ async function pkiMounts(client: ApiClient): Promise<readonly string[]> {
   return secret.filter(({ type }) => type === 'pki').map(({ path }) => cleanPath(path));
 }
 
-/** @param isNamed whether somebody asked for this mount: then it is a failure that he may not. @throws CommandError */
+/**
+ * @param isNamed whether the user asked for this mount, so that a denial ends the command
+ * @returns undefined if the token may not list it
+ * @throws CommandError
+ */
 async function endingsOf(
   { client, print }: Pick<CommandContext, 'client' | 'print'>,
   mount: string,
   within: string,
   isNamed: boolean,
-): Promise<readonly Ending[]> {
+): Promise<readonly Ending[] | undefined> {
   try {
     const query = { list: 'true', last: 'true', within };
     const answer = await client.send({ method: 'GET', path: `${mount}/certs/expiring`, query });
@@ -77,6 +85,6 @@ async function endingsOf(
     if (isNamed || !(error instanceof ApiError) || error.status !== 403)
       throw failure(`Cannot list the certificates of ${mount}`, error);
     print.error(`${mount}: the token may not list certs/expiring`);
-    return [];
+    return undefined;
   }
 }

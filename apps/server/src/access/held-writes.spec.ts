@@ -293,3 +293,14 @@ describe('a held write', () => {
       expect((await unwrap(await approved(...call))).headers['x-coffer-warning']).toContain('could not check');
   });
 });
+
+it('an approval that does not count fails only with X-Coffer-Confirm', async () => {
+  const outsider = await user('eve', 'path "sys/control-group/authorize" { capabilities = ["update"] }');
+  const { accessor } = (await send(ann.client_token, 'kv/counted', { n: 1 })).wrap_info;
+  const path = 'sys/control-group/authorize';
+  const confirmed = { namespace: ROOT_NAMESPACE, path, headers: { 'x-coffer-confirm': 'true' } };
+  const approve = async ({ client_token: token }: Data): Promise<number> =>
+    (await handle(confirmed, String(token), 'update', { accessor })).status;
+  expect((await send(outsider.client_token, path, { accessor })).status).toBe(200);
+  expect([await approve(outsider), await approve(bob)]).toEqual([400, 200]);
+});

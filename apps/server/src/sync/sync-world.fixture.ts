@@ -32,6 +32,8 @@ export class SyncWorld {
   /** That of all other types. */
   readonly other = new MemoryStore(this.clock, true);
   readonly path: string;
+  /** Those of each request. */
+  headers: Readonly<Record<string, string>> = {};
   #node!: WholeNode;
 
   private constructor(type: string) {
@@ -56,7 +58,8 @@ export class SyncWorld {
 
   /** The clock moves only while the request waits for a timer. */
   async call(path: string, data: Data = {}, operation: Operation = 'update', token = 'root'): Promise<Reply> {
-    const work = this.#node.handle(await this.#node.node.namespaces.resolve('', path), token, operation, data);
+    const located = { ...(await this.#node.node.namespaces.resolve('', path)), headers: this.headers };
+    const work = this.#node.handle(located, token, operation, data);
     const ended = work.then(() => true);
     while (!(await Promise.race([ended, this.pass()]))) if (this.clock.hasTimerWithin(100)) await this.clock.leap(100);
     const { status, body, headers } = await work;

@@ -1,6 +1,6 @@
 import type { CoreRequestContext, IndirectAccess } from '@coffer/core-api';
 import { mayRequest, permits } from '@coffer/core-authorizer';
-import { RequestError } from '@coffer/sdk';
+import { RequestError, badRequest, wantsConfirmation } from '@coffer/sdk';
 import type { SyncDeps } from './deps.ts';
 import { activeAssociations } from './owned-objects.ts';
 import { associationId, associations, viewIn } from './records.ts';
@@ -10,7 +10,8 @@ import { mountOf } from './source.ts';
 /**
  * Authorizes taking over a destination's associations whose owner is unknown or has lost the right.
  *
- * @returns what stores the new owner, after the commit. It makes no attempt due
+ * @returns what stores the new owner, after the commit. It makes no attempt due. If the client asks for a
+ *   confirmation, it then fails for the associations that keep their owner
  */
 export async function takeOverAll(
   deps: SyncDeps,
@@ -38,11 +39,14 @@ export async function takeOverAll(
   const denied = 'associations that your policies do not let you set keep their owner';
   if (hasDenied && reads.size === 0) throw new RequestError('permission-denied', `permission denied: ${denied}`);
   await context.auditAccesses?.([...reads.values()]);
-  context.warn(`associations taken over: ${String(reads.size)}${hasDenied ? `; ${denied}` : ''}`);
+  const summary = `associations taken over: ${String(reads.size)}${hasDenied ? `; ${denied}` : ''}`;
+  context.warn(summary);
   const owner = await deps.owners().of(context);
-  return () =>
-    changeEach(deps, { namespaceId: namespace.id, destination }, (tx, target, association) => {
+  return async () => {
+    await changeEach(deps, { namespaceId: namespace.id, destination }, (tx, target, association) => {
       const id = associationId(target);
       if (reads.has(id)) associations.put(viewIn(tx, namespace.id), id, { ...association, owner });
     });
+    if (hasDenied && wantsConfirmation(context.request)) throw badRequest(summary);
+  };
 }

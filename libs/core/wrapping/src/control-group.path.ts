@@ -3,7 +3,7 @@ import { encodeJson } from '@coffer/core-records';
 import { isWithin } from '@coffer/core-router';
 import type { Authorization, TokenEntry, TokenStore } from '@coffer/core-api';
 import { parseDurationSeconds } from '@coffer/kernel';
-import { RequestError, badRequest, definePath, field, returns, wantsDetails } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, returns, wantsConfirmation, wantsDetails } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext } from '@coffer/sdk';
 import { describePeople } from './describe-people.ts';
 import { holdingLimitKey, parseHoldingLimit } from './holding-time.ts';
@@ -74,12 +74,14 @@ export const controlGroupPaths: readonly PathDeclaration<ControlGroups>[] = [
         const counts = held.controlGroup.factors.some((factor) => countsFor(factor, given));
         if (!counts || [entity.id, ...logins].some((mark) => requester.has(mark))) {
           const reason = counts ? 'the request is your own' : 'you are not a member of any approver group';
+          const message = `This approval does not count: ${reason}`;
+          if (wantsConfirmation(request)) throw badRequest(message);
           return {
             data: {
               approved: isApproved(held.controlGroup, await validApprovals(deps, held)),
               ...(wantsDetails(request) && { counted: false }),
             },
-            warnings: [`This approval does not count: ${reason}`],
+            warnings: [message],
           };
         }
         const others = held.authorizations.filter(({ entityId }) => entityId !== entity.id);

@@ -202,11 +202,13 @@ export const primaryPaths = (available: Available): readonly PathDeclaration<unk
     synopsis: 'Resumes service, lease expiry, rotations and webhooks after a drill, or while no secondary responds.',
     sudo: true,
     fields: {},
-    async run(_, { site, replication }) {
+    async run(_, { site, replication, context }) {
       const isRestoreHold = isInEffect(replication, 'restore-hold');
       if (isRestoreHold && replication.mode === 'disabled') throw badRequest(STILL_HELD);
       const wasDrill = isInEffect(replication, 'dr-drill');
       await site.resume();
+      if (isRestoreHold && wantsConfirmation(context.request))
+        throw badRequest(`replication no longer pauses any work, but ${STILL_HELD}`);
       if (isRestoreHold) return { warnings: [STILL_HELD] };
       const warning =
         'the drill has ended, and this cluster is no part of its former replication set: it cannot fence the former ' +

@@ -277,8 +277,8 @@ async function startChange(context: CommandContext, base: string): Promise<numbe
   );
   // The first recovery keys of a cluster need no holder's word.
   if (status.complete === true) {
-    const asked = { n: body.secret_shares, t: body.secret_threshold };
-    return print.value(status) ? 0 : printNewShares(context, base, asked, status);
+    const asked = { n: body.secret_shares, t: body.secret_threshold, backup: body.backup };
+    return finishRekey(context, base, asked, status);
   }
   if (print.format === 'table' && keys.length === 0)
     print.error(
@@ -306,8 +306,17 @@ async function giveShare(context: CommandContext, base: string, status: Fields, 
     print.line('Rekey verification successful. The rekey operation is complete and the new\nkeys are now active.');
     return 0;
   }
-  if (print.value(answer)) return 0;
-  return printNewShares(context, base, status, answer);
+  return finishRekey(context, base, status, answer);
+}
+
+/** Prints the new shares before it reports any failure, since nobody can get them again. @throws CommandError */
+async function finishRekey(context: CommandContext, base: string, status: Fields, answer: Fields): Promise<number> {
+  const code = context.print.value(answer) ? 0 : await printNewShares(context, base, status, answer);
+  if (answer.outcome_unknown === true)
+    throw new CommandError('It is unknown which shares are in force. Keep both the old and the new ones.');
+  if (status.backup === true && answer.backup !== true)
+    throw new CommandError('The backup was not stored. Keep the new shares: this output is their only copy.');
+  return code;
 }
 
 async function printNewShares(context: CommandContext, base: string, status: Fields, answer: Fields): Promise<number> {

@@ -137,12 +137,12 @@ const UNKNOWN_OUTCOME =
   'Leadership was lost during the rekey: keep both the new and the old shares until you know which set unseals.';
 
 /** The shares are in force and must be handed out, even if the copy could not be kept. */
-async function backedUp(store: () => Promise<void>): Promise<readonly string[]> {
+async function backedUp(store: () => Promise<void>): Promise<boolean> {
   try {
     await store();
-    return [];
+    return true;
   } catch {
-    return ['Failed to store the backup of the encrypted shares.'];
+    return false;
   }
 }
 
@@ -150,9 +150,12 @@ async function backedUp(store: () => Promise<void>): Promise<readonly string[]> 
 async function handOut(result: RekeyResult, deps: Target, shape: Shape, context: RequestContext): Promise<Response> {
   const { transact } = coreContext(context).mount.context;
   const warnings = result.outcomeUnknown ? [UNKNOWN_OUTCOME] : [];
-  if (result.backup && result.pgpFingerprints.length > 0)
-    warnings.push(...(await backedUp(() => transact((view) => storeBackup(view, deps.backupKey, result)))));
-  return { ...answer(shape, shape.result(result)), warnings };
+  let { backup } = result;
+  if (backup && result.pgpFingerprints.length > 0) {
+    backup = await backedUp(() => transact((view) => storeBackup(view, deps.backupKey, result)));
+    if (!backup) warnings.push('Failed to store the backup of the encrypted shares.');
+  }
+  return { ...answer(shape, shape.result({ ...result, backup })), warnings };
 }
 
 /** Of paths whose answer may hold new shares. */

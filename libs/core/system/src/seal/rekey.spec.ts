@@ -1,8 +1,10 @@
+import { jest } from '@jest/globals';
 import { systemRandom } from '@coffer/kernel';
 import { combine, split } from '@coffer/barrier';
 import { StorageError } from '@coffer/storage';
 import { attemptsWorld as world } from './attempts.fixture.ts';
 import { decodeToken, encodeToken } from './generate-root.ts';
+import { Rekey } from './rekey.ts';
 import { outcome } from '../test-world.fixture.ts';
 
 type Data = Record<string, unknown>;
@@ -337,4 +339,20 @@ describe('sys/generate-root-token', () => {
     expect(decodeToken(encodeToken('s.token', 'a-secre'), 'a-secre')).toBe('s.token');
     expect(encodeToken('s.token', 'a-secre')).not.toContain('=');
   });
+});
+
+it('hands out the new shares with backup=false if their backup cannot be stored', async () => {
+  const shares = { keys: ['0a'], keysBase64: ['Cg=='], pgpFingerprints: ['f'] };
+  const result = { ...shares, nonce: 'n', backup: true, outcomeUnknown: false, verificationNonce: '' };
+  const give = jest.spyOn(Rekey.prototype, 'give').mockResolvedValue(result);
+  const { call, seal } = world();
+  const finish = (more: object): Promise<unknown> =>
+    outcome(call('update', 'rekey/update', { nonce: 'n', key: seal.share(0) }, more));
+  const failing = { mount: { context: { transact: () => Promise.reject(new Error('the disk is full')) } } };
+  const responses = [await finish({}), await finish(failing)];
+  give.mockRestore();
+  expect(responses).toMatchObject([
+    { keys: ['0a'], backup: true },
+    { keys: ['0a'], backup: false },
+  ]);
 });
