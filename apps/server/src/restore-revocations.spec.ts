@@ -88,6 +88,68 @@ it("keeps the caller's newer token, which still ends with its parent", async () 
   expect(await isValid(caller)).toBe(false);
 });
 
+it.each(['service', 'batch'])('brings back a deleted entity, but not its %s tokens', async (type) => {
+  await server.write(`sys/auth/${type}`, { type: 'userpass' });
+  await server.write(`auth/${type}/users/ann`, { password: 'password', token_type: type });
+  const logIn = async () => (await server.write(`auth/${type}/login/ann`, { password: 'password' })).auth;
+  const { client_token: older, entity_id: id } = await logIn();
+  const snapshot = await save();
+  const { client_token: newer } = await logIn();
+  await remove(`identity/entity/id/${id}`);
+  for (let round = 0; round < 2; round++) {
+    expect(await reportOf(snapshot)).toMatchObject({ not_repeated: {} });
+    const fresh = await logIn();
+    expect(fresh.entity_id).toBe(id);
+    expect(await Promise.all([older, newer, fresh.client_token].map(isValid))).toEqual([false, false, true]);
+  }
+});
+
+it.each(['entity', 'user', 'role', 'auth method'])(
+  "ends the caller's token if the snapshot lacks its %s",
+  async (lacking) => {
+    const name = lacking.replace(' ', '-');
+    const logIn = async () => (await server.write(`auth/${name}/login/op`, { password: 'password' })).auth;
+    const addMount = () => server.write(`sys/auth/${name}`, { type: 'userpass' });
+    const addUser = () => server.write(`auth/${name}/users/op`, { password: 'password', token_policies: 'operator' });
+    await server.write('sys/policies/acl/operator', { policy: 'path "*" { capabilities = ["update", "sudo"] }' });
+    const { id } = (await server.write('identity/entity', { name })).data;
+    if (lacking !== 'auth method') await addMount();
+    if (lacking === 'entity' || lacking === 'role') await addUser();
+    if (lacking === 'role') await logIn();
+    const snapshot = await save();
+
+    if (lacking === 'auth method') await addMount();
+    await addUser();
+    if (lacking === 'user' || lacking === 'auth method') {
+      const { accessor } = (await server.must({ path: `sys/auth/${name}` })).data;
+      await server.write('identity/entity-alias', { name: 'op', canonical_id: id, mount_accessor: accessor });
+    }
+    let caller = (await logIn()).client_token;
+    if (lacking === 'role') {
+      await server.write('auth/token/roles/restorer');
+      caller = (await server.write('auth/token/create/restorer', {}, caller)).auth.client_token;
+    }
+    const { status, headers } = await restore(snapshot, '', caller);
+    expect([status, await isValid(caller)]).toEqual([204, false]);
+    expect(decodeURIComponent(String(headers[WARNING_HEADER]))).toContain('Your token has ended');
+  },
+);
+
+it("keeps the caller's newer login, which still ends with its user", async () => {
+  const logIn = async () => (await server.write('auth/staff/login/op', { password: 'password' })).auth.client_token;
+  await server.write('sys/policies/acl/operator', { policy: 'path "*" { capabilities = ["update", "sudo"] }' });
+  await server.write('sys/auth/staff', { type: 'userpass' });
+  await server.write('auth/staff/users/op', { password: 'password', token_policies: 'operator' });
+  await logIn();
+  const snapshot = await save();
+  await server.write('auth/staff/users/other', { password: 'password' });
+  const caller = await logIn();
+  await restore(snapshot, '', caller);
+  expect(await isValid(caller)).toBe(true);
+  await remove('auth/staff/users/op');
+  expect(await isValid(caller)).toBe(false);
+});
+
 it('takes no token for revoked that only an earlier restore has lost', async () => {
   const older = await save();
   const token = await newToken();

@@ -3,7 +3,7 @@ import type { Clock, Log, MaybePromise } from '@coffer/kernel';
 import { KeyedLock } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import { isAway } from '@coffer/core-engine-host';
-import { isRestored, keyPages, pauseOf } from '@coffer/core-records';
+import { REPEAT_PLAN_END_KEY, awaitsTakeover, isRestored, keyPages, pauseOf } from '@coffer/core-records';
 import { timed } from '@coffer/metrics';
 import type { LiveMount, Meter, PauseSources, PauseSubject, Quotas } from '@coffer/core-api';
 import { StorageError } from '@coffer/storage';
@@ -80,9 +80,9 @@ export class LeaseRevoker {
   readonly #deps: LeaseRevokerDeps;
   /** An engine is asked for one thing at a time to the same secret. */
   readonly #locks = new KeyedLock();
-  /** Roles, of whose leases the last one could not be revoked. */
   /** The salted IDs of the tokens that are being ended because their TTL is over. */
   readonly #expiringTokens = new Set<string>();
+  /** Roles, of whose leases the last one could not be revoked. */
   readonly #failing = new Set<string>();
   readonly #pace: Pace;
   readonly #away: AwayWatch;
@@ -359,10 +359,16 @@ export class LeaseRevoker {
     return this.#expire(names, 0, isExpiry || this.#expiringTokens.has(saltedTokenId));
   }
 
+  /** Whether a copy is repeating revocations after a restore. Nobody has asked it to end the original's credentials. */
+  async #isRepeatingOnCopy(): Promise<boolean> {
+    return awaitsTakeover(this.#deps) && (await this.#deps.backend.get(REPEAT_PLAN_END_KEY)) !== undefined;
+  }
+
   /** From now on they are no good, and nobody renews them. What is due earlier stays so. */
   #expire(names: readonly LeaseName[], dueInMs: number, isExpiry = false): Promise<void> {
     return this.#deps.transactor.run(async (tx) => {
       const nowMs = trustedMs(this.#deps.clock);
+      const cause = isExpiry || (await this.#isRepeatingOnCopy()) ? {} : ({ wasRevoked: true } as const);
       for (const name of names) {
         const lease = await tx.getParsed(idKey(name.namespaceId, name.id), parseLease);
         if (!lease) continue;
@@ -374,7 +380,6 @@ export class LeaseRevoker {
         const { revokeAttempts, ...rest } = lease;
         void revokeAttempts;
         const expiresMs = earlier(lease.expiresMs, nowMs);
-        const cause = isExpiry ? {} : ({ wasRevoked: true } as const);
         putLease(tx, { ...rest, ...cause, expiresMs, dueMs: earlier(lease.dueMs, nowMs + dueInMs) }, lease);
       }
     });

@@ -1,20 +1,32 @@
+/* The token of a restore's caller stays valid, since every token of the snapshot may have been revoked since. */
+import type { LiveMount, MountEntry, TokenEntry } from '@coffer/core-api';
 import { leaseRecords } from '@coffer/core-leases';
-import { entityKey, tokenRecords } from '@coffer/core-parts';
-import type { TokenEntry } from '@coffer/core-api';
+import { mountOfRecord } from '@coffer/core-mounts';
+import { entityOfToken, tokenRecords } from '@coffer/core-parts';
+import { prefixOf } from '@coffer/core-router';
 import { EMPTY } from '@coffer/core-scheduler';
-import type { ComparedView } from '@coffer/sdk';
+import type { LostObject } from '@coffer/sdk';
+import type { ComparedStates } from '../replication/lost-writes/compared-states.ts';
+import type { Difference } from '../replication/lost-writes/differences.ts';
+import { inTurns } from '../replication/lost-writes/in-turns.ts';
 import type { NodeServices } from '../services.ts';
 
 const { dueKey, encodeLease, idKey, parseLease, tokenLeaseId } = leaseRecords;
 const { childKey, encode, parseToken, tokenKey } = tokenRecords;
 
+const WAY_OUT = 'Log in again, or run "operator generate-root".';
+
+interface Comparison {
+  readonly services: NodeServices;
+  readonly states: ComparedStates;
+  readonly describe: (key: string, difference: Difference) => Promise<readonly LostObject[]>;
+}
+
 type Records = AsyncGenerator<[string, Uint8Array]>;
 
-async function* recordsOfToken({ barrier, tokens }: NodeServices, restored: ComparedView, token: TokenEntry): Records {
-  const { saltedId, accessor, parent, namespace, path, entityId } = token;
-  // A token whose entity does not exist is denied.
-  const hasEntity = entityId !== '' && (await restored.getJson(entityKey(entityId))) !== undefined;
-  yield [tokenKey(saltedId), encode(hasEntity ? token : { ...token, entityId: '' })];
+async function* recordsOfToken({ barrier, tokens }: NodeServices, token: TokenEntry): Records {
+  const { saltedId, accessor, parent, namespace, path } = token;
+  yield [tokenKey(saltedId), encode(token)];
   yield [tokens.accessorKeyOf(accessor), encode({ accessor, saltedId })];
   if (parent !== '') yield [childKey(parent, saltedId), EMPTY];
   const lease = await barrier.getParsed(idKey(namespace.id, tokenLeaseId(path, saltedId)), parseLease);
@@ -23,17 +35,60 @@ async function* recordsOfToken({ barrier, tokens }: NodeServices, restored: Comp
   if (lease.dueMs > 0) yield [dueKey(lease.dueMs, namespace.id, lease.id), EMPTY];
 }
 
-/**
- * Returns the plaintext records that keep the token of a restore's caller valid, with the ancestors that it ends with.
- * Every token of the snapshot may have been revoked since, and stays so.
- */
-export async function* keptCaller(services: NodeServices, restored: ComparedView, accessor: string): Records {
-  const seen = new Set<string>();
+/** Returns the caller's token and its ancestors, as far as the snapshot lacks them. */
+async function newerTokens({ services, states }: Comparison, accessor: string): Promise<readonly TokenEntry[]> {
+  const found = new Map<string, TokenEntry>();
   let token = await services.tokens.byAccessor(accessor);
-  while (token && !seen.has(token.saltedId)) {
-    seen.add(token.saltedId);
-    const saved = await restored.getParsed(tokenKey(token.saltedId), parseToken);
-    if (saved?.expiresMs !== token.expiresMs) yield* recordsOfToken(services, restored, token);
+  while (token && !found.has(token.saltedId)) {
+    const saved = await states.views('').current.getParsed(tokenKey(token.saltedId), parseToken);
+    if (saved?.accessor === token.accessor) break;
+    found.set(token.saltedId, token);
     token = token.parent === '' ? undefined : await services.tokens.bySaltedId(token.parent);
   }
+  return [...found.values()];
+}
+
+/** Returns the auth method, user or role that has issued a token, if the snapshot lacks it. */
+async function missingIssuer(comparison: Comparison, token: TokenEntry, mount: LiveMount): Promise<string | undefined> {
+  const { services, states, describe } = comparison;
+  for await (const [key, difference] of inTurns(states.differences)) {
+    if (difference.isInFormer && mountOfRecord(key)?.uuid === mount.entry.uuid) {
+      const saved = await states.views('').current.getJson<MountEntry>(key);
+      if (!saved || prefixOf(saved) !== mount.prefix) return 'auth method';
+    }
+    if (difference.current || !key.startsWith(mount.storagePrefix)) continue;
+    for (const { type, name } of await describe(key, difference)) {
+      const isGrant = type === 'user' || type === 'role';
+      if (isGrant && services.tokens.withdrawals.comesFrom(token, mount, { type, name })) return type;
+    }
+  }
+  return undefined;
+}
+
+/** Without its entity, a token would escape that entity's policies. Without its issuer, no deletion would end it. */
+async function missingOwner(comparison: Comparison, token: TokenEntry): Promise<string | undefined> {
+  const { services, states } = comparison;
+  if (token.entityId !== '' && !(await entityOfToken(states.views('').current, token.entityId))) return 'entity';
+  const mount = services.router.mount(token.namespace, token.path);
+  return mount && missingIssuer(comparison, token, mount);
+}
+
+/**
+ * Adds the plaintext records that keep the caller's token valid, with the ancestors that it ends with.
+ *
+ * @returns a warning if the token cannot be kept
+ */
+export async function keepCaller(
+  comparison: Comparison,
+  accessor: string,
+  records: Map<string, Uint8Array>,
+): Promise<string | undefined> {
+  const tokens = await newerTokens(comparison, accessor);
+  for (const token of tokens) {
+    const missing = await missingOwner(comparison, token);
+    if (missing) return `Your token has ended, because the snapshot lacks its ${missing}. ${WAY_OUT}`;
+  }
+  for (const token of tokens)
+    for await (const [key, value] of recordsOfToken(comparison.services, token)) records.set(key, value);
+  return undefined;
 }

@@ -1,31 +1,23 @@
-import { keyPages, parseFrozen } from '@coffer/core-records';
-import { loopShare } from '@coffer/kernel';
 import { RequestError, definePath, field, returns } from '@coffer/sdk';
 import type { PathDeclaration, ResponseWith } from '@coffer/sdk';
 import type { NodeReplication } from '../replication/node-replication.ts';
 import { operate, supported } from '../replication/operation-path.ts';
-import { LEFTOVERS_PREFIX, leftoverShape } from './leftovers.ts';
+import { LEFTOVERS_PREFIX, leftoverPages, leftoverShape } from './leftovers.ts';
 import type { Leftover } from './leftovers.ts';
 
-const PAGE_SIZE = 256;
-
-async function readLeftovers({ deps: { barrier } }: NodeReplication): Promise<Record<string, Leftover>> {
-  const byId: Record<string, Leftover> = {};
-  for await (const keys of keyPages(barrier, LEFTOVERS_PREFIX, PAGE_SIZE)) {
-    for (const key of keys) {
-      const leftover = (await barrier.getParsed(key, parseFrozen)) as Leftover | undefined;
-      if (leftover) byId[key.slice(LEFTOVERS_PREFIX.length)] = leftover;
-    }
-    await loopShare();
-  }
-  return byId;
+async function readLeftovers(replication: NodeReplication): Promise<Record<string, Leftover>> {
+  const pages = await Array.fromAsync(leftoverPages(replication));
+  return Object.fromEntries(pages.flatMap((page) => [...page]));
 }
 
 function dismiss(available: NodeReplication | undefined, id: string): ResponseWith<never> {
-  return operate(available, async (site, { deps }) => {
-    const pages = id === 'all' ? keyPages(deps.raft, LEFTOVERS_PREFIX, PAGE_SIZE) : [[LEFTOVERS_PREFIX + id]];
-    for await (const keys of pages)
-      await site.context.update(() => ({ ops: keys.map((key) => ({ kind: 'delete' as const, key })) }));
+  return operate(available, async (site, replication) => {
+    const remove = (ids: readonly string[]): Promise<unknown> =>
+      site.context.update(() => ({
+        ops: ids.map((one) => ({ kind: 'delete' as const, key: LEFTOVERS_PREFIX + one })),
+      }));
+    if (id !== 'all') await remove([id]);
+    else for await (const page of leftoverPages(replication)) await remove([...page.keys()]);
   });
 }
 

@@ -1,11 +1,16 @@
 /* What restores have left in other systems. The records are site-local, so a later restore keeps them. */
 import { createHash } from 'node:crypto';
+import { keyPages, parseFrozen } from '@coffer/core-records';
+import type { OwnedWork } from '@coffer/core-records';
+import { loopShare } from '@coffer/kernel';
 import { SITE_PREFIX } from '@coffer/replication';
 import { schema } from '@coffer/sdk';
 import type { Infer } from '@coffer/sdk';
+import type { NodeReplication } from '../replication/node-replication.ts';
 
 export const LEFTOVERS_PATH = 'sys/storage/raft/restore-leftovers';
 export const LEFTOVERS_PREFIX = `${SITE_PREFIX}restore-leftovers/`;
+const PAGE_SIZE = 256;
 
 export const leftoverShape = {
   type: schema.string('The kind of object, such as lease or static-role.'),
@@ -19,6 +24,25 @@ export const leftoverShape = {
 };
 
 export type Leftover = Infer<typeof leftoverShape>;
+
+/** `createdOn` is the Raft cluster that has made the change in the other system, if that is known. */
+export type StoredLeftover = Leftover & OwnedWork;
+
+/** Yields pages of leftovers by ID. Those of the original cluster wait for the takeover: it may still use them. */
+export async function* leftoverPages({ deps, records }: NodeReplication): AsyncGenerator<Map<string, Leftover>> {
+  for await (const keys of keyPages(deps.barrier, LEFTOVERS_PREFIX, PAGE_SIZE)) {
+    const page = new Map<string, Leftover>();
+    for (const key of keys) {
+      const stored = (await deps.barrier.getParsed(key, parseFrozen)) as StoredLeftover | undefined;
+      if (!stored) continue;
+      const { createdOn, ...leftover } = stored;
+      const isListed = !records.awaitsTakeover || createdOn === deps.raft.clusterId();
+      if (isListed) page.set(key.slice(LEFTOVERS_PREFIX.length), leftover);
+    }
+    if (page.size > 0) yield page;
+    await loopShare();
+  }
+}
 
 /** @param recordKey the storage key of the record that was rolled back, which may describe several objects */
 export function leftoverKey(recordKey: string, name: string): string {

@@ -1,6 +1,6 @@
 import { END_COMMANDS, awaitsTakeover } from '@coffer/core-records';
 import type { NodeCondition } from '../conditions/node-subject.ts';
-import { LEFTOVERS_PATH, LEFTOVERS_PREFIX } from './leftovers.ts';
+import { LEFTOVERS_PATH, leftoverPages } from './leftovers.ts';
 
 export const takeoverPending: NodeCondition = {
   code: 'takeover-pending',
@@ -22,9 +22,10 @@ export const restoreLeftovers: NodeCondition = {
   effect: 'Coffer never revokes these credentials, and does not know these passwords.',
   remedy: `List them with "coffer list -detailed ${LEFTOVERS_PATH}", and follow each remedy. Then run the command.`,
   runbook: 'operations/backups.md#what-stays-in-other-systems',
-  detect: async ({ parts }) => {
-    const found = await parts.backend.list(LEFTOVERS_PREFIX, { limit: 1 });
+  detect: async ({ life }) => {
+    if (!life.current || !life.replication) return [];
+    const first = await leftoverPages(life.replication).next();
     const message = 'A restore has rolled back the records of changes that remain in other systems.';
-    return found.length > 0 ? [{ message, command: ['coffer delete', `${LEFTOVERS_PATH}/all`] }] : [];
+    return first.done ? [] : [{ message, command: ['coffer delete', `${LEFTOVERS_PATH}/all`] }];
   },
 };

@@ -1,6 +1,6 @@
-import { parseFrozen } from '@coffer/core-records';
+import { REPEAT_PLAN_END_KEY, parseFrozen } from '@coffer/core-records';
 import type { StoredObject } from '../replication/lost-writes/stored-report.ts';
-import { LAST_PAGE_KEY, planRecords } from './revocation-plan.ts';
+import { planRecords } from './revocation-plan.ts';
 
 const object = (change: string, type: string, namespace = ''): StoredObject =>
   ({ change, type, namespace, repeat: { method: 'POST', path: 'a' } }) as StoredObject;
@@ -14,5 +14,5 @@ it('stores every withdrawal before those that would block it', () => {
   ];
   const records = [...planRecords(ordered.toReversed())].sort(([a], [b]) => (a < b ? -1 : 1));
   expect(JSON.stringify(records.flatMap(([, page]) => parseFrozen(page)))).toBe(JSON.stringify(ordered));
-  expect(records.at(-1)?.[0]).toBe(LAST_PAGE_KEY);
+  expect(records.at(-1)?.[0]).toBe(REPEAT_PLAN_END_KEY);
 });

@@ -1,12 +1,8 @@
 /* The withdrawals that a restore has to repeat. They are installed with the snapshot, so that no crash loses them. */
-import { encodeJson } from '@coffer/core-records';
+import { REPEAT_PLAN_END_KEY, REPEAT_PLAN_PREFIX, encodeJson } from '@coffer/core-records';
 import type { LostObject } from '@coffer/sdk';
 import type { StoredObject } from '../replication/lost-writes/stored-report.ts';
 
-/** It is replicated, so that a secondary which copies the state meanwhile waits too. */
-export const PLAN_PREFIX = 'core/repeat-revocations/';
-/** It sorts after the other pages, and exists until all are done. */
-export const LAST_PAGE_KEY = `${PLAN_PREFIX}last`;
 const PAGE_SIZE = 100;
 
 /**
@@ -28,7 +24,7 @@ function stepOf({ change }: StoredObject): number {
 export function* planRecords(objects: readonly StoredObject[]): Generator<[string, Uint8Array]> {
   const sorted = objects.toSorted((a, b) => stepOf(a) - stepOf(b) || b.namespace.length - a.namespace.length);
   for (let at = 0; at < sorted.length; at += PAGE_SIZE) {
-    const key = at + PAGE_SIZE < sorted.length ? PLAN_PREFIX + String(at).padStart(9, '0') : LAST_PAGE_KEY;
+    const key = at + PAGE_SIZE < sorted.length ? REPEAT_PLAN_PREFIX + String(at).padStart(9, '0') : REPEAT_PLAN_END_KEY;
     yield [key, encodeJson(sorted.slice(at, at + PAGE_SIZE))];
   }
 }

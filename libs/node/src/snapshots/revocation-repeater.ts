@@ -1,4 +1,4 @@
-import { keyPages, parseFrozen } from '@coffer/core-records';
+import { REPEAT_PLAN_END_KEY, REPEAT_PLAN_PREFIX, keyPages, parseFrozen } from '@coffer/core-records';
 import type { RestoreResult } from '@coffer/core-system';
 import { AssertionFailure, sleep } from '@coffer/kernel';
 import { StorageError } from '@coffer/storage';
@@ -10,7 +10,6 @@ import { withTemporaryRoot } from '../seed-progress.ts';
 import type { NodeServices } from '../services.ts';
 import { watchRecord } from '../watched-record.ts';
 import { repeatRevocation } from './repeat-revocation.ts';
-import { LAST_PAGE_KEY, PLAN_PREFIX } from './revocation-plan.ts';
 import { UndoneSummary } from './undone-summary.ts';
 
 const RETRY_MS = 1000;
@@ -51,7 +50,7 @@ export class RevocationRepeater {
   /** On every node, before it serves. */
   async start(): Promise<void> {
     const read = (page: Uint8Array | undefined): void => void (this.isPending = page !== undefined);
-    this.stop = await watchRecord({ ...this.#parts, barrier: this.#deps.barrier }, { key: LAST_PAGE_KEY, read });
+    this.stop = await watchRecord({ ...this.#parts, barrier: this.#deps.barrier }, { key: REPEAT_PLAN_END_KEY, read });
   }
 
   /** On a node that has become active. */
@@ -79,7 +78,7 @@ export class RevocationRepeater {
     for (let failures = 0; this.#deps.services() === this.#services && ha.state().role === 'active';) {
       try {
         let present: PresentState | undefined;
-        for await (const [key = ''] of keyPages(barrier, PLAN_PREFIX, 1)) {
+        for await (const [key = ''] of keyPages(barrier, REPEAT_PLAN_PREFIX, 1)) {
           const page = (await barrier.getParsed(key, parseFrozen)) as readonly StoredObject[];
           const reasons =
             failures < ATTEMPTS_MAX

@@ -99,7 +99,7 @@ async function keepingSeal(
   const undone = await reportingUndone(target.comparison, { snapshot, keyring, doubt }, async (additions) => {
     const kept = await siteRecords(storage, barrier, keyring, new Map([...values, ...additions.records]));
     const current = kept.filter(([key]) => !additions.obsoleteKeys.has(key));
-    await install(current, (key) => isSiteLocal(key) || backups.includes(key));
+    await install(current, (key) => isSiteLocal(key) || backups.includes(key) || additions.obsoleteKeys.has(key));
   });
   const isUsable = unreadableCount === 0;
   const warning = [isUsable ? !isSameSeal && SEAL_KEPT : unreadable, undone.warning].filter(Boolean).join(' ');

@@ -1,13 +1,13 @@
 /* Finds the withdrawals that a restore undoes: a snapshot is like a new primary that lacks them. */
 import type { OtherKeyring } from '@coffer/barrier';
-import { leaseRecords } from '@coffer/core-leases';
-import { ENDED_TOKENS, tokenRecords } from '@coffer/core-parts';
+import { ENDED_TOKENS } from '@coffer/core-parts';
 import { encodeJson } from '@coffer/core-records';
+import type { OwnedWork } from '@coffer/core-records';
 import type { RestoreResult } from '@coffer/core-system';
 import { AssertionFailure, confirmedMs, isoTime } from '@coffer/kernel';
-import { canBeLost } from '@coffer/replication';
+import { TAKEOVER_PENDING_KEY, canBeLost } from '@coffer/replication';
 import type { Fork } from '@coffer/replication';
-import type { ComparedView, LostObject } from '@coffer/sdk';
+import type { LostObject } from '@coffer/sdk';
 import { ComparedStates } from '../replication/lost-writes/compared-states.ts';
 import { findDifferences } from '../replication/lost-writes/differences.ts';
 import type { Difference } from '../replication/lost-writes/differences.ts';
@@ -18,10 +18,14 @@ import { withSafeRequest } from '../replication/lost-writes/safe-request.ts';
 import { digestOf } from '../replication/lost-writes/stored-report.ts';
 import type { StoredObject } from '../replication/lost-writes/stored-report.ts';
 import type { ReplicationDeps } from '../replication/replication-deps.ts';
-import { keptCaller } from './kept-caller.ts';
+import { tokensOfDeletedEntities } from './deleted-entities.ts';
+import type { Found } from './deleted-entities.ts';
+import { keepCaller } from './kept-caller.ts';
+import { expiryOf, keepExpiries } from './kept-expiries.ts';
+import type { Additions } from './kept-expiries.ts';
 import { keptWithdrawals } from './kept-withdrawals.ts';
 import { leftoverKey } from './leftovers.ts';
-import type { Leftover } from './leftovers.ts';
+import type { StoredLeftover } from './leftovers.ts';
 import { isRevocation, planRecords } from './revocation-plan.ts';
 import type { ReceivedSnapshot } from './site-restore.ts';
 import { UndoneSummary } from './undone-summary.ts';
@@ -36,6 +40,7 @@ const CLOCK_IN_DOUBT =
   'after a clock jump or an outage, credentials may only appear expired (correct the clock, or run "coffer operator ' +
   'clock confirm")';
 const NO_TRACE = 'certificates and batch tokens revoked in a mount or namespace before its deletion left no record';
+const UNREADABLE = 'some records could not be read';
 const FORK = { wal: undefined, isLogComplete: false, written: new Map() };
 
 /** A snapshot that this cluster can decrypt. */
@@ -47,43 +52,41 @@ interface Restore {
   readonly doubt: string | undefined;
 }
 
-/** What a restore installs with the snapshot. */
-interface Additions {
-  /** In plaintext. */
-  readonly records: Map<string, Uint8Array>;
-  /** The leftovers of earlier restores whose records this snapshot has. */
-  readonly obsoleteKeys: Set<string>;
-}
-
 /** What the comparison has found so far. */
 interface Findings extends Additions {
   readonly summary: UndoneSummary;
   /** The revocations to repeat; undefined if none are repeated. */
   readonly plan: StoredObject[] | undefined;
+  /** Why the caller's token is not kept. */
+  callerWarning?: string | undefined;
 }
 
-/** An object that differs, with the record that it was found in. */
-interface Found {
-  readonly object: LostObject;
-  readonly place: Record<'namespace' | 'mount', string>;
-  readonly key: string;
-  readonly difference: Difference;
+/** Returns the `createdOn` of the leftover of a record. */
+type OwnerOf = (key: string) => Promise<string | undefined>;
+
+/** Before a takeover, a change that the snapshot lacks may be the original's, which still has its record. */
+async function ownerCheck(
+  { raft }: ReplicationDeps,
+  { snapshot, doubt }: Restore,
+  states: ComparedStates,
+): Promise<OwnerOf> {
+  const ownId = raft.clusterId();
+  const isCopy = (await raft.get(TAKEOVER_PENDING_KEY)) !== undefined;
+  const isAllOwn = !isCopy || (doubt === undefined && snapshot.meta.ClusterID === ownId);
+  return async (key) => (isAllOwn ? ownId : (await states.views('').former.getJson<OwnedWork>(key))?.createdOn);
 }
 
-async function expiryOf(object: LostObject, key: string, restored: ComparedView): Promise<number | undefined> {
-  if (object.type === 'lease') return (await restored.getParsed(key, leaseRecords.parseLease))?.expiresMs;
-  if (!object.saltedTokenId) return object.expiresMs;
-  return (await restored.getParsed(tokenRecords.tokenKey(object.saltedTokenId), tokenRecords.parseToken))?.expiresMs;
+function addLeftover({ records }: Findings, found: Found, nowMs: number, createdOn: string | undefined): void {
+  const { type, change, name, details = {}, remedy } = found.object;
+  const shown = { type, change, ...found.place, name, details, remedy, restore_time: isoTime(nowMs) };
+  records.set(leftoverKey(found.key, name), encodeJson({ ...shown, createdOn } satisfies StoredLeftover));
 }
 
-function addFinding(findings: Findings, { object, place, key, difference }: Found, nowMs: number): void {
-  const { summary, plan, records, obsoleteKeys } = findings;
-  const { impact, type, change, name, details = {}, remedy } = object;
+function addFinding({ summary, plan, obsoleteKeys }: Findings, { object, place, key, difference }: Found): void {
+  const { type, change, name } = object;
   if (change === 'deleted' && (type === 'namespace' || type === 'issuer')) summary.addUnknown(NO_TRACE);
-  if (impact === 'external') {
-    const leftover: Leftover = { type, change, ...place, name, details, remedy, restore_time: isoTime(nowMs) };
-    records.set(leftoverKey(key, name), encodeJson(leftover));
-  } else if (!difference.isInFormer) obsoleteKeys.add(leftoverKey(key, name));
+  // This snapshot has the record that an earlier restore rolled back.
+  if (!difference.isInFormer) obsoleteKeys.add(leftoverKey(key, name));
   if (!plan || !isRevocation(object)) return summary.add(object, place);
   const { repeat } = withSafeRequest(object, difference, true);
   plan.push({ ...object, ...place, ...NO_FAILOVER, repeat, contents: [], key, digest: digestOf(difference.current) });
@@ -92,11 +95,12 @@ function addFinding(findings: Findings, { object, place, key, difference }: Foun
 /** @returns why the comparison is incomplete */
 async function compare(
   deps: ReplicationDeps,
-  { pages, callerAccessor }: ReceivedSnapshot,
+  restore: Restore,
   { decrypt }: OtherKeyring,
   findings: Findings,
 ): Promise<string | undefined> {
   const { raft, barrier, clock } = deps;
+  const { pages, callerAccessor, repeatRevocations } = restore.snapshot;
   const { summary, plan, records } = findings;
   const phaseMs = plan ? PLAN_PHASE_MS_MAX : PHASE_MS_MAX;
   // With a plan, all of the snapshot is known to precede the present state: see `ancestryOf`.
@@ -113,28 +117,42 @@ async function compare(
     Infinity,
   ).finally(() => own.close());
   const states = new ComparedStates(barrier, byKey, decrypt);
-  const restored = states.views('').current;
-  if (plan && callerAccessor)
-    for await (const [key, value] of keptCaller(present.services, restored, callerAccessor)) records.set(key, value);
   const describer = new RecordDescriber(present, states, fork);
   await describer.load();
+  const describe = (key: string, difference: Difference): Promise<readonly LostObject[]> =>
+    describer.describe(key, difference).catch(() => {
+      summary.addUnknown(UNREADABLE);
+      return [];
+    });
+  if (repeatRevocations && !(await keepExpiries(states, plan !== undefined, findings))) summary.addUnknown(UNREADABLE);
+  const { services } = present;
+  if (plan && callerAccessor)
+    findings.callerWarning = await keepCaller({ services, states, describe }, callerAccessor, records);
+  const ownerOf = await ownerCheck(deps, restore, states);
   endMs = clock.monotonicMs() + phaseMs;
   const sourceKeys: string[] = [];
   // Tokens and policies have the last keys.
   for await (const [key, difference] of inTurns([...byKey].reverse())) {
     if (isLate()) break;
-    const objects = await describer.describe(key, difference).catch((): readonly LostObject[] => {
-      summary.addUnknown('some records could not be read');
-      return [];
-    });
-    for (const object of objects) {
-      const hasExpired = ((await expiryOf(object, key, restored)) || Infinity) <= expiredUntilMs;
+    for (const object of await describe(key, difference)) {
+      if ((await expiryOf(object, key, states.views('').current, findings)) <= expiredUntilMs) continue;
+      const found = { object, place: await describer.locate(key), key, difference };
       if (plan && object.type === ENDED_TOKENS) sourceKeys.push(key);
-      else if (!hasExpired)
-        addFinding(findings, { object, place: await describer.locate(key), key, difference }, fork.endMs);
+      else if (object.impact !== 'external') addFinding(findings, found);
+      else {
+        const createdOn = await ownerOf(key);
+        addLeftover(findings, found, fork.endMs, createdOn);
+        if (createdOn === raft.clusterId()) summary.add(object, found.place);
+      }
     }
   }
-  if (plan) for (const [key, value] of await keptWithdrawals(barrier, states, sourceKeys)) records.set(key, value);
+  if (plan) {
+    for (const [key, value] of await keptWithdrawals(barrier, states, sourceKeys)) records.set(key, value);
+    for await (const found of tokensOfDeletedEntities(present, states, describer)) {
+      addFinding(findings, found);
+      if (isLate()) break;
+    }
+  }
   if (isTruncated || isLate()) return 'the comparison reached its limit of time or memory';
   return expiredUntilMs < fork.endMs ? CLOCK_IN_DOUBT : undefined;
 }
@@ -145,10 +163,11 @@ async function compare(
  */
 export async function reportingUndone(
   deps: ReplicationDeps,
-  { snapshot, keyring, doubt }: Restore,
+  restore: Restore,
   install: (additions: Additions) => Promise<unknown>,
 ): Promise<Pick<RestoreResult, 'warning' | 'plan'>> {
   const { barrier, log } = deps;
+  const { snapshot, keyring, doubt } = restore;
   const summary = new UndoneSummary(log);
   const unsubscribe = barrier.subscribe((batch) => {
     if (!batch.everything && batch.keys.some((key) => canBeLost(key) && !key.startsWith('core/receipts/')))
@@ -158,7 +177,7 @@ export async function reportingUndone(
     const plan: Findings['plan'] = snapshot.repeatRevocations && doubt === undefined ? [] : undefined;
     const findings: Findings = { summary, plan, records: new Map(), obsoleteKeys: new Set() };
     const failure = await barrier
-      .withOtherKeyring(keyring, (other) => compare(deps, snapshot, other, findings))
+      .withOtherKeyring(keyring, (other) => compare(deps, restore, other, findings))
       .catch((error: unknown) => {
         if (error instanceof AssertionFailure) throw error;
         // Its message could quote plaintext.
@@ -167,7 +186,8 @@ export async function reportingUndone(
     if (failure) summary.addUnknown(failure);
     for (const [key, page] of planRecords(plan ?? [])) findings.records.set(key, page);
     await install(findings);
-    const { warning = '', counts: notRepeated, hasUnknown } = summary;
+    const { counts: notRepeated, hasUnknown } = summary;
+    const warning = [findings.callerWarning, summary.warning].filter(Boolean).join(' ');
     if (!snapshot.repeatRevocations) return { warning };
     const hasUndone = Object.keys(notRepeated).length > 0;
     return {

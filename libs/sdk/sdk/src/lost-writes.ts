@@ -170,7 +170,9 @@ export function lostAccountRecord<T>(
     };
     if (!former || JSON.stringify(former.secret) === JSON.stringify(current?.secret)) return object;
     if (current) return { ...object, change: 'rotated', impact: 'external', remedy: remedy(name) };
-    const created = 'Create it again. If its credential was rotated, only the saved snapshot has the valid one.';
+    const created =
+      'Create it again. If its credential was rotated, reset that in the other system, or read it from a snapshot ' +
+      'that has it.';
     return { ...object, impact: 'external', remedy: created };
   };
 }
@@ -181,6 +183,6 @@ export const lostRootCredential = <T>(accountOf: (stored: T) => ManagedAccount):
     'connection',
     accountOf,
     () =>
-      'The stored credential is outdated. Reset it in the other system, or read it from the saved snapshot. ' +
+      'The stored credential is outdated. Reset it in the other system, or read it from a snapshot that has it. ' +
       'Write it to this configuration, check the other settings, and rotate the root credential.',
   );

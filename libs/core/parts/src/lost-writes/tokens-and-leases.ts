@@ -17,8 +17,8 @@ const MAY_HAVE_EXPIRED =
 const HAS_SURVIVORS =
   'Its children were kept. Use revoke-orphan if you have the token; revoking its accessor revokes them too.';
 const UNKNOWN_LEASE =
-  'The new primary will never revoke this credential. Do so in its system: drop a generated user that no other ' +
-  'lease shares.';
+  'Its lease is lost, so Coffer will never revoke this credential. Do so in its system: drop a generated user that ' +
+  'no other lease shares.';
 const LOST_RENEWAL = 'A renewal or another update is lost: it may expire sooner than its holder expects.';
 
 const tokenDetails = (token: TokenEntry | undefined): Readonly<Record<string, unknown>> =>
