@@ -144,3 +144,20 @@ it('gives remedies that need no failover', async () => {
   expect(remedies).toHaveLength(2);
   expect(remedies.join()).not.toMatch(/primary|saved snapshot/);
 });
+
+it("takes the leases of a staged import neither for leftovers nor for revoked: they are the source's", async () => {
+  const before = await save();
+  await server.write('sys/mounts/staged', { type: 'ssh', import_hold: 'vault' });
+  const times = { issue_time: '2020-01-01T00:00:00Z', expire_time: '2100-01-01T00:00:00Z' };
+  await server.write('sys/leases/import', {
+    lease_id: 'staged/creds/otp/a',
+    type: 'imported-otp',
+    internal: { id: 'a' },
+    ...times,
+  });
+  const staged = await save();
+  await server.must({ method: 'DELETE', path: 'sys/mounts/staged' });
+  expect((await restore(staged)).not_repeated).toEqual({});
+  await restore(before);
+  expect(await leftovers()).toEqual([]);
+});

@@ -104,6 +104,37 @@ it.each(['service', 'batch'])('brings back a deleted entity, but not its %s toke
   }
 });
 
+it('brings back an entity disabled that was disabled before its deletion', async () => {
+  const logIn = () => server.write('auth/leavers/login/ann', { password: 'password' });
+  await server.write('sys/auth/leavers', { type: 'userpass' });
+  await server.write('auth/leavers/users/ann', { password: 'password' });
+  const { client_token: token, entity_id: id } = (await logIn()).auth;
+  const snapshot = await save();
+  await server.write(`identity/entity/id/${id}`, { disabled: true });
+  await remove(`identity/entity/id/${id}`);
+  for (let round = 0; round < 2; round++) {
+    expect(await reportOf(snapshot)).toMatchObject({ repeated: { 'disabled entity': 1 } });
+    await expect(logIn()).rejects.toThrow('400');
+  }
+  await server.write(`identity/entity/id/${id}`, { disabled: false });
+  expect([await isValid(token), await isValid((await logIn()).auth.client_token)]).toEqual([false, true]);
+});
+
+it("brings back a deleted namespace without its users' batch tokens", async () => {
+  const logIn = async () => (await server.write('gone/auth/people/login/ann', { password: 'p' })).auth.client_token;
+  await server.write('sys/namespaces/gone');
+  await server.write('gone/sys/auth/people', { type: 'userpass' });
+  await server.write('gone/auth/people/users/ann', { password: 'p', token_type: 'batch' });
+  const token = await logIn();
+  const snapshot = await save();
+  await remove('sys/namespaces/gone');
+  await eventually('the namespace is gone', async () => (await statusOf('sys/namespaces/gone')) === 404);
+  await restore(snapshot);
+  const status = async (sent: string) =>
+    (await server.call({ path: 'gone/auth/token/lookup-self', token: sent })).status;
+  expect([await status(token), await status(await logIn())]).toEqual([403, 200]);
+});
+
 it.each(['entity', 'user', 'role', 'auth method'])(
   "ends the caller's token if the snapshot lacks its %s",
   async (lacking) => {

@@ -1,3 +1,4 @@
+import { formatAllows } from '@coffer/core-records';
 import { mapInSlices, whenReady } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import type { Transaction } from '@coffer/storage';
@@ -16,6 +17,7 @@ import {
   parseId,
   parseIds,
   rewrittenAlias,
+  wasDisabledKey,
 } from './records.ts';
 import type { StoredAlias, StoredEntity } from './records.ts';
 import { Register } from './register.ts';
@@ -53,6 +55,12 @@ export async function keepLinks(tx: Transaction, { id }: StoredEntity): Promise<
   const [, ...others] = await linkedIds(tx, id);
   if (others.length > 0) tx.put(linkedKey(id), encodeIds(others));
   for (const other of others) tx.put(linkedKey(other), encodeId(id));
+}
+
+/** Before a deletion: see `wasDisabledKey`. */
+export async function keepDisabledState(tx: Transaction, entity: StoredEntity): Promise<void> {
+  if (!entity.disabled || !(await formatAllows(tx, 'disabledEntityMarks'))) return;
+  for (const id of idsOfEntity(entity)) tx.put(wasDisabledKey(id), encodeId(entity.id));
 }
 
 async function byIndex(

@@ -2,7 +2,7 @@ export * from './identity-engine.ts';
 export * from './identity-service.ts';
 export * from './identity.part.ts';
 export { entitiesByAlias, entityOfToken } from './entities.ts';
-export { entityKey } from './records.ts';
+export { entityKey, wasDisabledKey } from './records.ts';
 export { groupKey } from './group/records.ts';
 export * from './lost-writes.ts';
 export * from './clients/clients.part.ts';

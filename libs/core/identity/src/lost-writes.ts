@@ -7,7 +7,7 @@ import type { StoredEntity } from './records.ts';
 
 const INDEXES = [
   ...['entity', 'group'].flatMap((kind) => ['name', 'id', 'count', 'alias', 'alias-name'].map((by) => `${kind}-${by}`)),
-  ...['entity-external', 'member-count', 'subgroup', 'gone', 'linked', 'oidc/rotation', 'scim/renewal'],
+  ...['entity-external', 'member-count', 'subgroup', 'gone', 'linked', 'was-disabled', 'oidc/rotation', 'scim/renewal'],
 ];
 
 type Named = StoredEntity | StoredGroup;

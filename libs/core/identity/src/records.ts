@@ -76,6 +76,8 @@ export const entityKey = (id: string): string => `${placeOfId(id)}sys/identity/e
 export const mergedKey = (id: string): string => `${placeOfId(id)}sys/identity/merged/${id}`;
 /** Links a deleted entity with those that were merged into it, both ways. It grants nothing. */
 export const linkedKey = (id: string): string => `${placeOfId(id)}sys/identity/linked/${id}`;
+/** Marks an entity that was deleted while disabled, so that a restore brings it back disabled. */
+export const wasDisabledKey = (id: string): string => `${placeOfId(id)}sys/identity/was-disabled/${id}`;
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { fatal: true });

@@ -54,6 +54,8 @@ export const FEATURE_FORMATS = {
 
   /** Every new token records the generations of its user and roles. */
   tokenSources: 8,
+  /** An entity that is deleted while disabled leaves a record of that. */
+  disabledEntityMarks: 8,
   /** Every node rejects a request whose protections would be ignored. */
   ignoredProtections: 8,
   /** Leases are indexed by the revocations that wait for them. An older node would leave the entries behind. */

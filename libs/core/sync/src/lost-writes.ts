@@ -28,13 +28,15 @@ async function lostAssociation(record: LostRecord): Promise<LostObject | undefin
     const remedy = 'Move its secret again. Deleting the secret instead would delete its copies.';
     return { ...object, name: `${name} moved to ${source}`, change: 'changed', impact: 'access', remedy };
   }
-  return change === 'created'
-    ? {
-        ...object,
-        impact: 'external',
-        remedy: 'Set it again with adopt=true, or delete its copies at the destination.',
-      }
-    : { ...object, impact: 'access', remedy: 'Remove it again, or the destination receives later values.' };
+  if (change === 'deleted')
+    return { ...object, impact: 'access', remedy: 'Remove it again, or the destination receives later values.' };
+  const association = await record.former.getJson<Association>(record.key);
+  return {
+    ...object,
+    impact: 'external',
+    details: { copies: association?.copies.map((copy) => copy.name) },
+    remedy: 'Set it again with adopt=true, or delete its copies at the destination.',
+  };
 }
 
 /** Describes the records of secrets sync in a report of lost writes. */

@@ -1,7 +1,7 @@
 /* The tokens of a deleted entity are denied only because it is missing. A restore brings it back, and revokes them. */
-import { entityKey, entityOfToken, tokenRecords } from '@coffer/core-parts';
+import { entityKey, entityOfToken, tokenRecords, wasDisabledKey } from '@coffer/core-parts';
 import { isRecordOf } from '@coffer/core-records';
-import type { LostObject } from '@coffer/sdk';
+import type { ComparedView, LostObject } from '@coffer/sdk';
 import type { ComparedStates } from '../replication/lost-writes/compared-states.ts';
 import type { Difference } from '../replication/lost-writes/differences.ts';
 import { inTurns } from '../replication/lost-writes/in-turns.ts';
@@ -38,6 +38,22 @@ const serviceToken = (accessor: string, saltedTokenId: string): LostObject => ({
   repeat: { method: 'POST', path: 'revoke-accessor', body: { accessor } },
 });
 
+const disabledEntity = (id: string, name: string): LostObject => ({
+  type: 'entity',
+  name,
+  change: 'disabled',
+  impact: 'access',
+  details: { id },
+  remedy: 'Disable it again.',
+  repeat: { method: 'POST', path: `entity/id/${id}`, body: { disabled: true } },
+  resolvedBy: { member: 'disabled' },
+});
+
+async function wasDisabled(present: ComparedView, id: string): Promise<boolean> {
+  const successor = await entityOfToken(present, id);
+  return successor?.disabled ?? (await present.getParsed(wasDisabledKey(id), Boolean)) === true;
+}
+
 /** Returns the snapshot's entities that are gone, by ID. One that was merged into an enabled entity lives on. */
 async function deletedEntities(states: ComparedStates): Promise<ReadonlyMap<string, Difference>> {
   const deleted = new Map<string, Difference>();
@@ -50,20 +66,23 @@ async function deletedEntities(states: ComparedStates): Promise<ReadonlyMap<stri
   return deleted;
 }
 
-/** Finds the tokens that the snapshot's entities would make valid again, as revocations to repeat. */
-export async function* tokensOfDeletedEntities(
+/** Finds the access that would come back with deleted entities, as revocations to repeat. */
+export async function* accessOfDeletedEntities(
   present: PresentState,
   states: ComparedStates,
   describer: RecordDescriber,
 ): AsyncGenerator<Found> {
   const deleted = await deletedEntities(states);
   if (deleted.size === 0) return;
+  const { former, current: restored } = states.views('');
   for (const [id, difference] of deleted) {
     const key = entityKey(id);
-    const { namespace } = await describer.locate(key);
-    yield { object: batchTokensOf(id), place: { namespace, mount: TOKEN_MOUNT }, key, difference };
+    const place = await describer.locate(key);
+    yield { object: batchTokensOf(id), place: { ...place, mount: TOKEN_MOUNT }, key, difference };
+    const saved = await entityOfToken(restored, id);
+    if (saved && !saved.disabled && (await wasDisabled(former, id)))
+      yield { object: disabledEntity(id, saved.name), place, key, difference };
   }
-  const restored = states.views('').current;
   // A token that the present state lacks is found by the comparison itself.
   for (const namespace of present.namespaces)
     for await (const { saltedId, accessor, entityId } of present.services.tokens.revocable.all(namespace)) {

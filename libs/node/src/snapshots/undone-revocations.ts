@@ -18,7 +18,7 @@ import { withSafeRequest } from '../replication/lost-writes/safe-request.ts';
 import { digestOf } from '../replication/lost-writes/stored-report.ts';
 import type { StoredObject } from '../replication/lost-writes/stored-report.ts';
 import type { ReplicationDeps } from '../replication/replication-deps.ts';
-import { tokensOfDeletedEntities } from './deleted-entities.ts';
+import { accessOfDeletedEntities } from './deleted-entities.ts';
 import type { Found } from './deleted-entities.ts';
 import { keepCaller } from './kept-caller.ts';
 import { expiryOf, keepExpiries } from './kept-expiries.ts';
@@ -136,6 +136,7 @@ async function compare(
     if (isLate()) break;
     for (const object of await describe(key, difference)) {
       if ((await expiryOf(object, key, states.views('').current, findings)) <= expiredUntilMs) continue;
+      if (await describer.belongsToImportSource(object, key)) continue;
       const found = { object, place: await describer.locate(key), key, difference };
       if (plan && object.type === ENDED_TOKENS) sourceKeys.push(key);
       else if (object.impact !== 'external') addFinding(findings, found);
@@ -148,7 +149,7 @@ async function compare(
   }
   if (plan) {
     for (const [key, value] of await keptWithdrawals(barrier, states, sourceKeys)) records.set(key, value);
-    for await (const found of tokensOfDeletedEntities(present, states, describer)) {
+    for await (const found of accessOfDeletedEntities(present, states, describer)) {
       addFinding(findings, found);
       if (isLate()) break;
     }

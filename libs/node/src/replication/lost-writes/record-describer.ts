@@ -1,6 +1,7 @@
 import { isRecordOf, namespaceIdOfKey, placeOf } from '@coffer/core-records';
 import { prefixOf } from '@coffer/core-router';
 import type { MountEntry } from '@coffer/core-api';
+import { leaseRecords } from '@coffer/core-leases';
 import { mountOfRecord, storagePrefixOf } from '@coffer/core-mounts';
 import { lostNamespaceRecords, namespacePathIn } from '@coffer/core-namespaces';
 import { lostCoreRecords } from '@coffer/core-parts';
@@ -72,6 +73,18 @@ export class RecordDescriber {
   /** In either state. */
   hasMount(uuid: string): boolean {
     return this.#mounts.has(uuid);
+  }
+
+  /** Whether an object is a credential of a staged import's mount, which the import's source still manages. */
+  async belongsToImportSource({ type, impact }: LostObject, key: string): Promise<boolean> {
+    if (type !== 'lease') {
+      const entry = this.#mounts.get(mountOfKey(key)?.uuid ?? '');
+      return impact === 'external' && entry?.heldFor !== undefined;
+    }
+    const { former, current } = this.#states.views('');
+    const { parseLease } = leaseRecords;
+    const lease = (await former.getParsed(key, parseLease)) ?? (await current.getParsed(key, parseLease));
+    return lease?.secret !== undefined && this.#byAccessor.get(lease.mountAccessor)?.heldFor !== undefined;
   }
 
   /** The paths of the namespace and of the mount that a storage key belongs to. */
