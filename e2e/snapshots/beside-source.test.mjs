@@ -162,6 +162,10 @@ it('still waits after it has restored a snapshot of itself', async () => {
   await assertSourceUnharmed();
 });
 
+it('is not replicated to a site that would not wait', async () => {
+  await copy.refuses('POST', 'sys/replication/dr/primary/enable', {}, 400, /until it takes over/);
+});
+
 it('revokes a restored lease on request', async () => {
   const credential = issued.pop();
   await copy.must('POST', 'sys/leases/revoke', { lease_id: credential.leaseId, sync: false });
@@ -173,6 +177,7 @@ it('expires and rotates what it restored after release-hold', async () => {
   assert.match((await snapshotCommand(copy, 'release-hold')).stdout, /Success/);
   for (const credential of issued) await eventually(credential.path, async () => !(await logsIn(credential)));
   assert.ok(!(await conditionsOf(copy)).includes('takeover-pending critical'));
+  await copy.must('POST', 'sys/replication/dr/primary/enable', {});
 });
 
 it('does not wait with -take-over', async (t) => {

@@ -105,6 +105,7 @@ export function systemPaths(
   const mountDeps = {
     mounts,
     leases,
+    sync: () => services().sync,
     managedKeys,
     hasServingSites,
     plugins: parts.plugins,

@@ -48,6 +48,8 @@ export interface SecretsSync {
   followMove(context: CoreRequestContext, move: SecretsMove): Promise<void>;
   /** Has the copies of a disabled mount's secrets deleted in the background. It may be repeated. */
   removeAssociations(entry: MountEntry): Promise<void>;
+  /** Waits a moment for those deletions. @throws RequestError `bad-request` if a copy remains */
+  confirmRemoval(entry: MountEntry): Promise<void>;
   /** @throws RequestError `bad-request` if the mount would leave associations behind in its namespace */
   checkMove(entry: MountEntry, to: NamespaceRef): Promise<void>;
   /** @throws RequestError `bad-request` while it has copies, of which no record would be left */

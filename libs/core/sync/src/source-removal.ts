@@ -1,13 +1,15 @@
 /* Keeps copies from being stranded when their mount or namespace goes. */
 import type { MountEntry } from '@coffer/core-api';
 import { prefixOf } from '@coffer/core-router';
-import { isCorrupt, trustedMs } from '@coffer/kernel';
+import { backoffMs, isCorrupt, sleep, trustedMs } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import { associationsOf, beginRemoval, idPages, isAlmostRemoved } from './association-store.ts';
 import type { SyncDeps } from './deps.ts';
 import { parseSourceId, readerIn, sources } from './records.ts';
-import type { Source } from './records.ts';
+import type { Association, Source } from './records.ts';
+
+const WAIT_MS_MAX = 10_000;
 
 /** Yields the synced secrets of a namespace, or of one of its mounts. */
 async function* syncedSecrets({ barrier }: SyncDeps, namespaceId: string, accessor?: string): AsyncIterable<Source> {
@@ -32,6 +34,36 @@ export async function removeAssociations(deps: SyncDeps, entry: MountEntry): Pro
   }
 }
 
+/** Returns an association whose copies have not been deleted, in a namespace or in one of its mounts. */
+async function findWithCopies(
+  deps: SyncDeps,
+  namespaceId: string,
+  accessor?: string,
+): Promise<Association | undefined> {
+  for await (const source of syncedSecrets(deps, namespaceId, accessor))
+    for (const [, association] of await associationsOf(deps.barrier, source))
+      if (association.copies.length > 0 && !isAlmostRemoved(association)) return association;
+  return undefined;
+}
+
+/** See `SecretsSync.confirmRemoval`. @param paused why sync sends nothing */
+export async function confirmRemoval(deps: SyncDeps, entry: MountEntry, paused: string | undefined): Promise<void> {
+  const { clock } = deps;
+  const untilMs = clock.monotonicMs() + WAIT_MS_MAX;
+  for (let polls = 0; ; polls++) {
+    const remaining = await findWithCopies(deps, entry.namespace.id, entry.accessor);
+    if (!remaining) return;
+    if (paused !== undefined || clock.monotonicMs() >= untilMs) {
+      const reason = paused ?? remaining.failures[0]?.message ?? 'the destination is slow';
+      throw badRequest(
+        `the mount is disabled, but synced copies of its secrets remain: ${reason}. ` +
+          'Sync keeps trying: see "coffer sync status"',
+      );
+    }
+    await sleep(clock, backoffMs(polls, 10, 100));
+  }
+}
+
 /** See `SecretsSync.checkMove`. */
 export async function checkMove(deps: SyncDeps, entry: MountEntry, to: NamespaceRef): Promise<void> {
   if (entry.namespace.id === to.id) return;
@@ -45,11 +77,9 @@ export async function checkMove(deps: SyncDeps, entry: MountEntry, to: Namespace
 
 /** See `SecretsSync.checkNamespaceDeletion`. */
 export async function checkNamespaceDeletion(deps: SyncDeps, namespace: NamespaceRef): Promise<void> {
-  for await (const source of syncedSecrets(deps, namespace.id))
-    for (const [, association] of await associationsOf(deps.barrier, source))
-      if (association.copies.length > 0 && !isAlmostRemoved(association))
-        throw badRequest(
-          'unable to delete a namespace whose secrets have synced copies: first delete its sync destinations, ' +
-            'with purge=true to delete the copies, or with force_delete=true to leave them',
-        );
+  if (await findWithCopies(deps, namespace.id))
+    throw badRequest(
+      'unable to delete a namespace whose secrets have synced copies: first delete its sync destinations, ' +
+        'with purge=true to delete the copies, or with force_delete=true to leave them',
+    );
 }

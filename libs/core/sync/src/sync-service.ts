@@ -23,7 +23,7 @@ import { Reconciler } from './reconciler.ts';
 import { SYNC_PREFIX, config, readerIn, viewIn } from './records.ts';
 import type { Config, Source } from './records.ts';
 import { mountOf } from './source.ts';
-import { checkMove, checkNamespaceDeletion, removeAssociations } from './source-removal.ts';
+import { checkMove, checkNamespaceDeletion, confirmRemoval, removeAssociations } from './source-removal.ts';
 import { externalNames, outcomeOf } from './status.ts';
 import type { Shown } from './status.ts';
 
@@ -156,6 +156,9 @@ export class SyncService implements SecretsSync {
   }
 
   removeAssociations: SecretsSync['removeAssociations'] = (entry) => removeAssociations(this.deps, entry);
+
+  confirmRemoval: SecretsSync['confirmRemoval'] = async (entry) =>
+    confirmRemoval(this.deps, entry, this.pausedMessage(await readConfig(this.deps.barrier)));
 
   checkMove: SecretsSync['checkMove'] = (entry, to) => checkMove(this.deps, entry, to);
 

@@ -3,12 +3,17 @@ import type { Records } from './records.ts';
 import { rejected } from './replication-error.ts';
 import type { SiteContext } from './site-context.ts';
 
-/** The hold is not copied, so a held state must reach no other site. @throws ReplicationError */
-export function requireNoHold({ isHeld }: Records): void {
+/** Neither the quarantine nor the wait for a takeover is copied, so such data must reach no other site. */
+export function requireNoHold({ isHeld, awaitsTakeover }: Records): void {
   if (isHeld)
     throw rejected(
       'a cluster in quarantine is not replicated until "operator raft snapshot release-hold" ' +
         '(condition: restore-hold)',
+    );
+  if (awaitsTakeover)
+    throw rejected(
+      'a copy of another cluster is not replicated until it takes over, with "operator raft snapshot release-hold" ' +
+        '(condition: takeover-pending)',
     );
 }
 

@@ -1,10 +1,10 @@
-import { UUID, withEndSlash } from '@coffer/kernel';
+import { UUID, asFolder, withEndSlash } from '@coffer/kernel';
 import { badRequest, definePath, field, returns, wantsConfirmation } from '@coffer/sdk';
 import type { DataOf, FieldValues, PathDeclaration, PluginInfo, RequestContext, SinceFormat } from '@coffer/sdk';
 import { hasRootToken, hasSudo } from '@coffer/core-authorizer';
 import { runningVersion } from '@coffer/core-engine-host';
 import { checkSourceId } from '@coffer/core-records';
-import type { LeaseConfirmation, MountEntry, PluginSource } from '@coffer/core-api';
+import type { LeaseConfirmation, MountEntry, PluginSource, SecretsSync } from '@coffer/core-api';
 import { mountData, readTuning, rejectProtectionsInOptions, unknownInLockout } from './mount-data.ts';
 import { mountRemoval } from './mount-removal.ts';
 import { NOUNS, findMount, servingMount, tuneFields, tunePath } from './mount-tuning.path.ts';
@@ -15,6 +15,7 @@ import { mountResponse, mountsResponse } from './responses.ts';
 export interface MountPathDeps extends TuningDeps {
   readonly plugins: PluginSource;
   readonly leases: () => LeaseConfirmation;
+  readonly sync: () => Pick<SecretsSync, 'confirmRemoval'>;
   /** Whether performance replication is enabled. */
   readonly hasServingSites?: () => boolean;
 }
@@ -180,7 +181,7 @@ function mountPath(pattern: string, table: 'secret' | 'auth', deps: MountPathDep
   });
 }
 
-/** The end of an auth method's tokens only queues the revocation of their leases, unless the client asks to wait. */
+/** The leases of an auth method's tokens, and synced copies, go in the background, unless the client asks to wait. */
 async function disable(
   table: 'secret' | 'auth',
   deps: MountPathDeps,
@@ -190,7 +191,16 @@ async function disable(
   const { namespace } = request;
   const remove = async (): Promise<undefined> =>
     void (await deps.mounts().disable(table, namespace, path, warn, force));
-  if (table !== 'auth' || !wantsConfirmation(request)) return remove();
+  if (!wantsConfirmation(request)) return remove();
+  if (table === 'secret') {
+    const entry = deps
+      .mounts()
+      .list(table, namespace)
+      .find((each) => each.path === asFolder(path));
+    await remove();
+    if (entry) await deps.sync().confirmRemoval(entry);
+    return;
+  }
   const subject = `auth/${withEndSlash(path)}`;
   const saltedIds = await deps.leases().tokensOfPrefix(namespace, subject);
   return deps.leases().confirmRevocation({ namespace, subject, saltedIds }, remove);
