@@ -34,3 +34,17 @@ it('take_over takes what the caller may set, and fails for the rest', async () =
   const rest = await world.call(set, { take_over: true }, 'update', await readerOf('*'));
   expect(rest).toMatchObject({ status: 200, warnings: ['associations taken over: 1'] });
 });
+
+it('disabling a mount succeeds only once its copies are deleted', async () => {
+  for (const mount of ['healthy', 'failing']) {
+    await world.must(`sys/mounts/${mount}`, { type: 'kv-v2' });
+    await world.must(`${mount}/data/${mount}`, { data: { a: '1' } });
+    await world.must(`${world.path}/associations/set`, { mount, secret_name: mount });
+  }
+  await world.must('sys/mounts/healthy', {}, 'delete');
+  expect(world.store.values).not.toHaveProperty('healthy-a');
+  world.store.intercept = () => Promise.reject(badRequest('access denied'));
+  const failed = { status: 400, errors: [expect.stringMatching(/copies of its secrets remain: .*access denied/)] };
+  expect(await world.call('sys/mounts/failing', {}, 'delete')).toMatchObject(failed);
+  expect(world.store.values).toHaveProperty('failing-a');
+});

@@ -4,7 +4,7 @@ import { configOf } from './methods.ts';
 import type { MfaService } from './mfa-service.ts';
 import { allMethods } from './records.ts';
 
-/** Whoever replaces an entity's second factor changes the entity. */
+/** Replacing an entity's second factor counts as updating the entity. */
 export async function pathsOfEntity(
   { entity_id: entityId = '' }: { readonly entity_id?: string | undefined },
   { request }: PathLookup,

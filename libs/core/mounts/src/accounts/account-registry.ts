@@ -27,7 +27,7 @@ interface IndexedMount {
   readonly index: AccountIndex;
 }
 
-/** Whose claim it is. A record is never in conflict with itself. */
+/** The holder of a claim. A record is never in conflict with itself. */
 interface Claimant {
   readonly index: AccountIndex;
   readonly key: string;

@@ -16,7 +16,8 @@ type Statements = Partial<Record<StatementsField, readonly string[] | undefined>
 
 /**
  * Warns of statements that the connection's driver does not run, or cannot. They are no errors, since a role may be
- * written before its connection, and an import keeps what the source has. `rejectCredentialFault` has those that do harm.
+ * written before its connection, and an import keeps what the source has.
+ * `rejectCredentialFault` has those that do harm.
  *
  * @param sent those that this request has set; the driver's warnings about them return 200
  */

@@ -74,7 +74,11 @@ export async function writeAccount(
   return retire(gcp, context, change, account);
 }
 
-/** Schedules the removal of what only the former version of an account needed. @param after undefined if it is deleted */
+/**
+ * Schedules the removal of what only the former version of an account needed.
+ *
+ * @param after undefined if it is deleted
+ */
 async function scheduleRetirement(
   gcp: Gcp,
   view: StorageView,

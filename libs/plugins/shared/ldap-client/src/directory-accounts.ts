@@ -1,4 +1,5 @@
 /* The directory accounts that mounts use, so that no rotation locks another mount out. */
+import { parseUrl } from '@coffer/kernel';
 import { isRotationScheduled } from '@coffer/schedule';
 import type { RootSchedule } from '@coffer/schedule';
 import { canonicalHost, foldName } from '@coffer/sdk';
@@ -10,7 +11,7 @@ import { partsOfDn } from './distinguished-name.ts';
 const STANDARD_PORTS = new Set(['', '389', '636', '3268', '3269']);
 
 function endpointOf(url: string): string {
-  const parsed = URL.parse(url.trim());
+  const parsed = parseUrl(url.trim());
   if (!parsed) return url;
   const host = canonicalHost(parsed.hostname);
   return STANDARD_PORTS.has(parsed.port) ? host : `${host}:${parsed.port}`;

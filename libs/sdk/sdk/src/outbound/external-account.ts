@@ -2,6 +2,7 @@
  * A rotation locks out everybody else who holds the credential. So engines declare the accounts that they use in other
  * systems, and the core rejects a write or rotation by which one record of a namespace would lock out another.
  */
+import { parseUrl } from '@coffer/kernel';
 import type { Singleton } from '../collection.ts';
 import type { RequestContext } from '../context.ts';
 import type { MountContext } from '../engine.ts';
@@ -132,7 +133,7 @@ const LOOPBACK_HOSTS = new Set(['localhost', '127.0.0.1', '[::1]']);
 /** One spelling of a host, for `AccountUse.ids`. It resolves no name. */
 export function canonicalHost(host: string): string {
   const bracketed = host.includes(':') && !host.startsWith('[') ? `[${host}]` : host;
-  const parsed = URL.parse(`http://${bracketed}`)?.hostname ?? host.toLowerCase();
+  const parsed = parseUrl(`http://${bracketed}`)?.hostname ?? host.toLowerCase();
   const name = parsed.replace(/\.$/, '');
   return LOOPBACK_HOSTS.has(name) ? 'localhost' : name;
 }
