@@ -190,6 +190,14 @@ it('takes no token for revoked that only an earlier restore has lost', async () 
   expect([data.complete, data.not_repeated, await isValid(token)]).toEqual([false, { 'revoked token': 1 }, true]);
 });
 
+it("is incomplete if it cannot revoke a deleted entity's tokens", async () => {
+  const older = await save();
+  await server.write('identity/entity/name/doubtful');
+  const newer = await save();
+  await restore(older);
+  expect(await reportOf(newer)).toMatchObject({ complete: false, not_repeated: { 'revoked batch-tokens': 1 } });
+});
+
 it('lists the leases that it loses, until they are dismissed or restored', async () => {
   const LEFTOVERS = 'sys/storage/raft/restore-leftovers';
   const listed = async (): Promise<Record<string, { name: string }>> =>

@@ -147,8 +147,8 @@ async function compare(
       }
     }
   }
-  if (plan) {
-    for (const [key, value] of await keptWithdrawals(barrier, states, sourceKeys)) records.set(key, value);
+  if (plan) for (const [key, value] of await keptWithdrawals(barrier, states, sourceKeys)) records.set(key, value);
+  if (repeatRevocations) {
     for await (const found of accessOfDeletedEntities(present, states, describer)) {
       addFinding(findings, found);
       if (isLate()) break;
