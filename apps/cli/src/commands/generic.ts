@@ -37,7 +37,7 @@ export async function orMissing(work: Promise<ApiResponse | undefined>): Promise
     if (error instanceof ApiError && error.isMissing) {
       if (error.errors.includes('namespace not found'))
         throw new CommandError('No value found: the namespace does not exist');
-      const { body } = error;
+      const { body = {} } = error;
       return (body.data && Object.keys(body.data).length > 0) || (body.warnings && body.warnings.length > 0)
         ? body
         : undefined;
