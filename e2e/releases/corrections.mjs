@@ -7,6 +7,14 @@ import assert from 'node:assert/strict';
 export const SURFACE_CORRECTIONS = {
   '62e2d1fa': [
     {
+      reason:
+        'Both accept more: the default of tlsDisable is a string, and the added member of the context is optional.',
+      changes: [
+        'chart schema .global: tlsDisable:boolean removed or retyped',
+        "export sdk DefinedPasswordChange: .inRequest(2):Pick<RequestContext,'outside'> removed or retyped",
+      ],
+    },
+    {
       reason: 'It warned that leases could not be revoked, and now they can. It had no effect in an external plugin.',
       changes: ['export sdk warnOfLeases: removed'],
     },
