@@ -77,6 +77,38 @@ it('keeps the renewals of tokens and leases, and the revocations below a renewed
   }
 });
 
+it('repeats the revocation of children whose parent has expired by its stored time', async () => {
+  const parent = await newToken({ ttl: '1h' });
+  const child = await newToken({ ttl: '1h' }, parent);
+  const grandchild = await newToken({ ttl: '1h' }, child);
+  await server.write('auth/token/renew', { token: parent, increment: 2 });
+  const witness = await newToken({ ttl: 2 });
+  const snapshot = await save();
+  await server.write('auth/token/revoke', { token: parent });
+  await eventually('the stored expiry has passed', async () => !(await isValid(witness)));
+  // The expiry of the parent would end them too, but only after the cluster has begun to serve.
+  expect(Object.keys((await restore(snapshot)).repeated)).toEqual(['revoked token']);
+  expect(await Promise.all([child, grandchild].map(isValid))).toEqual([false, false]);
+});
+
+it('refills no token, and keeps an orphan whose former parent has expired', async () => {
+  const parent = await newToken({ ttl: '1h' });
+  const orphan = await newToken({ ttl: '1h' }, parent);
+  const limited = await newToken({ num_uses: 3 });
+  await server.write('auth/token/renew', { token: parent, increment: 3 });
+  const witness = await newToken({ ttl: 3 });
+  const snapshot = await save();
+  await server.write('auth/token/revoke-orphan', { token: parent });
+  for (let use = 0; use < 2; use++) expect(await isValid(limited)).toBe(true);
+  await eventually('the stored expiry has passed', async () => !(await isValid(witness)));
+  for (let round = 0; round < 2; round++) {
+    await restore(snapshot);
+    await settleLeases();
+    expect((await server.write('auth/token/lookup', { token: orphan })).data.orphan).toBe(true);
+    expect((await server.write('auth/token/lookup', { token: limited })).data.num_uses).toBe(1);
+  }
+});
+
 it('on a copy, takes no expiry for a revocation', async () => {
   const parent = await newToken({ ttl: '1h' });
   const child = await newToken({ ttl: '1h' }, parent);
@@ -86,7 +118,7 @@ it('on a copy, takes no expiry for a revocation', async () => {
   const snapshot = await save();
   await eventually('the tokens have expired', async () => !(await isValid(child)));
   await settleLeases();
-  expect((await restore(snapshot)).repeated).toEqual({});
+  expect((await restore(snapshot)).repeated).not.toHaveProperty(['revoked lease']);
   await settleLeases();
   expect(await Promise.all(leases.map(exists))).toEqual([true, true]);
 });

@@ -181,6 +181,28 @@ it("keeps the caller's newer login, which still ends with its user", async () =>
   expect(await isValid(caller)).toBe(false);
 });
 
+it('tells a caller whose entity is disabled in the snapshot how to get back in', async () => {
+  await server.write('sys/policies/acl/restorer', { policy: 'path "sys/*" { capabilities = ["update", "sudo"] }' });
+  await server.write('auth/token/roles/restorer', { allowed_entity_aliases: '*', allowed_policies: 'restorer' });
+  const { auth } = await server.write('auth/token/create/restorer', { entity_alias: 'on-leave' });
+  await server.write(`identity/entity/id/${auth.entity_id}`, { disabled: true });
+  const snapshot = await save();
+  await server.write(`identity/entity/id/${auth.entity_id}`, { disabled: false });
+  const { headers } = await restore(snapshot, '', auth.client_token);
+  expect(headers[WARNING_HEADER]).toMatch(/disabled in the snapshot.*generate-root/);
+  expect(await isValid(auth.client_token)).toBe(false);
+});
+
+it('does not ask to repeat revocations that may only be newer credentials', async () => {
+  const earlier = await save();
+  await newToken();
+  const later = await save();
+  await restore(earlier);
+  const warning = (await restore(later)).headers[WARNING_HEADER];
+  expect(warning).toContain('may only be newer');
+  expect(warning).not.toContain('Repeat them');
+});
+
 it('takes no token for revoked that only an earlier restore has lost', async () => {
   const older = await save();
   const token = await newToken();

@@ -15,6 +15,8 @@ const { dueKey, encodeLease, idKey, parseLease, tokenLeaseId } = leaseRecords;
 const { childKey, encode, parseToken, tokenKey } = tokenRecords;
 
 const WAY_OUT = 'Log in again, or run "operator generate-root".';
+const DISABLED =
+  'Your entity is disabled in the snapshot. Have another operator enable it, or run "operator generate-root".';
 
 interface Comparison {
   readonly services: NodeServices;
@@ -83,6 +85,10 @@ export async function keepCaller(
   accessor: string,
   records: Map<string, Uint8Array>,
 ): Promise<string | undefined> {
+  const caller = await comparison.services.tokens.byAccessor(accessor);
+  const saved = comparison.states.views('').current;
+  const entity = caller?.entityId ? await entityOfToken(saved, caller.entityId) : undefined;
+  if (entity?.disabled) return DISABLED;
   const tokens = await newerTokens(comparison, accessor);
   for (const token of tokens) {
     const missing = await missingOwner(comparison, token);

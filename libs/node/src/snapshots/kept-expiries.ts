@@ -59,6 +59,7 @@ export async function expiryOf(
   key: string,
   restored: ComparedView,
   { records }: Additions,
+  countsAncestors: boolean,
 ): Promise<number> {
   const read = async <T>(at: string, parse: (bytes: Uint8Array) => T): Promise<T | undefined> => {
     const added = records.get(at);
@@ -71,7 +72,7 @@ export async function expiryOf(
     seen.add(id);
     const token = await read(tokenKey(id), parseToken);
     expiresMs = Math.min(expiresMs, token?.expiresMs || Infinity);
-    id = token?.parent ?? '';
+    id = countsAncestors ? (token?.parent ?? '') : '';
   }
   return expiresMs;
 }

@@ -23,6 +23,7 @@ import type { Found } from './deleted-entities.ts';
 import { keepCaller } from './kept-caller.ts';
 import { expiryOf, keepExpiries } from './kept-expiries.ts';
 import type { Additions } from './kept-expiries.ts';
+import { keepTokenStates } from './kept-token-state.ts';
 import { keptWithdrawals } from './kept-withdrawals.ts';
 import { leftoverKey } from './leftovers.ts';
 import type { StoredLeftover } from './leftovers.ts';
@@ -125,6 +126,7 @@ async function compare(
       return [];
     });
   if (repeatRevocations && !(await keepExpiries(states, plan !== undefined, findings))) summary.addUnknown(UNREADABLE);
+  if (plan && !(await keepTokenStates(states, findings))) summary.addUnknown(UNREADABLE);
   const { services } = present;
   if (plan && callerAccessor)
     findings.callerWarning = await keepCaller({ services, states, describe }, callerAccessor, records);
@@ -135,7 +137,10 @@ async function compare(
   for await (const [key, difference] of inTurns([...byKey].reverse())) {
     if (isLate()) break;
     for (const object of await describe(key, difference)) {
-      if ((await expiryOf(object, key, states.views('').current, findings)) <= expiredUntilMs) continue;
+      // A token is accepted until the expiry of its ancestor has been carried out, which may take a while.
+      const countsAncestors = !plan || object.type === 'lease';
+      const expiresMs = await expiryOf(object, key, states.views('').current, findings, countsAncestors);
+      if (expiresMs <= expiredUntilMs) continue;
       if (await describer.belongsToImportSource(object, key)) continue;
       const found = { object, place: await describer.locate(key), key, difference };
       if (plan && object.type === ENDED_TOKENS) sourceKeys.push(key);
@@ -169,7 +174,7 @@ export async function reportingUndone(
 ): Promise<Pick<RestoreResult, 'warning' | 'plan'>> {
   const { barrier, log } = deps;
   const { snapshot, keyring, doubt } = restore;
-  const summary = new UndoneSummary(log);
+  const summary = new UndoneSummary(log, doubt !== undefined);
   const unsubscribe = barrier.subscribe((batch) => {
     if (!batch.everything && batch.keys.some((key) => canBeLost(key) && !key.startsWith('core/receipts/')))
       summary.addUnknown('writes during the restore were not compared');

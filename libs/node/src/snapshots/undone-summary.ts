@@ -9,6 +9,11 @@ const NAMED_PER_KIND = 3;
 const LIST_LENGTH_MAX = 900;
 const EXTERNAL_LENGTH_MAX = 600;
 
+const UNDONE = 'The restore undid these revocations. Repeat them';
+const MAY_BE_UNDONE =
+  'These are valid now, and were not in the replaced data. They may only be newer than it, so revoke just those that ' +
+  'the audit log shows as revoked';
+
 type Kinds = Map<string, { count: number; readonly names: string[] }>;
 
 /** @returns whether the object is to be logged */
@@ -31,14 +36,17 @@ function listOf(kinds: Kinds, lengthMax: number, namesMax = NAMED_PER_KIND): str
 /** Logs what a restore undoes, and sums it up in a warning that fits an HTTP header. */
 export class UndoneSummary {
   readonly #log: Pick<Log, 'warn'>;
+  readonly #mayBeNewer: boolean;
   readonly #kinds: Kinds = new Map();
   readonly #rolledBack: Kinds = new Map();
   readonly #external: Kinds = new Map();
   readonly #unknown = new Set<string>();
   #unclassified = 0;
 
-  constructor(log: Pick<Log, 'warn'>) {
+  /** @param mayBeNewer the snapshot may have credentials that the replaced data never had */
+  constructor(log: Pick<Log, 'warn'>, mayBeNewer = false) {
     this.#log = log;
+    this.#mayBeNewer = mayBeNewer;
   }
 
   add(object: LostObject, place: Record<'namespace' | 'mount', string>): void {
@@ -71,7 +79,7 @@ export class UndoneSummary {
     const unknown = [...this.#unknown];
     const sentences = [];
     if (this.#kinds.size > 0)
-      sentences.push(`The restore undid these revocations. Repeat them: ${listOf(this.#kinds, LIST_LENGTH_MAX)}.`);
+      sentences.push(`${this.#mayBeNewer ? MAY_BE_UNDONE : UNDONE}: ${listOf(this.#kinds, LIST_LENGTH_MAX)}.`);
     if (unknown.length > 0)
       sentences.push(
         `Whether the restore undid ${sentences.length > 0 ? 'more' : 'any'} revocations is unknown: ${unknown.join('; ')}.`,
