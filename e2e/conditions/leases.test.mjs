@@ -26,19 +26,19 @@ const admit = async () => acl('SETUSER', 'coffer', '+acl');
 const isGone = (username) => async () => assert.ok(!acl('USERS').includes(username));
 const request = async (method, path, body) => cluster.request(await cluster.active(), method, path, { body });
 
-const connect = (mount, host) =>
+const connect = (mount, host, username = 'coffer') =>
   cluster.must('POST', `team/${mount}/config/redis`, {
     plugin_name: 'redis-database-plugin',
     host,
     port: redis.port,
-    username: 'coffer',
+    username,
     password: 'coffer-pw',
     allowed_roles: '*',
   });
 
-async function mountWithLease(mount) {
+async function mountWithLease(mount, username) {
   await cluster.must('POST', `team/sys/mounts/${mount}`, { type: 'database' });
-  await connect(mount, '127.0.0.1');
+  await connect(mount, '127.0.0.1', username);
   await cluster.must('POST', `team/${mount}/roles/app`, { db_name: 'redis', creation_statements: ['["+@read"]'] });
   return cluster.must('GET', `team/${mount}/creds/app`);
 }
@@ -50,9 +50,11 @@ conditionTest('revocation-failing', 'the service rejects the revocation', async 
   return { cluster, repair: admit, verify: isGone(data.username) };
 });
 
-conditionTest('revocation-unconfirmed', 'the connection has another address', async () => {
-  const { lease_id } = await mountWithLease('-moved');
+conditionTest('revocation-unconfirmed', 'the former address of a connection rejects its copy', async () => {
+  acl('SETUSER', 'former', 'on', '>coffer-pw', '~*', '&*', '+@all');
+  const { lease_id } = await mountWithLease('-moved', 'former');
   await connect('-moved', 'localhost');
+  acl('DELUSER', 'former');
   const other = await cluster.must('GET', 'team/-moved/creds/app');
   await cluster.must('PUT', 'team/sys/leases/revoke', { lease_id });
   const repair = async ({ command }) => {

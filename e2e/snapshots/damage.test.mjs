@@ -82,7 +82,8 @@ it('reports damage that 0.4.0 left, and keeps the backups and the secondary from
   assert.equal((await a.must('POST', 'sys/storage/raft/verify')).data.status, 'failed');
 
   assert.equal((await cli(b, 'save', good)).code, 0);
-  assert.equal((await cli(a, 'restore', good)).code, 0);
+  // The damaged data cannot show all that it has revoked.
+  assert.equal((await cli(a, 'restore', good)).code, 3);
   await checkEnds(a, 'verified');
   assert.equal((await a.must('GET', 'kv/the-secret')).data.value, 1);
   await caughtUp(a, b);

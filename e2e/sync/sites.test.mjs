@@ -163,7 +163,7 @@ it('reports a move that a restore undoes as a move, not as a removal to repeat',
   const request = { method: 'POST', headers: { 'X-Vault-Token': primary.cluster.token }, body: archive };
   const { headers } = await fetch(`${primary.nodes[0].url}/v1/sys/storage/raft/snapshot`, request);
   const warning = headers.get('x-coffer-warning');
-  assert.match(warning, /do not delete it.*changed sync-association.*moved to \S+renamed/);
+  assert.match(warning, /Rolled back.*changed sync-association.*moved to \S+renamed/);
   assert.doesNotMatch(warning, /deleted sync-association/);
 });
 
