@@ -34,7 +34,7 @@ it('every command that withdraws access prints the warning once, and exits with 
   ]) {
     const { code, stdout, stderr } = await cli(a, command);
     assert.deepEqual([code, stderr.match(warning)?.length], [2, 1], `${command}: ${stderr}`);
-    assert.match(stdout, /^(Success! .*\n|\{[^]*\}\n)?$/);
+    assert.match(stdout, /^((?!Success!).*\n|\{[^]*\}\n)?$/);
   }
   assert.equal((await cli(a, `token revoke -sync=false ${token}`)).code, 0);
   assert.equal((await read(b, { token })).status, 200);
