@@ -58,8 +58,8 @@ conditionTest('revocation-unconfirmed', 'the former address of a connection reje
   const other = await cluster.must('GET', 'team/-moved/creds/app');
   await cluster.must('PUT', 'team/sys/leases/revoke', { lease_id });
   const repair = async ({ command }) => {
-    const { stderr } = await runCommand(command.replace(' -force', ''), { cluster, node: cluster.nodes[0] });
-    assert.match(stderr, /\(condition:\s+revocation-unconfirmed\)/);
+    const unforced = runCommand(command.replace(' -force', ''), { cluster, node: cluster.nodes[0] });
+    await assert.rejects(unforced, { code: 2, stderr: /\(condition:\s+revocation-unconfirmed\)/ });
   };
   const verify = async () => {
     assert.deepEqual((await request('PUT', 'team/sys/leases/lookup', { lease_id })).body, {
