@@ -26,3 +26,11 @@ for (const [line, path, body] of CASES)
     assert.match(stderr, /Code: 400[^]*"typo"/);
     await cluster.must('POST', path, body);
   });
+
+it('kv undelete', async () => {
+  await cluster.must('POST', 'sys/mounts/kv', { type: 'kv-v2' });
+  const { code, stderr } = await cluster.cli(standby, ['kv', 'undelete', '-versions=1', 'kv/typo']);
+  assert.equal(code, 2);
+  assert.match(stderr, /version 1 does not exist/);
+  await cluster.must('POST', 'kv/undelete/typo', { versions: [1] });
+});

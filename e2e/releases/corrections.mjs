@@ -42,7 +42,6 @@ export const RESPONSE_CORRECTIONS = {
       reason: 'A request succeeded, but undeleted no version, set no key usage, or left a key with other settings.',
       changes: [
         'kv2/04-delete-undelete-destroy.txt:113 status 204 -> 400',
-        'kv2/04-delete-undelete-destroy.txt:192 status 204 -> 400',
         'pki/11-usages.txt:407 status 200 -> 400',
         'transit/32-keys-that-are-there.txt:37 status 200 -> 400',
         'transit/32-keys-that-are-there.txt:67 status 200 -> 400',

@@ -11,7 +11,7 @@ const WRAPPED = 'The command needs a response that was wrapped. Run it without -
 const LONG_RUNNING: readonly string[] = ['agent', 'proxy', 'mcp', 'run'];
 
 /** These unwrap a response themselves, or print it as it came. */
-const HANDLE_WRAPPING: readonly string[] = ['login', 'read', 'debug'];
+const HANDLE_WRAPPING: readonly string[] = ['kv get', 'login', 'read', 'debug'];
 
 /** These run while a site is lost or cut off, and judge the state of the sites themselves. */
 const isAboutSites = (command: string): boolean => command.startsWith('operator replication ');

@@ -4,10 +4,10 @@ import type { OpenEngine } from '@coffer/testing';
 import { KvEngine } from './kv.engine.ts';
 
 describeEngine('kv version 1', new KvEngine());
-// A secret of another server has versions, and only a version that exists can be undeleted.
+// A secret of another server has versions.
 describeEngine('kv version 2', new KvEngine(), {
   options: { version: '2' },
-  unanswered: ['import/:path*', 'undelete/:path*'],
+  unanswered: ['import/:path*'],
 });
 
 const openV1 = (): Promise<OpenEngine> => openEngine(new KvEngine());
@@ -154,8 +154,6 @@ describe('KV version 2', () => {
     await engine.update('destroy/app', { versions: '1' });
     await engine.delete('data/app');
     await expect(engine.update('undelete/app', { versions: [2, 1] })).rejects.toThrow('version 1 is destroyed');
-    await expect(engine.update('undelete/app', { versions: [2, 3] })).rejects.toThrow('version 3 does not exist');
-    await expect(engine.update('undelete/typo', { versions: [1] })).rejects.toThrow('version 1 does not exist');
     expect(await engine.read('data/app')).toMatchObject({ status: 404 });
     expect(await engine.read('data/app', { version: 1 })).toMatchObject({
       status: 404,

@@ -1,4 +1,4 @@
-import { badRequest, confirmedMs, definePath, field, returns, trustedMs } from '@coffer/sdk';
+import { badRequest, confirmedMs, definePath, field, returns, trustedMs, wantsConfirmation } from '@coffer/sdk';
 import type { RequestContext } from '@coffer/sdk';
 import type { Kv2 } from './kv2.ts';
 import { deletedNow, withVersions } from './author.ts';
@@ -20,11 +20,14 @@ const fields = {
   versions: field.commaInts('Version numbers.'),
 };
 
-/** @throws RequestError for a version that an undeletion cannot bring back */
-function rejectUnrecoverable(key: KeyRecord | undefined, versions: readonly number[]): void {
+/**
+ * @param skipsMissing Vault's clients expect a success for a version that does not exist
+ * @throws RequestError for a version that an undeletion cannot bring back
+ */
+function rejectUnrecoverable(key: KeyRecord | undefined, versions: readonly number[], skipsMissing: boolean): void {
   for (const version of versions) {
     const record = key && versionOf(key, version);
-    if (record && !record.destroyed) continue;
+    if (record ? !record.destroyed : skipsMissing) continue;
     const state = record ? 'is destroyed' : 'does not exist';
     throw badRequest(
       `versions: nothing was undeleted, since version ${String(version)} ${state}. ` +
@@ -45,7 +48,7 @@ async function changeVersions(
   if (!versions || versions.length === 0) throw badRequest('No version number provided');
   const { view } = context;
   const key = await keyRecords.get(view, path);
-  if (operation === 'undelete') rejectUnrecoverable(key, versions);
+  if (operation === 'undelete') rejectUnrecoverable(key, versions, !wantsConfirmation(context.request));
   if (!key) return;
   const named = new Set(versions);
   const changed = key.versions.map((record) =>
