@@ -57,6 +57,18 @@ it('repeats each revocation, keeps the other access, and brings data back', asyn
   }
 });
 
+it('gives a secret ID no uses back', async () => {
+  await server.write('sys/auth/machines', { type: 'approle' });
+  await server.write('auth/machines/role/app', { role_id: 'app', secret_id_num_uses: 2 });
+  const { secret_id } = (await server.write('auth/machines/role/app/secret-id')).data;
+  const logIn = () => server.write('auth/machines/login', { role_id: 'app', secret_id });
+  const snapshot = await save();
+  await logIn();
+  await restore(snapshot);
+  await logIn();
+  await expect(logIn()).rejects.toThrow('400');
+});
+
 it('brings back a deleted user and auth method, but not their tokens', async () => {
   const logIn = async (mount: string) =>
     (await server.write(`auth/${mount}/login/ann`, { password: 'password' })).auth.client_token;

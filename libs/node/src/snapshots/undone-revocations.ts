@@ -132,7 +132,7 @@ async function compare(
     findings.callerWarning = await keepCaller({ services, states, describe }, callerAccessor, records);
   const ownerOf = await ownerCheck(deps, restore, states);
   endMs = clock.monotonicMs() + phaseMs;
-  const sourceKeys: string[] = [];
+  const keptKeys: string[] = [];
   // Tokens and policies have the last keys.
   for await (const [key, difference] of inTurns([...byKey].reverse())) {
     if (isLate()) break;
@@ -143,7 +143,7 @@ async function compare(
       if (expiresMs <= expiredUntilMs) continue;
       if (await describer.belongsToImportSource(object, key)) continue;
       const found = { object, place: await describer.locate(key), key, difference };
-      if (plan && object.type === ENDED_TOKENS) sourceKeys.push(key);
+      if (plan && (object.type === ENDED_TOKENS || object.survivesRestore)) keptKeys.push(key);
       else if (object.impact !== 'external') addFinding(findings, found);
       else {
         const createdOn = await ownerOf(key);
@@ -152,7 +152,7 @@ async function compare(
       }
     }
   }
-  if (plan) for (const [key, value] of await keptWithdrawals(barrier, states, sourceKeys)) records.set(key, value);
+  if (plan) for (const [key, value] of await keptWithdrawals(barrier, states, keptKeys)) records.set(key, value);
   if (repeatRevocations) {
     for await (const found of accessOfDeletedEntities(present, states, describer)) {
       addFinding(findings, found);

@@ -46,7 +46,15 @@ async function lostUses(record: LostRecord): Promise<LostObject | undefined> {
   if (!former || former.accessor !== current?.accessor) return undefined;
   const details = { role: await roleOf(record.current, record.name) };
   const remedy = 'Logins on the former primary are not counted against its uses. Destroy it if that matters.';
-  return { type: 'secret-id', name: former.accessor, change: 'changed', impact: 'review', details, remedy };
+  return {
+    type: 'secret-id',
+    name: former.accessor,
+    change: 'changed',
+    impact: 'review',
+    details,
+    remedy,
+    survivesRestore: true,
+  };
 }
 
 async function lostRole(record: LostRecord): Promise<LostObject> {
