@@ -1,6 +1,6 @@
 import type { LiveMount, PauseSources } from '@coffer/core-api';
 import { callEngine } from '@coffer/core-engine-host';
-import { pauseOf } from '@coffer/core-records';
+import { isStaged, pauseOf } from '@coffer/core-records';
 import type { Clock } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';
 
@@ -10,7 +10,7 @@ type Deps = PauseSources & { readonly clock: Clock };
 
 /** The accounts of a staged import still belong to its source. */
 export const deletesAccounts = ({ type, entry }: LiveMount): boolean =>
-  type.deleteAccounts !== undefined && !pauseOf({}, 'lease-request', { entry });
+  type.deleteAccounts !== undefined && !isStaged(entry);
 
 /** @throws RequestError */
 async function deleteOrReject(deps: Deps, mount: LiveMount): Promise<void> {

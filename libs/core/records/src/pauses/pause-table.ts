@@ -1,4 +1,4 @@
-import type { PauseReason, PauseSources, PauseSubject, WorkKind } from '@coffer/core-api';
+import type { MountEntry, PauseReason, PauseSources, PauseSubject, WorkKind } from '@coffer/core-api';
 import { awaitsTakeover } from './restored-work.ts';
 
 /** The cluster is a copy, whose credentials and keys may be in use in production. */
@@ -70,3 +70,6 @@ export const pauseOf = (sources: PauseSources, kind: WorkKind, subject?: PauseSu
 /** Why work of that kind must warn its caller now; undefined if it need not. */
 export const warningOf = (sources: PauseSources, kind: WorkKind): PauseReason | undefined =>
   firstInEffect(sources, PAUSE_TABLE[kind].warns);
+
+/** Whether a mount belongs to a staged import, whose source still manages its credentials and accounts. */
+export const isStaged = (entry: MountEntry | undefined): boolean => isInEffect({}, 'import-hold', { entry });

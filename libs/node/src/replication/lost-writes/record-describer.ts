@@ -1,4 +1,4 @@
-import { isRecordOf, namespaceIdOfKey, placeOf } from '@coffer/core-records';
+import { isRecordOf, isStaged, namespaceIdOfKey, placeOf } from '@coffer/core-records';
 import { prefixOf } from '@coffer/core-router';
 import type { MountEntry } from '@coffer/core-api';
 import { leaseRecords } from '@coffer/core-leases';
@@ -79,12 +79,12 @@ export class RecordDescriber {
   async belongsToImportSource({ type, impact }: LostObject, key: string): Promise<boolean> {
     if (type !== 'lease') {
       const entry = this.#mounts.get(mountOfKey(key)?.uuid ?? '');
-      return impact === 'external' && entry?.heldFor !== undefined;
+      return impact === 'external' && isStaged(entry);
     }
     const { former, current } = this.#states.views('');
     const { parseLease } = leaseRecords;
     const lease = (await former.getParsed(key, parseLease)) ?? (await current.getParsed(key, parseLease));
-    return lease?.secret !== undefined && this.#byAccessor.get(lease.mountAccessor)?.heldFor !== undefined;
+    return lease?.secret !== undefined && isStaged(this.#byAccessor.get(lease.mountAccessor));
   }
 
   /** The paths of the namespace and of the mount that a storage key belongs to. */
