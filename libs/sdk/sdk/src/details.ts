@@ -7,12 +7,15 @@ export const DETAILS_HEADER = 'x-coffer-details';
 export const wantsDetails = ({ headers }: Partial<Pick<Request, 'headers'>>): boolean =>
   headers?.[DETAILS_HEADER] === 'true';
 
+/** An engine sees it only on a path that lists it in `headers`. */
+export const CONFIRM_HEADER = 'x-coffer-confirm';
+
 /**
  * With `X-Coffer-Confirm: true`, a request fails where Vault's clients need a success although the work is only queued,
  * or its object is unknown.
  */
 export const wantsConfirmation = ({ headers }: Partial<Pick<Request, 'headers'>>): boolean =>
-  headers?.['x-coffer-confirm'] === 'true';
+  headers?.[CONFIRM_HEADER] === 'true';
 
 /** An error or a warning for programs, which then need not parse its text. It must reveal no more than the text. */
 export interface Detail {

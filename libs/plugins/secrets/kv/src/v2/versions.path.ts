@@ -1,4 +1,13 @@
-import { badRequest, confirmedMs, definePath, field, returns, trustedMs, wantsConfirmation } from '@coffer/sdk';
+import {
+  CONFIRM_HEADER,
+  badRequest,
+  confirmedMs,
+  definePath,
+  field,
+  returns,
+  trustedMs,
+  wantsConfirmation,
+} from '@coffer/sdk';
 import type { RequestContext } from '@coffer/sdk';
 import type { Kv2 } from './kv2.ts';
 import { deletedNow, withVersions } from './author.ts';
@@ -82,6 +91,7 @@ export const undeletePath = definePath('undelete/:path*', {
   fields,
   help: { synopsis: 'Restores soft-deleted versions of a secret.' },
   otherPaths: ofUndelete,
+  headers: [CONFIRM_HEADER],
   effect: 'ordinary',
   target: (_: Kv2, { path }, { view }) => keyRecords.has(view, path),
   preview: ({ path, versions }) => previewVersions('undelete', path, versions),
