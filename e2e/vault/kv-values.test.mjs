@@ -167,7 +167,7 @@ function promoteCases() {
 
   it("does not take a proxy's page for a write", async (t) => {
     const VAULT_ADDR = await proxyWith(t, (response) => response.end('<p>Sign in'));
-    await kv('promote -all secret/dev secret/page', { VAULT_ADDR, code: 2, says: /does not confirm/ });
+    await kv('promote -all secret/dev secret/page', { VAULT_ADDR, code: 2, says: /is not a JSON object/ });
   });
 }
 
