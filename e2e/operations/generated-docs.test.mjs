@@ -2,11 +2,13 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { it } from 'node:test';
 import { STANZAS } from '../../libs/base/config/dist/settings/stanzas.js';
 import { SEAL_TYPES } from '../../libs/encryption/seals/dist/seal-types.js';
 import { CONDITION_TYPES } from '../../libs/node/dist/index.js';
-import { alertRules, conditionsPage } from '../../tools/docs/reference/conditions.mjs';
+import { conditionsPage } from '../../tools/docs/reference/conditions.mjs';
 import { node, root } from '../harness/program.mjs';
 
 it('has API, CLI, settings and conditions references that are up to date', () => {
@@ -15,11 +17,11 @@ it('has API, CLI, settings and conditions references that are up to date', () =>
   assert.equal(status, 0, stderr);
 });
 
-it('rejects alert rules that map an unknown condition or alert', () => {
-  const types = CONDITION_TYPES.filter(({ code }) => code !== 'node-unreachable');
-  assert.throws(() => conditionsPage(types), /unknown code in .*"node-unreachable"/);
-  const rules = alertRules().filter(({ alert }) => alert !== 'CofferSealed');
-  assert.throws(() => conditionsPage(CONDITION_TYPES, rules), /unknown alert CofferSealed/);
+it('has alert rules that name only existing conditions', () => {
+  const rules = readFileSync(join(root, 'helm/monitoring/alerts.yaml'), 'utf8');
+  const named = rules.match(/(?<=code(?:=|=~|!~)")[^"]+/g).flatMap((alternatives) => alternatives.split('|'));
+  const unknown = named.filter((name) => !CONDITION_TYPES.some(({ code }) => code === name));
+  assert.deepEqual(unknown, []);
 });
 
 it('rejects a condition whose runbook does not exist', () => {

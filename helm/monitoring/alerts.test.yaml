@@ -5,38 +5,11 @@ tests:
   - name: storage integrity
     interval: 1m
     input_series:
-      - { series: 'vault_raft_storage_disk_damaged{instance="a"}', values: 1x90 }
-      - { series: 'vault_raft_storage_disk_damaged{instance="b"}', values: 0x90 }
-      - { series: 'vault_autopilot_node_digest_differs{node_id="a"}', values: 1x90 }
-      - { series: 'vault_autopilot_node_digest_differs{node_id="b"}', values: 0x90 }
-      - { series: 'vault_autopilot_node_digest_unknown{node_id="a"}', values: 1x90 }
-      - { series: 'vault_autopilot_node_digest_unknown{node_id="b"}', values: 0x90 }
       - { series: 'vault_raft_storage_scrub_age_seconds{instance="a"}', values: 11000x90 }
       - { series: 'vault_raft_storage_scrub_age_seconds{instance="b"}', values: 3700x90 }
       - { series: 'vault_raft_storage_disk_lost_files{instance="a"}', values: 0x60 1x30 }
       - { series: 'vault_raft_storage_disk_lost_files{instance="b"}', values: 1x90 }
     alert_rule_test:
-      - eval_time: 90m
-        alertname: CofferDataCorrupt
-        exp_alerts:
-          - exp_labels: { severity: critical, instance: a }
-            exp_annotations:
-              summary: Data on the disk of a is corrupt
-              runbook: docs/operations/runbooks.md#the-data-on-disk-is-corrupt
-      - eval_time: 90m
-        alertname: CofferDataDiffers
-        exp_alerts:
-          - exp_labels: { severity: critical, node_id: a }
-            exp_annotations:
-              summary: The data of a differs from that of the other nodes
-              runbook: docs/operations/runbooks.md#the-data-on-disk-is-corrupt
-      - eval_time: 90m
-        alertname: CofferDataNotCompared
-        exp_alerts:
-          - exp_labels: { severity: warning, node_id: a }
-            exp_annotations:
-              summary: The data of a has not been compared for an hour
-              runbook: docs/operations/storage.md#integrity
       - eval_time: 90m
         alertname: CofferScrubOverdue
         exp_alerts:
@@ -101,7 +74,6 @@ tests:
       - { series: 'vault_core_response_status_code{instance="a",type="5xx"}', values: 0+1x70 }
       - { series: 'vault_core_handle_request_seconds_bucket{instance="a",le="0.1"}', values: 0+60x70 }
       - { series: 'vault_core_handle_request_seconds_bucket{instance="a",le="+Inf"}', values: 0+60x70 }
-      - { series: 'vault_core_certificate_expiration_time_epoch{listener="a"}', values: 2000000x70 }
       - { series: 'vault_identity_scim_token_expiration_time_epoch{client="okta"}', values: 2000000x70 }
       - { series: 'vault_secret_kv_expiry{mount_point="kv/",state="valid"}', values: 3x70 }
       - { series: 'vault_secret_kv_expiry{mount_point="kv/",state="expired"}', values: 0x70 }
@@ -120,7 +92,6 @@ tests:
       - { eval_time: 30m, alertname: CofferEventLoopStalls }
       - { eval_time: 30m, alertname: CofferFails }
       - { eval_time: 30m, alertname: CofferSlow }
-      - { eval_time: 30m, alertname: CofferCertificateExpires }
       - { eval_time: 30m, alertname: CofferScimTokenExpires }
       - { eval_time: 30m, alertname: CofferSecretExpires }
 
@@ -140,15 +111,8 @@ tests:
       - { series: 'vault_core_handle_request_seconds_bucket{instance="a",le="2.5"}', values: 0x10 }
       - { series: 'vault_core_handle_request_seconds_bucket{instance="a",le="5"}', values: 0+60x10 }
       - { series: 'vault_core_handle_request_seconds_bucket{instance="a",le="+Inf"}', values: 0+60x10 }
-      - { series: 'vault_core_certificate_expiration_time_epoch{listener="a"}', values: 87000x10 }
       - { series: 'vault_identity_scim_token_expiration_time_epoch{client="okta"}', values: 0x10 }
       - { series: 'vault_secret_kv_expiry{mount_point="kv/",state="expiring"}', values: 2x10 }
-      - { series: 'vault_events_webhooks_failing{instance="b"}', values: 2x10 }
-      - { series: 'vault_secrets_sync_failing{instance="a"}', values: 0x7 1x2 }
-      - { series: 'vault_secrets_sync_failing{instance="b"}', values: 2x10 }
-      - { series: 'vault_secrets_sync_paused{instance="a"}', values: 0x7 1x2 }
-      - { series: 'vault_secrets_sync_paused{instance="b"}', values: 1x10 }
-      - { series: 'vault_mounts_tasks_failing{instance="b"}', values: 2x10 }
       - { series: 'vault_core_clock_hold_remaining_seconds{instance="b"}', values: 3600-60x10 }
       - { series: 'vault_seal_unreachable_time{instance="b",seal_wrapper_name="awskms"}', values: 0+60000x10 }
       - { series: 'vault_seal_recovery_keys_missing{job="vault",instance="b"}', values: 1x10 }
@@ -207,13 +171,6 @@ tests:
               summary: The 99th percentile of request latency is 4.975s on a
               runbook: docs/operations/runbooks.md#frequent-leader-elections
       - eval_time: 10m
-        alertname: CofferCertificateExpires
-        exp_alerts:
-          - exp_labels: { severity: warning, listener: a }
-            exp_annotations:
-              summary: The certificate of a expires in 1d 0h 0m 0s
-              runbook: docs/operations/runbooks.md#a-certificate-has-expired
-      - eval_time: 10m
         alertname: CofferScimTokenExpires
         exp_alerts:
           - exp_labels: { severity: warning, client: okta }
@@ -227,34 +184,6 @@ tests:
             exp_annotations:
               summary: 'kv/ has expiring secrets: 2'
               runbook: docs/secrets/kv.md#expiry-dates
-      - eval_time: 10m
-        alertname: CofferSyncFails
-        exp_alerts:
-          - exp_labels: { severity: warning, instance: b }
-            exp_annotations:
-              summary: 2 sync associations are failing
-              runbook: docs/operations/sync.md#status-and-errors
-      - eval_time: 10m
-        alertname: CofferSyncPaused
-        exp_alerts:
-          - exp_labels: { severity: warning, instance: b }
-            exp_annotations:
-              summary: Secrets sync is paused or disabled, so copies are not updated
-              runbook: docs/operations/sync.md#after-a-restore-or-a-promotion
-      - eval_time: 10m
-        alertname: CofferWebhookFails
-        exp_alerts:
-          - exp_labels: { severity: warning, instance: b }
-            exp_annotations:
-              summary: 2 webhooks are failing. The log of b names them
-              runbook: docs/concepts/events.md#webhooks
-      - eval_time: 10m
-        alertname: CofferRotationFails
-        exp_alerts:
-          - exp_labels: { severity: warning, instance: b }
-            exp_annotations:
-              summary: 2 rotations or other mount tasks are failing. The log of b names them
-              runbook: docs/operations/runbooks.md#an-external-service-is-unavailable
       - eval_time: 10m
         alertname: CofferEventLoopStalls
         exp_alerts:
@@ -275,26 +204,10 @@ tests:
     input_series:
       - { series: 'up{job="vault",instance="a"}', values: 0x10 }
       - { series: 'up{job="vault",instance="b"}', values: 1x10 }
-      - { series: 'vault_autopilot_node_healthy{node_id="a"}', values: 0x10 }
-      - { series: 'vault_autopilot_node_healthy{node_id="b"}', values: 1x10 }
-      - { series: 'vault_audit_devices_failing{instance="a"}', values: 2x10 }
-      - { series: 'vault_audit_devices_failing{instance="b"}', values: 0x10 }
       - { series: 'vault_audit_disk_free_bytes{instance="a"}', values: 1048576x10 }
       - { series: 'vault_audit_disk_free_bytes{instance="b"}', values: 2e9x10 }
-      - { series: 'vault_raft_storage_disk_ok{instance="a"}', values: 0x10 }
-      - { series: 'vault_raft_storage_disk_ok{instance="b"}', values: 1x10 }
       - { series: 'vault_raft_storage_disk_free_bytes{instance="a"}', values: 1048576x10 }
       - { series: 'vault_raft_storage_disk_free_bytes{instance="b"}', values: 2e9x10 }
-      - { series: 'vault_raft_storage_disk_nearly_full{instance="a"}', values: 1x10 }
-      - { series: 'vault_raft_storage_disk_nearly_full{instance="b"}', values: 0x10 }
-      - { series: 'vault_storage_writes_refused{instance="a"}', values: 1x10 }
-      - { series: 'vault_storage_writes_refused{instance="b"}', values: 0x10 }
-      - { series: 'vault_autosnapshots_failing{instance="a"}', values: 2x10 }
-      - { series: 'vault_autosnapshots_failing{instance="b"}', values: 0x10 }
-      - { series: 'vault_barrier_undecryptable_records{instance="a"}', values: 1x10 }
-      - { series: 'vault_barrier_undecryptable_records{instance="b"}', values: 0x10 }
-      - { series: 'vault_expire_num_irrevocable_leases{instance="a"}', values: 2x10 }
-      - { series: 'vault_expire_num_irrevocable_leases{instance="b"}', values: 0x10 }
     alert_rule_test:
       - eval_time: 10m
         alertname: CofferDown
@@ -304,20 +217,6 @@ tests:
               summary: a is not responding
               runbook: docs/operations/runbooks.md#a-node-is-down
       - eval_time: 10m
-        alertname: CofferMemberUnhealthy
-        exp_alerts:
-          - exp_labels: { severity: warning, node_id: a }
-            exp_annotations:
-              summary: The Raft peer a is not healthy
-              runbook: docs/operations/runbooks.md#a-node-is-down
-      - eval_time: 10m
-        alertname: CofferAuditDeviceFails
-        exp_alerts:
-          - exp_labels: { severity: critical, instance: a }
-            exp_annotations:
-              summary: 2 audit devices of a are failing. If all fail, requests are rejected
-              runbook: docs/operations/runbooks.md#audit-devices-are-failing
-      - eval_time: 10m
         alertname: CofferAuditDiskNearlyFull
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
@@ -325,54 +224,12 @@ tests:
               summary: An audit device of a has only 1MiB free
               runbook: docs/operations/runbooks.md#audit-devices-are-failing
       - eval_time: 10m
-        alertname: CofferDiskFails
-        exp_alerts:
-          - exp_labels: { severity: critical, instance: a }
-            exp_annotations:
-              summary: 'The disk of a is failing or full'
-              runbook: docs/operations/runbooks.md#health-check-returns-474
-      - eval_time: 10m
         alertname: CofferDiskNearlyFull
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
             exp_annotations:
               summary: The disk of a has only 1MiB free
               runbook: docs/operations/runbooks.md#the-disk-is-nearly-full
-      - eval_time: 10m
-        alertname: CofferDiskRejectsGrowth
-        exp_alerts:
-          - exp_labels: { severity: critical, instance: a }
-            exp_annotations:
-              summary: A nearly full disk keeps a from storing more data
-              runbook: docs/operations/runbooks.md#the-disk-is-nearly-full
-      - eval_time: 10m
-        alertname: CofferDatabaseRefusesWrites
-        exp_alerts:
-          - exp_labels: { severity: critical, instance: a }
-            exp_annotations:
-              summary: The database of a rejects all writes
-              runbook: docs/operations/runbooks.md#the-storage-database-is-unavailable
-      - eval_time: 10m
-        alertname: CofferRecordsDoNotDecrypt
-        exp_alerts:
-          - exp_labels: { severity: critical, instance: a }
-            exp_annotations:
-              summary: Stored records of a do not decrypt
-              runbook: docs/operations/backups.md#records-that-do-not-decrypt
-      - eval_time: 10m
-        alertname: CofferSnapshotFails
-        exp_alerts:
-          - exp_labels: { severity: warning, instance: a }
-            exp_annotations:
-              summary: The last snapshot of 2 schedules failed
-              runbook: docs/operations/backups.md#automated-snapshots
-      - eval_time: 10m
-        alertname: CofferLeaseCannotBeRevoked
-        exp_alerts:
-          - exp_labels: { severity: warning, instance: a }
-            exp_annotations:
-              summary: 2 leases could not be revoked and may still be valid. See `sys/leases?type=irrevocable`
-              runbook: docs/operations/runbooks.md#an-external-service-is-unavailable
 
   - name: one of three nodes is down, and has no series; a lone node is no alarm
     interval: 1m
@@ -395,20 +252,9 @@ tests:
   - name: trouble that fails no request
     interval: 1m
     input_series:
-      - { series: 'vault_raft_storage_clock_skew_ms{instance="a"}', values: -60000x10 }
-      - { series: 'vault_raft_storage_clock_skew_ms{instance="b"}', values: 20x10 }
       - { series: 'vault_audit_entries_missed{instance="a"}', values: 0x5 40x5 }
       - { series: 'vault_audit_entries_missed{instance="b"}', values: 7x10 }
-      - { series: 'vault_autosnapshots_resting{instance="a"}', values: 2x10 }
-      - { series: 'vault_autosnapshots_resting{instance="b"}', values: 0x10 }
     alert_rule_test:
-      - eval_time: 10m
-        alertname: CofferClockWrong
-        exp_alerts:
-          - exp_labels: { severity: critical, instance: a }
-            exp_annotations:
-              summary: The clock of a is out of sync, so it cannot be the leader
-              runbook: docs/operations/runbooks.md#health-check-returns-474
       - eval_time: 10m
         alertname: CofferAuditEntriesMissed
         exp_alerts:
@@ -416,55 +262,17 @@ tests:
             exp_annotations:
               summary: An audit device of a missed entries. The server log names it
               runbook: docs/operations/audit.md
-      - eval_time: 10m
-        alertname: CofferSnapshotsRest
-        exp_alerts:
-          - exp_labels: { severity: warning, instance: a }
-            exp_annotations:
-              summary: 2 snapshot schedules are paused after a restore
-              runbook: docs/operations/runbooks.md#restore-a-lost-cluster
 
   - name: DR replication
     interval: 1m
     input_series:
-      - { series: 'vault_replication_dr_connected{instance="a",peer="dr"}', values: 0x10 }
-      - { series: 'vault_replication_dr_connected{instance="a",peer="far"}', values: 1x10 }
-      - { series: 'vault_replication_dr_lag_seconds{instance="a",peer="dr"}', values: 90x10 }
-      - { series: 'vault_replication_dr_lag_seconds{instance="a",peer="far"}', values: 1x10 }
       - { series: 'vault_replication_dr_spool_bytes{instance="a"}', values: 90x10 }
       - { series: 'vault_replication_dr_spool_limit_bytes{instance="a"}', values: 100x10 }
       - { series: 'vault_replication_dr_spool_bytes{instance="b"}', values: 10x10 }
       - { series: 'vault_replication_dr_spool_limit_bytes{instance="b"}', values: 100x10 }
       - { series: 'vault_replication_dr_unconfirmed_writes{instance="a"}', values: _x5 1x5 }
       - { series: 'vault_replication_dr_unconfirmed_writes{instance="b"}', values: 3x10 }
-      - { series: 'vault_replication_dr_ready_to_promote{instance="a"}', values: 0x10 }
-      - { series: 'vault_replication_dr_ready_to_promote{instance="b"}', values: 1x10 }
-      - { series: 'vault_replication_dr_diverged{instance="a"}', values: 0x10 }
-      - { series: 'vault_replication_dr_corrupted{instance="a"}', values: 1x10 }
-      - { series: 'vault_replication_dr_diverged{instance="b"}', values: 0x10 }
-      - { series: 'vault_replication_dr_conflict{instance="a"}', values: 1x10 }
-      - { series: 'vault_replication_dr_conflict{instance="b"}', values: 0x10 }
-      - { series: 'vault_replication_dr_awaits_confirmation{instance="a"}', values: 1x10 }
-      - { series: 'vault_replication_dr_awaits_confirmation{instance="b"}', values: 0x10 }
-      - { series: 'vault_replication_performance_serving{instance="a"}', values: 0x10 }
-      - { series: 'vault_replication_performance_serving{instance="b"}', values: 1x10 }
-      - { series: 'vault_replication_dr_paused{instance="a"}', values: 1x10 }
-      - { series: 'vault_replication_dr_paused{instance="b"}', values: 0x10 }
     alert_rule_test:
-      - eval_time: 10m
-        alertname: CofferReplicationDisconnected
-        exp_alerts:
-          - exp_labels: { severity: critical, instance: a, peer: dr }
-            exp_annotations:
-              summary: a has no connection to the cluster dr
-              runbook: docs/operations/replication.md#a-secondary-lags-or-is-disconnected
-      - eval_time: 10m
-        alertname: CofferReplicationLag
-        exp_alerts:
-          - exp_labels: { severity: warning, instance: a, peer: dr }
-            exp_annotations:
-              summary: Replication between a and the cluster dr lags by more than 30 seconds
-              runbook: docs/operations/replication.md#a-secondary-lags-or-is-disconnected
       - eval_time: 10m
         alertname: CofferReplicationSpoolFull
         exp_alerts:
@@ -479,48 +287,6 @@ tests:
             exp_annotations:
               summary: a acknowledged keys or revocations that no secondary has confirmed
               runbook: docs/operations/replication.md#writes-that-wait-for-the-secondary
-      - eval_time: 10m
-        alertname: CofferSecondaryNotReady
-        exp_alerts:
-          - exp_labels: { severity: warning, instance: a }
-            exp_annotations:
-              summary: The secondary a is not ready to be promoted
-              runbook: docs/operations/replication.md#a-secondary-is-not-ready
-      - eval_time: 10m
-        alertname: CofferReplicationDiverged
-        exp_alerts:
-          - exp_labels: { severity: critical, instance: a }
-            exp_annotations:
-              summary: The data of a differs from that of the primary
-              runbook: docs/operations/replication.md#a-secondary-has-diverged
-      - eval_time: 10m
-        alertname: CofferReplicationConflict
-        exp_alerts:
-          - exp_labels: { severity: critical, instance: a }
-            exp_annotations:
-              summary: The cluster of a is in conflict with another primary
-              runbook: docs/operations/replication.md#two-primaries-are-in-conflict
-      - eval_time: 10m
-        alertname: CofferPrimaryUnconfirmed
-        exp_alerts:
-          - exp_labels: { severity: critical, instance: a }
-            exp_annotations:
-              summary: The primary of a serves no clients until its secondaries respond
-              runbook: docs/operations/replication.md#a-primary-is-unconfirmed
-      - eval_time: 10m
-        alertname: CofferSecondaryNotServing
-        exp_alerts:
-          - exp_labels: { severity: critical, instance: a }
-            exp_annotations:
-              summary: The performance secondary of a does not serve its copy
-              runbook: docs/operations/performance-replication.md#a-secondary-does-not-serve
-      - eval_time: 10m
-        alertname: CofferReplicationPaused
-        exp_alerts:
-          - exp_labels: { severity: warning, instance: a }
-            exp_annotations:
-              summary: Lease expiry and rotations are paused on a
-              runbook: docs/operations/replication.md#a-cluster-is-paused
 
   - name: a condition fires once for all nodes, also across a failover, and resolves
     interval: 1m
@@ -534,10 +300,10 @@ tests:
       - series: 'vault_core_conditions{job="vault",instance="b",code="mount-tainted",severity="warning",status="active"}'
         values: _x6 1x9
     alert_rule_test:
-      - eval_time: 2m
+      - eval_time: 0m
         alertname: CofferConditionCritical
         exp_alerts: []
-      - eval_time: 3m
+      - eval_time: 1m
         alertname: CofferConditionCritical
         exp_alerts:
           - exp_labels: { severity: critical, job: vault, code: storage-rolled-back }
@@ -574,28 +340,88 @@ tests:
               summary: Condition unknown in the cluster vault. Run `coffer operator check`
               runbook: docs/reference/conditions.md#unknown
 
-  - name: a fault with a specific alert never fires a second one
+  - name: a node that is down raises one alert
+    interval: 1m
+    input_series:
+      - series: 'up{job="vault",instance="a"}'
+        values: 0x20
+      - series: 'vault_core_active{job="vault",instance="b"}'
+        values: 1x20
+      - series: 'vault_core_conditions{job="vault",instance="b",code="node-unhealthy",severity="warning",status="active"}'
+        values: 1x20
+    promql_expr_test:
+      - eval_time: 20m
+        expr: count by (alertname, code) (count_over_time(ALERTS{alertstate="firing"}[20m]))
+        exp_samples:
+          - { labels: '{alertname="CofferDown"}', value: 1 }
+
+  - name: a sealed node raises one alert
     interval: 1m
     input_series:
       - series: 'vault_core_unsealed{job="vault",instance="a"}'
         values: 0x20
       - series: 'vault_core_conditions{job="vault",instance="a",code="node-sealed",severity="critical",status="active"}'
         values: 1x20
-      - series: 'vault_core_active{job="vault",instance="a",namespace="one"}'
-        values: 0x20
-      - series: 'vault_core_conditions{job="vault",instance="b",namespace="one",code="no-leader",severity="critical",status="active"}'
+      - series: 'vault_core_active{job="vault",instance="b"}'
         values: 1x20
+      - series: 'vault_core_conditions{job="vault",instance="b",code="node-unhealthy",severity="warning",status="active"}'
+        values: 1x20
+    promql_expr_test:
+      - eval_time: 20m
+        expr: count by (alertname, code) (count_over_time(ALERTS{alertstate="firing"}[20m]))
+        exp_samples:
+          - { labels: '{alertname="CofferSealed"}', value: 1 }
+
+  - name: a node that is cut off raises one alert
+    interval: 1m
+    input_series:
+      - series: 'vault_core_conditions{job="vault",instance="a",code="no-leader",severity="critical",status="active"}'
+        values: 1x20
+      - series: 'vault_core_active{job="vault",instance="b"}'
+        values: 1x20
+      - series: 'vault_core_conditions{job="vault",instance="b",code="node-unhealthy",severity="warning",status="active"}'
+        values: 1x20
+    promql_expr_test:
+      - eval_time: 20m
+        expr: count by (alertname, code) (count_over_time(ALERTS{alertstate="firing"}[20m]))
+        exp_samples:
+          - { labels: '{alertname="CofferConditionCritical", code="no-leader"}', value: 1 }
+
+  - name: a node that is far behind raises one alert, also while a node of another cluster is down
+    interval: 1m
+    input_series:
+      - series: 'up{job="vault",instance="z",namespace="other"}'
+        values: 0x20
+      - series: 'vault_core_active{job="vault",instance="b"}'
+        values: 1x20
+      - series: 'vault_core_conditions{job="vault",instance="b",code="node-unhealthy",severity="warning",status="active"}'
+        values: 1x20
+    promql_expr_test:
+      - eval_time: 20m
+        expr: count by (alertname, code) (count_over_time(ALERTS{alertstate="firing"}[20m]))
+        exp_samples:
+          - { labels: '{alertname="CofferDown"}', value: 1 }
+          - { labels: '{alertname="CofferConditionWarning", code="node-unhealthy"}', value: 1 }
+
+  - name: lost quorum raises one alert
+    interval: 1m
+    input_series:
+      - series: 'vault_core_active{job="vault",instance="a"}'
+        values: 0x20
+      - series: 'vault_core_conditions{job="vault",instance="a",code="no-leader",severity="critical",status="active"}'
+        values: 1x20
+    promql_expr_test:
+      - eval_time: 20m
+        expr: count by (alertname, code) (count_over_time(ALERTS{alertstate="firing"}[20m]))
+        exp_samples:
+          - { labels: '{alertname="CofferWithoutActiveNode"}', value: 1 }
+
+  - name: a KMS outage and a clock jump raise one alert each
+    interval: 1m
+    input_series:
       - series: 'vault_seal_unreachable_time{job="vault",instance="a"}'
         values: 0+60000x20
       - series: 'vault_core_conditions{job="vault",instance="a",code="kms-unavailable",severity="critical",status="active"}'
-        values: 1x20
-      - series: 'vault_replication_performance_serving{job="vault",instance="a"}'
-        values: 0x20
-      - series: 'vault_core_conditions{job="vault",instance="b",code="secondary-not-serving",severity="critical",status="active"}'
-        values: 1x20
-      - series: 'vault_secrets_sync_failing{job="vault",instance="a"}'
-        values: 1x20
-      - series: 'vault_core_conditions{job="vault",instance="a",code="sync-failing",severity="warning",status="active"}'
         values: 1x20
       - series: 'vault_core_clock_hold_remaining_seconds{job="vault",instance="a"}'
         values: 900-60x15
@@ -603,56 +429,25 @@ tests:
         values: 1x14 stale
     promql_expr_test:
       - eval_time: 20m
-        expr: count by (alertname) (count_over_time(ALERTS{alertstate="firing"}[20m]))
+        expr: count by (alertname, code) (count_over_time(ALERTS{alertstate="firing"}[20m]))
         exp_samples:
-          - { labels: '{alertname="CofferSealed"}', value: 1 }
-          - { labels: '{alertname="CofferWithoutActiveNode"}', value: 1 }
           - { labels: '{alertname="CofferKeyServiceAway"}', value: 1 }
-          - { labels: '{alertname="CofferSecondaryNotServing"}', value: 1 }
-          - { labels: '{alertname="CofferSyncFails"}', value: 1 }
           - { labels: '{alertname="CofferClockJumped"}', value: 1 }
 
-  - name: a case or a node that the specific alert misses
+  - name: a fault with a metric of its own raises only the alert for its condition
     interval: 1m
     input_series:
-      - series: 'vault_expire_num_irrevocable_leases{job="vault",instance="a"}'
-        values: 0x10
-      - series: 'vault_core_conditions{job="vault",instance="a",code="revocation-failing",severity="warning",status="active"}'
-        values: 1x10
       - series: 'vault_raft_storage_disk_ok{job="vault",instance="a"}'
-        values: 0x10
-      - series: 'vault_core_conditions{job="vault",instance="b",code="storage-failing",severity="critical",status="active"}'
-        values: 1x10
-    alert_rule_test:
-      - eval_time: 10m
-        alertname: CofferConditionWarning
-        exp_alerts:
-          - exp_labels: { severity: warning, job: vault, code: revocation-failing }
-            exp_annotations:
-              summary: Condition revocation-failing in the cluster vault. Run `coffer operator check`
-              runbook: docs/reference/conditions.md#revocation-failing
-      - eval_time: 10m
-        alertname: CofferConditionCritical
-        exp_alerts:
-          - exp_labels: { severity: critical, job: vault, code: storage-failing }
-            exp_annotations:
-              summary: Condition storage-failing in the cluster vault. Run `coffer operator check`
-              runbook: docs/reference/conditions.md#storage-failing
-
-  - name: an alert of one cluster does not cover another
-    interval: 1m
-    input_series:
-      - series: 'vault_autopilot_node_healthy{job="vault",instance="a",namespace="one"}'
-        values: 0x10
-      - series: 'vault_core_conditions{job="vault",instance="b",namespace="one",code="no-leader",severity="critical",status="active"}'
-        values: 1x10
-      - series: 'vault_core_conditions{job="vault",instance="c",namespace="two",code="no-leader",severity="critical",status="active"}'
-        values: 1x10
-    alert_rule_test:
-      - eval_time: 10m
-        alertname: CofferConditionCritical
-        exp_alerts:
-          - exp_labels: { severity: critical, job: vault, code: no-leader, namespace: two }
-            exp_annotations:
-              summary: Condition no-leader in the cluster vault. Run `coffer operator check`
-              runbook: docs/reference/conditions.md#no-leader
+        values: 0x20
+      - series: 'vault_core_conditions{job="vault",instance="a",code="storage-failing",severity="critical",status="active"}'
+        values: 1x20
+      - series: 'vault_secrets_sync_failing{job="vault",instance="a"}'
+        values: 1x20
+      - series: 'vault_core_conditions{job="vault",instance="a",code="sync-failing",severity="warning",status="active"}'
+        values: 1x20
+    promql_expr_test:
+      - eval_time: 20m
+        expr: count by (alertname, code) (count_over_time(ALERTS{alertstate="firing"}[20m]))
+        exp_samples:
+          - { labels: '{alertname="CofferConditionCritical", code="storage-failing"}', value: 1 }
+          - { labels: '{alertname="CofferConditionWarning", code="sync-failing"}', value: 1 }

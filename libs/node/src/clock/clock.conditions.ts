@@ -40,7 +40,7 @@ export const clockConditions: readonly NodeCondition[] = [
   },
   healthCondition({
     code: 'clock-skew',
-    severity: 'warning',
+    severity: 'critical',
     scope: 'node',
     effect: 'The node does not lead, and validates no tokens.',
     remedy: 'Fix the time synchronization of the node, or of its database. The node recovers without a restart.',
