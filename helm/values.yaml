@@ -11,7 +11,6 @@ global:
   image:
     repository: localhost/coffer # an image loaded into the workers; for a registry, set your own
     tag: 0.7.0
-    keepShortName: true # a release that runs `coffer`, the default before 0.4.0, keeps it instead of localhost/coffer
   imagePullSecrets: [] # names, or `name: …`
   # Coffer: a new installation must set false, with server.tls.secretName, or true for plain HTTP. The default is a
   # string, by which the chart sees that you have not chosen. Dev mode and upgrades treat it as true.

@@ -77,19 +77,15 @@ export function describeHelm(major, clusterOf) {
         assert.equal((await addresses('former')).at(-1)?.value, 'http://own:8200');
       });
 
-    it('scales down and up again, and keeps the former image name until told otherwise', async () => {
-      output(await helm('install', 'live', `${RAFT},server.ha.replicas=4,global.image.repository=coffer`));
+    it('scales down and up again', async () => {
+      output(await helm('install', 'live', `${RAFT},server.ha.replicas=4`));
       const demoted = (count) =>
         `${RAFT},server.ha.replicas=${count},server.ha.raft.demotedNode=live${major}-vault-${count}`;
       assert.match((await helm('upgrade', 'live', demoted(2))).stderr, /4 nodes, of which 2 would remain/);
-      assert.match(output(await helm('upgrade', 'live', demoted(3))), /WARNING: This release keeps its image name/);
-      const smaller = await servers();
-      assert.equal(smaller.replicas, 3);
-      assert.match(smaller.template.spec.containers[0].image, /^coffer:/);
-      output(await helm('upgrade', 'live', `${RAFT},server.ha.replicas=5,global.image.keepShortName=false`));
-      const larger = await servers();
-      assert.equal(larger.replicas, 5);
-      assert.match(larger.template.spec.containers[0].image, /^localhost\/coffer:/);
+      output(await helm('upgrade', 'live', demoted(3)));
+      assert.equal((await servers()).replicas, 3);
+      output(await helm('upgrade', 'live', `${RAFT},server.ha.replicas=5`));
+      assert.equal((await servers()).replicas, 5);
     });
   });
 }

@@ -1,7 +1,7 @@
 /** Real dpkg installs packages over running programs, in a sandbox. */
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
@@ -11,10 +11,6 @@ import { OWN_PLATFORM } from '../../tools/release/platforms.mjs';
 import { release } from '../containers/built.mjs';
 import { isPossible } from '../document/sandboxes.mjs';
 import { root } from '../harness/program.mjs';
-import { extract, programOf, releaseOf } from '../releases/releases.mjs';
-
-/** Their packages have the program directly in /usr/lib/coffer. */
-const OLD_RELEASES = ['b65a16bd', 'd327d131'].map(releaseOf);
 
 /** As in a real release, the modules get other names, and the manual another text. */
 const MAKE_LATER = `
@@ -63,24 +59,13 @@ describe('the Debian package', { skip: isPossible() ? false : 'needs root, unsha
   const shell = (cwd, script, ...args) => execFileSync('sh', ['-ec', script, ...args], { cwd: join(folder, cwd) });
 
   /** Packages this release's files, after `change`, as NAME.deb. */
-  function pack(name, version, change, { make = makeDebianPackage, from = root } = {}) {
+  function pack(name, version, change) {
     const staged = join(folder, 'changed');
     shell('.', 'cp -al staged changed; rm -r changed/apps; cp -a staged/apps changed');
     change();
-    const file = make({ root: from, staged, version, platform: OWN_PLATFORM, into: folder, level: 0 });
+    const file = makeDebianPackage({ root, staged, version, platform: OWN_PLATFORM, into: folder, level: 0 });
     renameSync(file, join(folder, `${name}.deb`));
     rmSync(staged, { recursive: true });
-  }
-
-  /** The release's own packaging code, scripts, launcher and bundle, with today's Node and libraries. */
-  async function packRelease(old) {
-    const from = join(folder, old.id);
-    mkdirSync(from);
-    extract(old, from, ['tools/release', 'deploy', 'LICENSE']);
-    const { makeDebianPackage: make } = await import(join(from, 'tools/release/debian.mjs'));
-    const cli = join(await programOf(old), '../..');
-    const script = 'rm -r bin dist/bundle dist/build-id; cp -a "$0/bin" .; cp -a "$0/dist/bundle" dist';
-    pack(old.version, old.version, () => shell('changed/apps/cli', script, cli), { make, from });
   }
 
   before(
@@ -90,7 +75,6 @@ describe('the Debian package', { skip: isPossible() ? false : 'needs root, unsha
       shell('.', unpack, await release());
       for (const version of ['98', '99']) pack(version, version, () => shell('changed', MAKE_LATER, version));
       shell('.', 'head -c $(($(stat -c %s 99.deb) * 9 / 10)) 99.deb >truncated.deb');
-      for (const old of OLD_RELEASES) await packRelease(old);
     },
     { timeout: 800_000 },
   );
@@ -110,41 +94,11 @@ describe('the Debian package', { skip: isPossible() ? false : 'needs root, unsha
     assert.ok(stdout.endsWith('passed\n'), `${stderr}${stdout}`);
   }
 
-  for (const { version } of OLD_RELEASES)
-    it(`leaves a sealed server of ${version} its files, until it has stopped`, () =>
-      inSandbox(`
-        install ${version}
-        serve
-        before=$(contents $home)
-        paths=$(find $home -maxdepth 1)
-        if dpkg --install $packages/truncated.deb; then false; fi
-        same "$(contents $home)" "$before"
-        same "$(find $home -maxdepth 1)" "$paths"
-        install this
-        install 99
-        same "$(contents $home)" "$before"
-        unseal
-        use_features
-        for program in $home/coffer $home/vault $home/apps/cli/bin/coffer; do $program version | grep -F ${manifest.version}; done
-
-        stop $server
-        $home/manage-builds prune
-        same "$(find $home/apps $home/node_modules -type f)" $home/node_modules/node/bin/node
-        ls -dL $paths
-        $home/node_modules/node/bin/node --version
-        install ${version}
-        same "$(contents $home)" "$before"
-        same "$(find $home -maxdepth 1 | sort)" "$(sort <<<"$paths")"
-      `));
-
   it("keeps an administrator's files, and Node's path", () =>
     inSandbox(`
       node=$home/node_modules/node/bin/node
-      install 0.5.0
-      paths=$(ls $home)
-      dpkg --unpack $packages/this.deb
-      install 0.5.0
-      same "$(ls $home)" "$paths"
+      install 98
+      for program in $home/coffer $home/vault $home/apps/cli/bin/coffer; do $program version | grep -F ${manifest.version}; done
 
       diverted=$home/apps/cli/bin/heap-options.sh
       dpkg-divert --local --rename --add $diverted
@@ -162,30 +116,6 @@ describe('the Debian package', { skip: isPossible() ? false : 'needs root, unsha
       mkdir $home/program/later
       dpkg --purge coffer
       ls -d $own $home/program/later
-    `));
-
-  it('leaves a server of 0.5.0 its files behind a diverted launcher and a linked directory', () =>
-    inSandbox(`
-      install 0.5.0
-      launcher=$home/apps/cli/bin/coffer
-      dpkg-divert --local --rename --add $launcher
-      printf '#!/bin/sh\\nexec %s.distrib "$@"\\n' $launcher >$launcher
-      chmod +x $launcher
-      mv $home/node_modules /usr/lib/moved
-      ln -s /usr/lib/moved $home/node_modules
-      files() { find $home/apps/cli/dist $home/node_modules/ -type f ! -path '*/.cache/*' | sort | cksum; }
-      before=$(files)
-      start $home/node_modules/node/bin/node -e 'setTimeout(() => {}, 600000)'
-      await sh -c "[ /proc/$!/exe -ef /usr/lib/moved/node/bin/node ]"
-      if dpkg --install $packages/truncated.deb; then false; fi
-      same "$(files)" "$before"
-      QUOTING_STYLE=shell-escape dpkg --install $packages/this.deb
-      dpkg --install $packages/99.deb
-      same "$(files)" "$before"
-      same "$(builds)" 99-later
-      stop $!
-      $home/manage-builds prune
-      same "$(find $home/node_modules/ -type f)" $home/node_modules/node/bin/node
     `));
 
   it('leaves a server and a proxy their build through any change, and deletes it when both have stopped', () =>
@@ -220,10 +150,9 @@ describe('the Debian package', { skip: isPossible() ? false : 'needs root, unsha
       same "$(builds)" "$first 99-later"
       same "$(condition)" "The node runs build $first, but /usr/bin/coffer starts 99-later."
 
-      install 0.5.0
+      install this
       same "$(contents $home/builds/$first)" "$before"
       same "$(builds)" "$first"
-      install this
       same "$(condition)" ''
 
       install 99

@@ -45,22 +45,6 @@ would initialize a new, empty cluster, and clients would reach it.
 {{- end -}}
 {{- end -}}
 
-{{/* "true" if the release was installed with the former default image `coffer`, which its workers have by that name. */}}
-{{- define "vault.keepsShortImageName" -}}
-{{- $image := .Values.global.image -}}
-{{- if and .Release.IsUpgrade (eq (toString $image.keepShortName) "true") (eq (toString $image.repository) "localhost/coffer") -}}
-{{- $found := "" -}}
-{{- range $kind, $part := dict "StatefulSet" (list .Values.server "") "Deployment" (list .Values.injector "-agent-injector") "DaemonSet" (list .Values.csi "-csi-provider") -}}
-{{- if and (not $found) (include "vault.isOn" (list $ (first $part).enabled)) -}}
-{{- with (lookup "apps/v1" $kind (include "vault.namespace" $) (print (include "vault.fullname" $) (last $part))).spec -}}
-{{- if hasPrefix "coffer:" (first .template.spec.containers).image }}{{ $found = "true" }}{{ end -}}
-{{- end -}}
-{{- end -}}
-{{- end -}}
-{{- $found -}}
-{{- end -}}
-{{- end -}}
-
 {{/* "true" unless the chart is only rendered. Helm stores releases in Secrets, so it may list them. */}}
 {{- define "vault.hasClusterAccess" -}}
 {{- if lookup "v1" "Secret" .Release.Namespace "" -}}true{{- end -}}

@@ -90,7 +90,6 @@ A field with such a value, or nothing where the value is empty. Takes a list: th
 {{- $image := index . 1 -}}
 {{- if or (not $image.repository) (include "vault.isVaults" $image.repository) -}}
 {{- $image = (index . 0).Values.global.image -}}
-{{- if include "vault.keepsShortImageName" (index . 0) -}}{{- $image = dict "repository" "coffer" "tag" $image.tag -}}{{- end -}}
 {{- end -}}
 {{- printf "%s:%s" $image.repository ($image.tag | default "latest" | toString) -}}
 {{- end -}}

@@ -1,4 +1,4 @@
-{{/* Values that contradict each other, one warning per line. Earlier releases accepted them, so none is an error. */}}
+{{/* Values that contradict each other, one warning per line. Vault's chart accepts them, so none is an error. */}}
 {{- define "vault.conflicts" -}}
 {{- $server := .Values.server -}}
 {{- $mode := include "vault.mode" . -}}
@@ -70,8 +70,5 @@ server.ha.disruptionBudget.maxUnavailable is at least half of server.ha.replicas
 {{- if not (lookup "v1" "Secret" (include "vault.namespace" $) (toString .name)) }}
 global.imagePullSecrets names the Secret {{ .name }}, which was not found in the namespace {{ include "vault.namespace" $ }}.
 {{- end }}
-{{- end }}
-{{- if include "vault.keepsShortImageName" . }}
-This release keeps its image name `coffer`, which a worker without the image looks up on Docker Hub. Set global.image.repository to your registry, or global.image.keepShortName=false for localhost/coffer.
 {{- end }}
 {{- end -}}

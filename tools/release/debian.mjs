@@ -24,8 +24,7 @@ const LAUNCHER = 'apps/cli/bin/coffer';
 const NODE = 'node_modules/node/bin/node';
 
 /**
- * Packages up to 0.5.0 had the program directly in `home`, where one of their servers may still be running. So it goes
- * into a directory of its own, and links keep the paths that users know.
+ * The program has a directory of its own, which manage-builds copies. Links provide the paths of the archive's layout.
  *
  * @param {string} staged
  * @param {string} home the package's /usr/lib/coffer
@@ -60,8 +59,7 @@ export function makeDebianPackage({ root, staged, version, platform, into, level
     cpSync(join(root, 'LICENSE'), join(tree, 'usr/share/doc/coffer/copyright'));
     writeFileSync(join(tree, 'DEBIAN/control'), control(version, platform));
     writeFileSync(join(tree, 'DEBIAN/conffiles'), '/etc/coffer/coffer.hcl\n');
-    for (const script of ['preinst', 'postinst', 'prerm', 'postrm'])
-      cpSync(join(deploy, script), join(tree, 'DEBIAN', script));
+    for (const script of ['postinst', 'prerm', 'postrm']) cpSync(join(deploy, script), join(tree, 'DEBIAN', script));
     execFileSync('chmod', ['-R', 'u=rwX,go=rX', tree]);
     const file = join(into, `coffer_${version}_${ARCHITECTURES[platform]}.deb`);
     execFileSync('dpkg-deb', ['--root-owner-group', '-Zgzip', `-z${level}`, '--build', tree, file]);

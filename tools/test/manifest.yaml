@@ -759,7 +759,7 @@ tasks:
   operations/proxies-and-harnesses: { tier: rotating, seconds: 6, needs: [curl] }
   operations/recovery-mode: { tier: rotating, seconds: 44, needs: [postgresql] }
   operations/reference: { tier: optional, seconds: 20, needs: [openbao] }
-  operations/package-upgrade: { tier: rotating, seconds: 120, needs: [curl, releases, root] }
+  operations/package-upgrade: { tier: rotating, seconds: 120, needs: [curl, root] }
   operations/release: { tier: rotating, seconds: 80, needs: [root, softhsm, systemd] }
   operations/saved-files: { tier: rotating, seconds: 14, needs: [openssl] }
   operations/syslog: { tier: rotating, seconds: 4, needs: [root, rsyslog] }
