@@ -1,5 +1,5 @@
 import { KeyedHash, usingThenWipe } from '@coffer/kernel';
-import { RequestError, badRequest, foldName, legacy200, trustedMs } from '@coffer/sdk';
+import { RequestError, badRequest, foldName, trustedMs } from '@coffer/sdk';
 import type { MountContext, ReadableView, StorageView } from '@coffer/sdk';
 import { roleIds, roleKey, roles, secretIdAccessors, secretIds } from './role.ts';
 import type { Role, SecretId } from './role.ts';
@@ -53,9 +53,7 @@ export class AppRole {
     if (owner !== undefined && owner !== roleKey(role.name)) {
       const isInUse = foldName((await roles.get(view, owner))?.roleId ?? '') === foldName(role.roleId);
       if (isInUse) throw badRequest('role_id already in use');
-      if (this.mount.system.isLegacy?.('approle-role-ids'))
-        throw badRequest('role_id previously belonged to another role: choose another one');
-      legacy200(warn)(
+      warn(
         `role_id previously belonged to the role "${owner}": if that role has an entity, logins with this role inherit its policies and groups`,
       );
     }

@@ -8,7 +8,6 @@ import {
   describeTokenParameters,
   field,
   fieldPath,
-  legacy200,
   listPath,
   parseCidr,
   policyNames,
@@ -50,7 +49,6 @@ const roleFields = {
   secret_id_ttl: field.duration('TTL of secret IDs; 0 means that they never expire.'),
   check_policies_on_renewal: field.bool(
     'Reject the renewal of a token that has a policy which the role has lost. Only false turns this off.',
-    { sinceFormat: 7 },
   ),
   policies: field.commaStrings('Deprecated: use token_policies.', {
     deprecated: true,
@@ -94,11 +92,11 @@ function newRole(engine: AppRole, name: string): Omit<Role, 'parameters'> {
   };
 }
 
-/** Roles have no use for the defaults of mounts; earlier versions took them. */
-function withPlainType(fields: RoleFields, warn: (text: string) => void): RoleFields {
+/** The `default-` token types have a meaning only for mounts. */
+function withPlainType(fields: RoleFields, warnings: string[]): RoleFields {
   const type = /^default-(service|batch)$/.exec(fields.token_type ?? '')?.[1];
   if (type === undefined) return fields;
-  legacy200(warn)(`default-${type} has no useful meaning; adjusting to ${type}`);
+  warnings.push(`default-${type} has no useful meaning; adjusting to ${type}`);
   return { ...fields, token_type: type };
 }
 
@@ -163,11 +161,13 @@ export const rolePath = definePath('role/:role_name', {
   update: {
     summary: 'Create or update a role',
     response: returns.empty,
-    handler: async (engine: AppRole, fields, { view, warn }): Promise<undefined> => {
+    handler: async (engine: AppRole, fields, { view, warn }) => {
+      const warnings: string[] = [];
       const before = await roles.get(view, roleKey(fields.role_name));
-      const role = applyFields(engine, withPlainType(fields, warn), before);
-      warnOfMaxTtl(role.parameters, engine.mount.system, warn);
+      const role = applyFields(engine, withPlainType(fields, warnings), before);
+      warnOfMaxTtl(role.parameters, engine.mount.system, (text) => warnings.push(text));
       await engine.putRole(view, role, warn);
+      return { warnings };
     },
   },
   delete: {

@@ -15,9 +15,7 @@ import {
   definePath,
   field,
   identityTokenFields,
-  legacy200,
   returns,
-  unsetList,
 } from '@coffer/sdk';
 import type { AwsMount } from './aws-mount.ts';
 import { NO_CLIENT_CONFIG, clientConfig, federationOf, keyUse, scheduleOf } from './client-config.ts';
@@ -49,7 +47,7 @@ const fields = {
   iam_server_id_header_value: field.string('Required value of the signed X-Vault-AWS-IAM-Server-ID header.'),
   allowed_sts_header_values: field.commaStrings('Additional X-Amz-… headers that signed requests may include.'),
   max_retries: field.int('Maximum number of retries of an AWS request. A negative value uses the AWS SDK default.'),
-  role_arn: field.string('Role to assume with a plugin identity token.', { sinceFormat: 4 }),
+  role_arn: field.string('Role to assume with a plugin identity token.'),
   ...identityTokenFields,
   ...rootRotationFields,
 };
@@ -66,7 +64,7 @@ export const clientConfigPath = definePath('config/client', {
   read: {
     summary: 'Read the configuration, without the secret key',
     response: settingsResponse,
-    handler: async (_: AwsMount, _fields, { view, isLegacy }) => {
+    handler: async (_: AwsMount, _fields, { view }) => {
       const found = await clientConfig.get(view);
       if (!found) return undefined;
       return {
@@ -78,7 +76,7 @@ export const clientConfigPath = definePath('config/client', {
           sts_region: found.stsRegion,
           use_sts_region_from_client: found.usesRegionOfClient,
           iam_server_id_header_value: found.serverId,
-          allowed_sts_header_values: found.allowedHeaders?.map(asWritten) ?? unsetList(isLegacy),
+          allowed_sts_header_values: found.allowedHeaders?.map(asWritten) ?? null,
           max_retries: found.maxRetries,
           role_arn: '',
           identity_token_audience: '',
@@ -120,8 +118,7 @@ export const clientConfigPath = definePath('config/client', {
       checkFederation(federation, { ...after, roleArn: federation.roleArn });
       guardTokenEndpoints(tokenEndpointsOf(before), tokenEndpointsOf(after), guard);
       for (const name of ['role_arn', 'identity_token_ttl'] as const)
-        if (sent[name] && federation.audience === '')
-          legacy200(warn)(`${name} has no effect without identity_token_audience`);
+        if (sent[name] && federation.audience === '') warn(`${name} has no effect without identity_token_audience`);
       await rootRotation.reschedule(aws, context, before, after);
       await claimAccount(context, clientConfig.key, keyUse(after));
       await aws.fallbacks.record(context, { before, after });

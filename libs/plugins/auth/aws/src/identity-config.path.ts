@@ -8,7 +8,6 @@ const EC2_ALIASES = ['role_id', 'instance_id', 'image_id'] as const;
 const settingFields = {
   iam_alias: field.string("Source of the entity alias name for IAM logins. Defaults to 'role_id'.", {
     allowedValues: IAM_ALIASES,
-    sinceFormat: { format: 4, value: /^canonical_arn$/ },
   }),
   ec2_alias: field.string("Source of the entity alias name for EC2 logins. Defaults to 'role_id'.", {
     allowedValues: EC2_ALIASES,

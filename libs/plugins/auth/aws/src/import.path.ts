@@ -22,7 +22,6 @@ const rolePath = definePath('import/role/:role', {
   },
   help: { synopsis: 'Imports a role with its ID, resolved principals and role tag key.', description },
   sudo: true,
-  sinceFormat: 4,
   actsAs: ({ role }) => [['create', `role/${role}`]],
   update: {
     summary: 'Import a role',
@@ -51,7 +50,6 @@ const instancePath = definePath('import/identity-accesslist/:instance_id', {
   },
   help: { synopsis: 'Imports the record of an instance that has logged in.', description },
   sudo: true,
-  sinceFormat: 4,
   actsAs: (sent) => [['update', `identity-accesslist/${sent.instance_id}`]],
   update: {
     summary: 'Import an access list entry',
@@ -78,7 +76,6 @@ const deniedTagPath = definePath('import/roletag-denylist', {
   fields: { role_tag: field.string('Value of the role tag.', { default: '' }), ...times },
   help: { synopsis: 'Imports a denied role tag.', description },
   sudo: true,
-  sinceFormat: 4,
   actsAs: (sent) => [['create', `roletag-denylist/${sent.role_tag}`]],
   update: {
     summary: 'Import a deny list entry',

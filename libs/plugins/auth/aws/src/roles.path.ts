@@ -1,14 +1,4 @@
-import {
-  badRequest,
-  definePath,
-  legacy200,
-  listResponse,
-  pageFields,
-  pageOf,
-  returns,
-  schema,
-  unsetList,
-} from '@coffer/sdk';
+import { badRequest, definePath, listResponse, pageFields, pageOf, returns, schema } from '@coffer/sdk';
 import type { AwsMount } from './aws-mount.ts';
 import { idsOf } from './bound-principals.ts';
 import { describeRole, roleFields, roleOf } from './role-fields.ts';
@@ -41,11 +31,11 @@ const rolePath = definePath('role/:role', {
   read: {
     summary: 'Read a role',
     response: settingsResponse,
-    handler: async (_: AwsMount, { role: name }, { view, isLegacy }) => {
+    handler: async (_: AwsMount, { role: name }, { view }) => {
       const role = await roles.get(view, name);
       return (
         role && {
-          data: { ...describeRole(role), bound_ec2_instance_id: role.instance.instanceIds ?? unsetList(isLegacy) },
+          data: { ...describeRole(role), bound_ec2_instance_id: role.instance.instanceIds ?? null },
         }
       );
     },
@@ -53,7 +43,7 @@ const rolePath = definePath('role/:role', {
   update: {
     summary: 'Create or update a role',
     response: returns.empty,
-    handler: async (aws: AwsMount, sent, { view, request, warn }): Promise<undefined> => {
+    handler: async (aws: AwsMount, sent, { view, request }) => {
       const { random, system } = aws.mount;
       const role = roleOf(sent, await roles.get(view, sent.role), () => random.uuid());
       const maxSeconds = system.maxLeaseTtlSeconds();
@@ -62,11 +52,13 @@ const rolePath = definePath('role/:role', {
         throw badRequest(
           `period of "${String(periodSeconds)}s" is greater than the backend's maximum lease TTL of "${String(maxSeconds)}s"`,
         );
-      if (maxTtlSeconds > maxSeconds)
-        legacy200(warn)(
-          `Given max ttl of ${String(maxTtlSeconds)} seconds greater than current mount/system default of ${String(maxSeconds)} seconds; max ttl will be capped at login time`,
-        );
       roles.put(view, sent.role, { ...role, principalIds: await idsOf(aws, view, role, request) });
+      if (maxTtlSeconds <= maxSeconds) return undefined;
+      return {
+        warnings: [
+          `Given max ttl of ${String(maxTtlSeconds)} seconds greater than current mount/system default of ${String(maxSeconds)} seconds; max ttl will be capped at login time`,
+        ],
+      };
     },
   },
   delete: {

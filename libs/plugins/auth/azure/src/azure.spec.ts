@@ -238,26 +238,22 @@ describe('azure', () => {
   });
 
   it.each([
-    [false, 6, 3],
-    [true, 6, 1],
-    [false, 5, 1],
-  ])(
-    'rotates its own secret before the expiry (disabled: %s, data format %d)',
-    async (disable_automated_rotation, format, count) => {
-      await mount({ root_password_ttl: '100h', disable_automated_rotation }, { system: { dataFormat: () => format } });
-      await engine.update('rotate-root');
-      const seen = new Set<string>();
-      for (const hours of [89, 2, 91, 0]) {
-        await advance(60_000);
-        expect(azure.secrets.size).toBe(1);
-        seen.add([...azure.secrets.keys()].join());
-        await engine.round();
-        await engine.idle();
-        await advance(hours * 3_600_000);
-      }
-      expect(seen.size).toBe(count);
-    },
-  );
+    [false, 3],
+    [true, 1],
+  ])('rotates its own secret before the expiry (disabled: %s)', async (disable_automated_rotation, count) => {
+    await mount({ root_password_ttl: '100h', disable_automated_rotation });
+    await engine.update('rotate-root');
+    const seen = new Set<string>();
+    for (const hours of [89, 2, 91, 0]) {
+      await advance(60_000);
+      expect(azure.secrets.size).toBe(1);
+      seen.add([...azure.secrets.keys()].join());
+      await engine.round();
+      await engine.idle();
+      await advance(hours * 3_600_000);
+    }
+    expect(seen.size).toBe(count);
+  });
 
   it('keeps a former secret that it cannot identify, and warns', async () => {
     await mount();

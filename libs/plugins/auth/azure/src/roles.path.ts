@@ -55,18 +55,20 @@ export const rolePath = definePath('role/:name', {
   update: {
     summary: 'Create or update a role',
     response: returns.empty,
-    handler: async ({ mount }: AzureMount, sent, { view, warn }): Promise<undefined> => {
+    handler: async ({ mount }: AzureMount, sent, { view }) => {
       const before = await roles.get(view, sent.name);
       const bounds: Bounds = Object.fromEntries(BOUNDS.map((bound) => [bound, sent[bound] ?? before?.bounds[bound]]));
       if (!BOUNDS.some((bound) => bounds[bound]?.length))
         throw badRequest('must have at least one bound constraint when creating/updating a role');
       const parameters = applyTokenFields(withNewerNames(sent), before?.parameters);
-      warnOfMaxTtl(parameters, mount.system, warn);
+      const warnings: string[] = [];
+      warnOfMaxTtl(parameters, mount.system, (text) => warnings.push(text));
       roles.put(view, sent.name, {
         bounds,
         parameters,
         older: deprecatedFields(sent, OLDER_TOKEN_NAMES, before?.older),
       });
+      return { warnings };
     },
   },
   delete: {

@@ -179,13 +179,14 @@ describe('cert', () => {
   });
 
   it('tells which times of an entry are more than the mount gives', async () => {
-    const engine = await withEntry({ token_ttl: '99998h', token_max_ttl: '99999h' });
-    expect(engine.warnings).toEqual([
+    const engine = await withEntry({});
+    const response = await engine.update('certs/web', { token_ttl: '99998h', token_max_ttl: '99999h' });
+    expect(response?.warnings).toEqual([
       expect.stringContaining('Given ttl of 359992800 seconds'),
       expect.stringContaining('token_max_ttl is greater'),
     ]);
-    await engine.update('certs/web', { token_ttl: 0, token_max_ttl: 0, token_period: '99999h' });
-    expect(engine.warnings).toEqual([expect.stringContaining('Given period of 359996400 seconds')]);
+    const periodic = await engine.update('certs/web', { token_ttl: 0, token_max_ttl: 0, token_period: '99999h' });
+    expect(periodic?.warnings).toEqual([expect.stringContaining('Given period of 359996400 seconds')]);
   });
 
   it('tells extensions to policies where it is asked to', async () => {

@@ -7,7 +7,6 @@ import {
   describeOlder,
   describeTokenParameters,
   field,
-  legacy200,
   listPath,
   olderTokenFields,
   returns,
@@ -45,7 +44,7 @@ const certFields = {
   allowed_email_sans: constraint('Allowed email SANs'),
   allowed_uri_sans: constraint('Allowed URI SANs'),
   allowed_organizational_units: constraint('Allowed organizational units (OU)'),
-  allowed_organizations: { ...constraint('Allowed organizations (O)'), sinceFormat: 4 },
+  allowed_organizations: constraint('Allowed organizations (O)'),
   required_extensions: field.commaStrings(
     'Extensions that the client certificate must all have: `oid:string`, or `hex:oid:value` for other types. `*` is a wildcard.',
     { display: { group: 'Constraints' } },
@@ -127,9 +126,7 @@ async function applyFields(fields: CertFields, before: Entry | undefined, contex
   if ((fields.ocsp_max_retries ?? 0) < 0) throw badRequest('ocsp_max_retries can not be a negative number');
   const responders = fields.ocsp_ca_certificates;
   if (responders && !(await context.offLoop(readingTrusted, responders)))
-    legacy200(context.warn)(
-      'ocsp_ca_certificates holds no certificate in PEM: only the issuer may sign OCSP responses',
-    );
+    context.warn('ocsp_ca_certificates holds no certificate in PEM: only the issuer may sign OCSP responses');
   return {
     ...(await trustedOf(fields.certificate ?? before?.certificate ?? '', context)),
     displayName: (fields.display_name ?? before?.displayName) || fields.name,
@@ -158,19 +155,21 @@ async function applyFields(fields: CertFields, before: Entry | undefined, contex
   };
 }
 
-/** Which times of an entry are more than the mount gives. */
-function warnOfTimes(parameters: TokenParameters, system: SystemView, warn: (text: string) => void): void {
+/** Returns a warning for each duration of a role that exceeds the mount's. */
+function ttlWarnings(parameters: TokenParameters, system: SystemView): string[] {
+  const warnings: string[] = [];
   const { ttlSeconds, periodSeconds } = parameters;
   const [usual, most] = [system.defaultLeaseTtlSeconds(), system.maxLeaseTtlSeconds()];
   if (ttlSeconds > usual)
-    legacy200(warn)(
+    warnings.push(
       `Given ttl of ${String(ttlSeconds)} seconds is greater than current mount/system default of ${String(usual)} seconds`,
     );
-  warnOfMaxTtl(parameters, system, warn);
+  warnOfMaxTtl(parameters, system, (text) => warnings.push(text));
   if (periodSeconds > most)
-    legacy200(warn)(
+    warnings.push(
       `Given period of ${String(periodSeconds)} seconds is greater than the backend's maximum TTL of ${String(most)} seconds`,
     );
+  return warnings;
 }
 
 export const certsPath = listPath('certs', entries, 'Lists the certificate roles.', 'List the certificate roles');
@@ -191,11 +190,11 @@ export const certPath = definePath('certs/:name', {
   update: {
     summary: 'Create or update a certificate role',
     response: returns.empty,
-    handler: async ({ mount }: CertLogins, fields, context): Promise<undefined> => {
+    handler: async ({ mount }: CertLogins, fields, context) => {
       const { view } = context;
       const entry = await applyFields(fields, await entries.get(view, fields.name), context);
-      warnOfTimes(entry.parameters, mount.system, context.warn);
       entries.put(view, fields.name, entry);
+      return { warnings: ttlWarnings(entry.parameters, mount.system) };
     },
   },
   delete: {

@@ -12,14 +12,10 @@ const settingFields = {
   ocsp_cache_size: field.int('Number of OCSP responses to cache.'),
   enable_metadata_on_failures: field.bool(
     "Whether a failed login returns the common name, serial number and key IDs of the client's certificate.",
-    { sinceFormat: 4 },
   ),
   role_cache_size: field.int('How many CA certificates of roles are cached in parsed form; -1 turns the cache off.'),
   deny_overdue_crl: field.bool(
     'Whether logins and renewals fail once a fetched CRL is overdue by its validity period. Default: true.',
-    {
-      sinceFormat: 7,
-    },
   ),
 };
 

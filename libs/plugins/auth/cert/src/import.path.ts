@@ -17,7 +17,6 @@ export const importListPath = definePath('import/crls/:name', {
     description: 'Used by "operator import". An existing CRL is never changed.',
   },
   sudo: true,
-  sinceFormat: 4,
   actsAs: ({ name }) => [['create', `crls/${name}`]],
   update: {
     summary: 'Import a CRL',

@@ -43,7 +43,7 @@ export class Github {
         const { cause } = error as Error;
         throw cause instanceof GithubRateLimit ? cause : error;
       });
-    if (!member) throw refusal(this.mount);
+    if (!member) throw refusal();
     return member;
   }
 
@@ -63,7 +63,6 @@ export class Github {
 }
 
 /** The same for invalid tokens and for people outside the organization. hvac matches both status and text. */
-export function refusal({ system }: MountContext): RequestError {
-  const text = 'user is not part of required org, or the token is invalid';
-  return system.isLegacy?.('error-statuses') ? new RequestError('invalid-credentials', text) : failedWith(text);
+export function refusal(): RequestError {
+  return failedWith('user is not part of required org, or the token is invalid');
 }

@@ -30,7 +30,7 @@ export const loginPath = definePath('login', {
           parameters,
           renewable: true,
           internal: { token: github.tokens.seal(token, [config.baseUrl]) },
-          refusal: () => refusal(github.mount),
+          refusal,
         },
       };
     },

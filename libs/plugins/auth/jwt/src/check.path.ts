@@ -1,4 +1,4 @@
-import { badRequest, definePath, legacy200, returns, strictCredentialGuard } from '@coffer/sdk';
+import { badRequest, definePath, returns, strictCredentialGuard } from '@coffer/sdk';
 import { failureOf, tryConfig } from './check-config.ts';
 import { configFields, configOf } from './config.path.ts';
 import { configs, hasClient } from './config.ts';
@@ -14,15 +14,17 @@ export const checkPath = definePath('check', {
   update: {
     summary: 'Test the connection',
     response: returns.empty,
-    handler: async ({ mount }: JwtMount, sent, { view, request, warn }): Promise<undefined> => {
+    handler: async ({ mount }: JwtMount, sent, { view, request }) => {
       const stored = await configs.get(view);
       const isStored = Object.keys(request.data).length === 0;
       const tested = isStored ? stored : configOf(sent, stored, mount.random.uuid(), strictCredentialGuard);
       if (!tested) throw badRequest('the auth method is not configured: write config, or send its fields');
       const failure = await (isStored ? failureOf(mount, tested) : tryConfig(mount, tested, sent));
       if (failure !== undefined) throw badRequest(failure);
-      if (tested.publicKeys.length > 0) legacy200(warn)('the keys are static: there is no connection to test');
-      if (hasClient(tested)) legacy200(warn)('the provider verifies the client ID and secret only during a login');
+      const warnings: string[] = [];
+      if (tested.publicKeys.length > 0) warnings.push('the keys are static: there is no connection to test');
+      if (hasClient(tested)) warnings.push('the provider verifies the client ID and secret only during a login');
+      return { warnings };
     },
   },
 });

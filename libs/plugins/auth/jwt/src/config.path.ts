@@ -1,13 +1,4 @@
-import {
-  badRequest,
-  credentialGuard,
-  definePath,
-  field,
-  legacy200,
-  returns,
-  schema,
-  warnOfResetLimits,
-} from '@coffer/sdk';
+import { badRequest, credentialGuard, definePath, field, returns, schema, warnOfResetLimits } from '@coffer/sdk';
 import type { CredentialGuard, FieldValues } from '@coffer/sdk';
 import { KEYS_MAX, isSigningAlgorithm } from '@coffer/jwt-keys';
 import { tryConfig } from './check-config.ts';
@@ -57,7 +48,7 @@ export const configFields = {
   skip_jwks_validation: field.bool('Stores the configuration even if the keys cannot be fetched now.'),
   keep_stored_secrets: field.bool(
     'Keeps the stored oidc_client_secret and gsuite_service_account if they are omitted.',
-    { secret: false, sinceFormat: 4 },
+    { secret: false },
   ),
 };
 
@@ -149,7 +140,7 @@ export const configPath = definePath('config', {
   update: {
     summary: 'Replace the configuration',
     response: returns.empty,
-    handler: async (engine: JwtMount, sent, context): Promise<undefined> => {
+    handler: async (engine: JwtMount, sent, context) => {
       const { view, warn } = context;
       const guard = await credentialGuard(context);
       const before = await configs.get(view);
@@ -162,10 +153,10 @@ export const configPath = definePath('config', {
       )
         throw badRequest('jwks_ca_pem verifies only jwks_url: send the CA in oidc_discovery_ca_pem');
       const failure = await tryConfig(engine.mount, config, sent);
-      if (failure !== undefined) legacy200(warn)(failure);
-      if (config.unusedCaPem) legacy200(warn)('"jwks_ca_pem" has no effect without jwks_url');
+      if (config.unusedCaPem) warn('"jwks_ca_pem" has no effect without jwks_url');
       warnOfResetLimits(context, LIMITS, { before: before && describe(before), after: describe(config) });
       configs.put(view, config);
+      return failure === undefined ? undefined : { warnings: [failure] };
     },
   },
 });

@@ -239,8 +239,8 @@ describe('the issuer of a mount', () => {
       status: 400,
       message: expect.stringContaining('error checking jwks URL') as unknown,
     });
-    await engine.update('config', { ...sent, skip_jwks_validation: true });
-    expect(engine.warnings.join()).toContain('error checking jwks URL');
+    const response = await engine.update('config', { ...sent, skip_jwks_validation: true });
+    expect(response?.warnings?.join()).toContain('error checking jwks URL');
     expect((await engine.read('config'))?.data).toMatchObject({ status: 'invalid', jwks_url: issuer.keysUrl });
     issuer.mood = 'well';
     expect((await engine.read('config'))?.data).toMatchObject({ status: 'valid' });

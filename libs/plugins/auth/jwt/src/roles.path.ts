@@ -1,4 +1,4 @@
-import { definePath, legacy200, listPath, returns, warnOfMaxTtl } from '@coffer/sdk';
+import { definePath, listPath, returns, warnOfMaxTtl } from '@coffer/sdk';
 import { configs } from './config.ts';
 import type { JwtMount } from './jwt-mount.ts';
 import { refuseStrangers } from './public-issuers.ts';
@@ -27,16 +27,18 @@ export const rolePath = definePath('role/:name', {
   update: {
     summary: 'Create or update a role',
     response: returns.empty,
-    handler: async ({ mount }: JwtMount, sent, { view, warn }): Promise<undefined> => {
+    handler: async ({ mount }: JwtMount, sent, { view }) => {
       const role = roleOf(sent, await roles.get(view, sent.name), mount.system.maxLeaseTtlSeconds());
       const config = await configs.get(view);
       if (config) refuseStrangers(config, role);
-      warnOfMaxTtl(role.parameters, mount.system, warn);
+      const warnings: string[] = [];
+      warnOfMaxTtl(role.parameters, mount.system, (text) => warnings.push(text));
       if (role.logsClaims)
-        legacy200(warn)(
+        warnings.push(
           'verbose_oidc_logging has been enabled for this role. This is not recommended in production since sensitive information may be present in OIDC responses.',
         );
       roles.put(view, sent.name, role);
+      return { warnings };
     },
   },
   delete: {

@@ -1,5 +1,5 @@
 import { changedPeople, describePeople, peopleFields, withDefaultTimeouts } from '@coffer/ldap-client';
-import { IMPORT_HEADER, claimAccount, credentialGuard, definePath, legacy200, returns } from '@coffer/sdk';
+import { IMPORT_HEADER, claimAccount, credentialGuard, definePath, returns } from '@coffer/sdk';
 import { bindUse, peopleConfig } from './config.ts';
 import type { Kerberos } from './kerberos.ts';
 
@@ -28,7 +28,7 @@ export const directoryConfigPath = definePath('config/ldap', {
       const guard = await credentialGuard(context);
       const config = changedPeople(withDefaultTimeouts(sent, request.data), await peopleConfig.get(view), guard);
       if (sent.password_policy || (sent.schema && config.schema !== 'openldap'))
-        legacy200(warn)('"schema" and "password_policy" have no effect: this auth method does not rotate bindpass');
+        warn('"schema" and "password_policy" have no effect: this auth method does not rotate bindpass');
       await claimAccount(context, peopleConfig.key, bindUse(config));
       peopleConfig.put(view, config);
     },

@@ -1,4 +1,4 @@
-import { RequestError, badRequest, definePath, legacy200, returns, strictCredentialGuard } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, returns, strictCredentialGuard } from '@coffer/sdk';
 import { configFields, configOf } from './config.path.ts';
 import { config } from './config.ts';
 import type { Kubernetes } from './kubernetes.ts';
@@ -18,8 +18,8 @@ export const checkPath = definePath('check', {
   update: {
     summary: 'Test the connection',
     response: returns.empty,
-    handler: async (kubernetes: Kubernetes, fields, context): Promise<undefined> => {
-      const { view, request, warn } = context;
+    handler: async (kubernetes: Kubernetes, fields, context) => {
+      const { view, request } = context;
       const isStored = Object.keys(request.data).length === 0;
       const tested = isStored
         ? await kubernetes.config(view)
@@ -34,7 +34,7 @@ export const checkPath = definePath('check', {
       });
       if (!review.authenticated && review.reviewerRefused)
         throw badRequest(`token_reviewer_jwt: ${review.reason}; it must be valid and have system:auth-delegator`);
-      if (!api.hasReviewer) legacy200(warn)('without a reviewer token, only the connection was tested');
+      return api.hasReviewer ? undefined : { warnings: ['without a reviewer token, only the connection was tested'] };
     },
   },
 });

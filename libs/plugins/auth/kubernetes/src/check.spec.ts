@@ -60,8 +60,8 @@ describe('the connection test and stored secrets of the Kubernetes auth method',
 
   it("sends the pod's token only to the stored address", async () => {
     writeFileSync(join(folder, 'token'), REVIEWER);
-    await engine.update('check', settings);
-    expect(engine.warnings).toEqual([expect.stringContaining('only the connection')]);
+    const response = await engine.update('check', settings);
+    expect(response?.warnings).toEqual([expect.stringContaining('only the connection')]);
     expect(server.asked.join()).not.toContain(REVIEWER);
     await engine.update('config', settings);
     await engine.update('check', {});

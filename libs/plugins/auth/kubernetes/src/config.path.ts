@@ -1,6 +1,6 @@
 import type { KeyObject } from 'node:crypto';
 import { isUrl } from '@coffer/kernel';
-import { badRequest, credentialGuard, definePath, field, legacy200, refuseDearKey, returns, schema } from '@coffer/sdk';
+import { badRequest, credentialGuard, definePath, field, refuseDearKey, returns, schema } from '@coffer/sdk';
 import type { CredentialGuard, FieldValues, RequestContext } from '@coffer/sdk';
 import { KEYS_MAX, publicKeyOf } from '@coffer/jwt-keys';
 import { config } from './config.ts';
@@ -40,12 +40,8 @@ export const configFields = {
   ),
   deny_unchecked_renewals: field.bool(
     'Whether renewals that cannot check the service account end at the maximum TTL. Default: the stored value, or true.',
-    { sinceFormat: 7 },
   ),
-  keep_stored_secrets: field.bool('Keeps the stored token_reviewer_jwt if it is omitted.', {
-    secret: false,
-    sinceFormat: 4,
-  }),
+  keep_stored_secrets: field.bool('Keeps the stored token_reviewer_jwt if it is omitted.', { secret: false }),
 };
 
 /** As it would be stored. @throws RequestError */
@@ -63,8 +59,8 @@ export async function configOf(
     throw badRequest(`kubernetes_ca_cert holds no certificate: expected PEM with ${CERTIFICATE}`);
   pemKeys.forEach(checkKey);
   const needsPodCa = caCert === '' && !fields.disable_local_ca_jwt && !/^http:\/\//i.test(host);
-  if (needsPodCa && !(await kubernetes.hasPodCa()) && !kubernetes.mount.system.isLegacy?.('write-statuses'))
-    legacy200(warn)(
+  if (needsPodCa && !(await kubernetes.hasPodCa()))
+    warn(
       "kubernetes_ca_cert is not set and the server does not run in a pod, so the system's CAs are trusted: set it, or set disable_local_ca_jwt=true",
     );
   // Terraform rewrites the configuration without this field.
@@ -83,7 +79,7 @@ export async function configOf(
   const isKept = fields.keep_stored_secrets && request.data.token_reviewer_jwt === undefined;
   const result = isKept ? withStoredReviewer(wanted, await config.get(view), guard) : wanted;
   if (result.tokenReviewerJwt === '' && !fields.disable_local_ca_jwt && !kubernetes.sendsPodToken(host))
-    legacy200(warn)(
+    warn(
       "token_reviewer_jwt is not set, and mounts in a namespace cannot use the token of the server's pod: each client's service account needs system:auth-delegator to review its own token",
     );
   return result;

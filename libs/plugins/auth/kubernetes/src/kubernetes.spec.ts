@@ -106,12 +106,15 @@ describe('kubernetes', () => {
   });
 
   it('tells that tokens will not live as long as their role says', async () => {
-    const engine = await withRole({ token_max_ttl: '99999h', audience: 'vault' });
-    expect(engine.warnings).toEqual([expect.stringContaining('token_max_ttl is greater')]);
+    const engine = await withRole({ audience: 'vault' });
+    const response = await engine.update('role/web', { token_max_ttl: '99999h' });
+    expect(response?.warnings).toEqual([expect.stringContaining('token_max_ttl is greater')]);
   });
 
   it('warns of a role without an audience', async () => {
-    expect((await withRole()).warnings).toEqual([expect.stringContaining('role "web" has no audience')]);
+    const engine = await withRole();
+    const response = await engine.update('role/web', {});
+    expect(response?.warnings).toEqual([expect.stringContaining('role "web" has no audience')]);
   });
 
   it('lets in namespaces by their labels', async () => {

@@ -28,7 +28,7 @@ export const loginPath = definePath('login', {
   update: {
     summary: 'Log in',
     response: returns.auth,
-    handler: async (engine: Kubernetes, { role: name, jwt }, { view, request, nowMs, isLegacy }) => {
+    handler: async (engine: Kubernetes, { role: name, jwt }, { view, request, nowMs }) => {
       if (!name) throw badRequest('missing role');
       if (!jwt) throw badRequest('missing jwt');
       const role = await roles.get(view, name);
@@ -40,8 +40,7 @@ export const loginPath = definePath('login', {
       const door = { role, config, api: await engine.api(config) };
       const token = await readToken(jwt, door, request);
       checkTimes(token[1], nowMs);
-      const review = reviewToken(engine, jwt, token, door, request.signal);
-      await (isLegacy?.('error-statuses') ? review : review.catch(denyUnreviewed));
+      await reviewToken(engine, jwt, token, door, request.signal).catch(denyUnreviewed);
       const [account] = token;
       await checkNamespaceLabels(engine, account, jwt, door, request.signal);
       const metadata = {

@@ -8,7 +8,6 @@ import {
   describeOlder,
   describeTokenParameters,
   field,
-  legacy200,
   listPath,
   olderTokenFields,
   returns,
@@ -101,12 +100,14 @@ export const rolePath = definePath('role/:name', {
   update: {
     summary: 'Create or update a role',
     response: returns.empty,
-    handler: async ({ mount }: Kubernetes, fields, { view, warn }): Promise<undefined> => {
+    handler: async ({ mount }: Kubernetes, fields, { view }) => {
       const role = applyFields(fields, await roles.get(view, fields.name));
-      warnOfMaxTtl(role.parameters, mount.system, warn);
-      if (role.audience === '' && !mount.system.isLegacy?.('write-statuses'))
-        legacy200(warn)(`role "${fields.name}" has no audience: it accepts tokens issued for any service`);
+      const warnings: string[] = [];
+      warnOfMaxTtl(role.parameters, mount.system, (text) => warnings.push(text));
+      if (role.audience === '')
+        warnings.push(`role "${fields.name}" has no audience: it accepts tokens issued for any service`);
       roles.put(view, fields.name, role);
+      return { warnings };
     },
   },
   delete: {

@@ -8,7 +8,7 @@ import {
   withDefaultTimeouts,
 } from '@coffer/ldap-client';
 import type { Directory, Inquiry } from '@coffer/ldap-client';
-import { badRequest, definePath, legacy200, returns } from '@coffer/sdk';
+import { badRequest, definePath, returns } from '@coffer/sdk';
 import { configOf } from './config.ts';
 import type { Ldap } from './ldap.ts';
 
@@ -39,7 +39,7 @@ export const checkPath = definePath('check', {
   update: {
     summary: 'Test the connection',
     response: returns.empty,
-    handler: async ({ mount, fallbacks }: Ldap, sent, { view, request, warn }): Promise<undefined> => {
+    handler: async ({ mount, fallbacks }: Ldap, sent, { view, request }) => {
       const stored = await fallbacks.resolve(await configOf(view));
       const config = changedPeople(withDefaultTimeouts(sent, request.data), stored);
       const canBind = hasServiceUser(config);
@@ -54,7 +54,7 @@ export const checkPath = definePath('check', {
       } finally {
         pool.close();
       }
-      if (!canBind) legacy200(warn)('without binddn and bindpass, only the connection was tested');
+      return canBind ? undefined : { warnings: ['without binddn and bindpass, only the connection was tested'] };
     },
   },
 });

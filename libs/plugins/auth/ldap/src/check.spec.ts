@@ -45,7 +45,7 @@ describe('the connection test of the LDAP auth method', () => {
   });
 
   it('warns where there is no account to test', async () => {
-    await engine.update('check', { url });
-    expect(engine.warnings).toEqual([expect.stringContaining('only the connection')]);
+    const response = await engine.update('check', { url });
+    expect(response?.warnings).toEqual([expect.stringContaining('only the connection')]);
   });
 });

@@ -40,7 +40,7 @@ export const loginPath = definePath('login/:username+', {
           displayName: name,
           policies,
           // As typed, as in Vault. Policies see the alias, whose name has one spelling.
-          metadata: { username: context.isLegacy?.('response-values') ? name : username },
+          metadata: { username },
           alias: { name: person.aliasName, metadata: { name } },
           groupAliases,
           parameters,

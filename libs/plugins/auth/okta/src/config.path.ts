@@ -21,18 +21,16 @@ const OLDER_NAMES = { ttl: 'token_ttl', max_ttl: 'token_max_ttl' };
 
 const fields = {
   org_name: field.string('Name of the Okta organization: the subdomain of its URL.'),
-  organization: field.string('Deprecated: use org_name.', { deprecated: true, newerName: 'org_name', sinceFormat: 4 }),
+  organization: field.string('Deprecated: use org_name.', { deprecated: true, newerName: 'org_name' }),
   api_token: field.string('Okta API token with permission to read groups.', { secret: true }),
   token: field.string('Deprecated: use api_token.', {
     secret: true,
     deprecated: true,
     newerName: 'api_token',
-    sinceFormat: 4,
   }),
   base_url: field.string("Okta base domain, such as 'okta-emea.com' or 'oktapreview.com'. Defaults to 'okta.com'."),
   production: field.bool('Deprecated: use base_url. Without base_url, false selects oktapreview.com.', {
     deprecated: true,
-    sinceFormat: 4,
   }),
   bypass_okta_mfa: field.bool('Skips the MFA that Okta requires. Use login MFA in its place.'),
   ttl,

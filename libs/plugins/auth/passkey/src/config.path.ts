@@ -1,5 +1,5 @@
 import { parseUrl } from '@coffer/kernel';
-import { badRequest, definePath, field, legacy200, returns } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import { USER_VERIFICATIONS, configs } from './config.ts';
 import type { PasskeyMount } from './passkey-mount.ts';
 
@@ -35,7 +35,7 @@ export const configPath = definePath('config', {
   update: {
     summary: 'Update the configuration; omitted fields keep their values',
     response: returns.empty,
-    handler: async (_: PasskeyMount, sent, { view, warn }): Promise<undefined> => {
+    handler: async (_: PasskeyMount, sent, { view }) => {
       const before = await configs.get(view);
       const origins = sent.origins?.map(originOf) ?? before?.origins ?? [];
       const [first] = origins;
@@ -49,9 +49,9 @@ export const configPath = definePath('config', {
       const wanted = sent.user_verification ?? before?.userVerification ?? 'required';
       const userVerification = USER_VERIFICATIONS.find((each) => each === wanted);
       if (!userVerification) throw badRequest(`user_verification: expected ${USER_VERIFICATIONS.join(', ')}`);
-      if (before && before.rpId !== rpId)
-        legacy200(warn)(`rp_id changed: passkeys that were registered for "${before.rpId}" no longer work`);
       configs.put(view, { origins, rpId, rpName: sent.rp_name ?? before?.rpName ?? 'Coffer', userVerification });
+      if (!before || before.rpId === rpId) return undefined;
+      return { warnings: [`rp_id changed: passkeys that were registered for "${before.rpId}" no longer work`] };
     },
   },
 });

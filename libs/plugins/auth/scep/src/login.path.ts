@@ -13,7 +13,6 @@ export const loginPath = definePath('login', {
   help: { synopsis: 'Checks a challenge for a PKI mount. Clients cannot call it.' },
   unauthenticated: true,
   login: true,
-  sinceFormat: 6,
   update: {
     summary: 'Log in',
     response: returns.auth,

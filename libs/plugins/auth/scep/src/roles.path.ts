@@ -49,7 +49,6 @@ export const rolesPath = listPath('role', roles, 'Lists the roles.', 'List the r
 export const rolePath = definePath('role/:name', {
   fields,
   help: { synopsis: 'Creates, reads, updates and deletes a role.' },
-  sinceFormat: 6,
   exists: (_: MountContext, { name }, { view }) => roles.has(view, name),
   read: {
     summary: 'Read a role',

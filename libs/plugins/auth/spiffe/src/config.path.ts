@@ -1,6 +1,6 @@
 import { isTrustDomain } from '@coffer/jwt-keys';
 import { parseUrl } from '@coffer/kernel';
-import { badRequest, definePath, field, legacy200 } from '@coffer/sdk';
+import { badRequest, definePath, field } from '@coffer/sdk';
 import type { FieldValues, Response } from '@coffer/sdk';
 import { PROFILES, configs, hasPemBundle } from './config.ts';
 import type { Config } from './config.ts';
@@ -44,13 +44,13 @@ export const configPath = definePath('config', {
   },
   update: {
     summary: 'Update the configuration and reload the bundle; omitted fields keep their values',
-    handler: async (engine: SpiffeMount, sent, { view, warn, isLegacy }): Promise<Response | undefined> => {
+    handler: async (engine: SpiffeMount, sent, { view, warn }): Promise<Response> => {
       const config = configFrom(sent, await configs.get(view), engine.mount.random.uuid());
       if (hasPemBundle(config))
-        legacy200(warn)('bundle: X.509-SVIDs are not supported, so all logins fail until the bundle is in JWKS format');
+        warn('bundle: X.509-SVIDs are not supported, so all logins fail until the bundle is in JWKS format');
       else if (!sent.defer_bundle_fetch || config.profile === 'static') await engine.tryOut(config);
       configs.put(view, config);
-      return isLegacy?.('write-statuses') ? undefined : describe(config);
+      return describe(config);
     },
   },
 });

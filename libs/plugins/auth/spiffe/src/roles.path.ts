@@ -51,7 +51,7 @@ export const rolePath = definePath('role/:name', {
   },
   update: {
     summary: 'Create or update a role',
-    handler: async (_: SpiffeMount, sent, { view, isLegacy }): Promise<Response | undefined> => {
+    handler: async (_: SpiffeMount, sent, { view }): Promise<Response> => {
       const before = await roles.get(view, sent.name);
       const patterns = sent.workload_id_patterns?.filter((each) => each !== '') ?? before?.patterns ?? [];
       if (patterns.length === 0) throw badRequest('missing workload_id_patterns');
@@ -67,7 +67,7 @@ export const rolePath = definePath('role/:name', {
         parameters: applyTokenFields(sent, before?.parameters),
       };
       roles.put(view, sent.name, role);
-      return isLegacy?.('write-statuses') ? undefined : describe(sent.name, role);
+      return describe(sent.name, role);
     },
   },
   delete: {

@@ -19,7 +19,6 @@ export const importStaticRolePath = definePath('import/static-roles/:name', {
     description: 'Used by `coffer operator import`. An existing role is never overwritten.',
   },
   sudo: true,
-  sinceFormat: 4,
   actsAs: ({ name }) => [['create', `static-roles/${name}`]],
   update: {
     summary: 'Import a static role',

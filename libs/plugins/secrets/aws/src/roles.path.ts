@@ -40,12 +40,10 @@ export const rolePath = definePath('roles/:name', {
   read: {
     summary: 'A role',
     response: settingsResponse,
-    handler: async (_: Aws, { name }, { view, isLegacy }) => {
+    handler: async (_: Aws, { name }, { view }) => {
       const role = await roles.get(view, name);
       if (!role) return undefined;
-      const unset = isLegacy?.('empty-lists')
-        ? {}
-        : Object.fromEntries((role.unsetFields ?? []).map((each) => [each, null]));
+      const unset = Object.fromEntries((role.unsetFields ?? []).map((each) => [each, null]));
       return { data: { credential_type: role.credentialType, ...fieldsOf(role), ...unset } };
     },
   },

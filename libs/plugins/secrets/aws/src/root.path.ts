@@ -23,7 +23,6 @@ import {
   describeIdentityToken,
   field,
   identityTokenFields,
-  legacy200,
   returns,
 } from '@coffer/sdk';
 import type { FieldValues, Response } from '@coffer/sdk';
@@ -45,9 +44,8 @@ const rootFields = {
   sts_region: field.string('Region for STS, if different from region.'),
   sts_fallback_endpoints: field.commaStrings('STS endpoints to try in order if sts_endpoint does not respond.', {
     itemsMax: 50,
-    sinceFormat: 4,
   }),
-  sts_fallback_regions: field.commaStrings('The region of each fallback endpoint.', { itemsMax: 50, sinceFormat: 4 }),
+  sts_fallback_regions: field.commaStrings('The region of each fallback endpoint.', { itemsMax: 50 }),
   max_retries: field.int("Maximum number of retries; negative for the AWS SDK's default."),
   role_arn: field.string(
     'ARN of a role that the mount assumes for all AWS calls, with its credentials or its identity token.',
@@ -95,7 +93,7 @@ export const rootPath = definePath('config/root', {
       const { view, warn } = context;
       const guard = await credentialGuard(context);
       const before = (await root.get(view)) ?? NO_ROOT;
-      const wanted = rootOf(sent, aws.mount.system.isLegacy?.('aws-root-config') ? NO_ROOT : before);
+      const wanted = rootOf(sent, before);
       const after = await new RetiredAccessKeys(aws.mount, view).withValidKey(context, before, wanted);
       checkEndpoints(after);
       checkFederation(tokenSettingsOf(after), after);
@@ -103,12 +101,10 @@ export const rootPath = definePath('config/root', {
       await refuseStaticKey(aws, view, before, after);
       if (after.usernameTemplate !== '')
         nameBy(after.usernameTemplate, { Type: 'IAM', DisplayName: '', PolicyName: '' }, aws.mount);
-      if (after.accessKey !== '' && after.secretKey === '')
-        legacy200(warn)('secret_key is not set: AWS will reject access_key');
-      if (after.accessKey === '' && after.secretKey !== '')
-        legacy200(warn)('secret_key has no effect without access_key');
+      if (after.accessKey !== '' && after.secretKey === '') warn('secret_key is not set: AWS will reject access_key');
+      if (after.accessKey === '' && after.secretKey !== '') warn('secret_key has no effect without access_key');
       if (sent.identity_token_ttl && !after.identityTokenAudience)
-        legacy200(warn)('identity_token_ttl has no effect without identity_token_audience');
+        warn('identity_token_ttl has no effect without identity_token_audience');
       await rootRotation.reschedule(aws, context, before, after);
       await claimAccount(context, root.key, accessKeyUse('config/root', after));
       const stored = await root.get(view);

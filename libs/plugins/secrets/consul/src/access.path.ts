@@ -1,5 +1,5 @@
 import { isUrl, needsVerifiedTls } from '@coffer/kernel';
-import { badRequest, defineIntent, definePath, field, legacy200, returns } from '@coffer/sdk';
+import { badRequest, defineIntent, definePath, field, returns } from '@coffer/sdk';
 import { NOT_CONFIGURED, access, baseUrlOf } from './access.ts';
 import type { Access } from './access.ts';
 import { ConsulApi } from './consul-api.ts';
@@ -51,7 +51,7 @@ export const accessPath = definePath('config/access', {
       const statesScheme = Boolean(request.data['scheme']) || address.includes('://');
       if (!statesScheme) rejectUnstatedPlaintext(url, before);
       if ((clientCert === '') !== (clientKey === ''))
-        legacy200(warn)('client_cert and client_key have no effect without each other');
+        warn('client_cert and client_key have no effect without each other');
       const config: Access = { address, scheme, token, caCert, clientCert, clientKey };
       const first = token || (await outside(bootstrapping, (_begin, signal) => firstToken(config, signal)));
       await consul.servers.record(context, before, config);

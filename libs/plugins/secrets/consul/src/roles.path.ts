@@ -1,4 +1,4 @@
-import { badRequest, definePath, field, legacy200, listPath, returns, schema, sharingFields } from '@coffer/sdk';
+import { badRequest, definePath, field, listPath, returns, schema, sharingFields } from '@coffer/sdk';
 import type { Consul } from './consul.ts';
 import { NO_LEGACY_TOKENS, TOKEN_TYPES, roles } from './role.ts';
 import type { Role } from './role.ts';
@@ -65,7 +65,7 @@ export const rolePath = definePath('roles/:name', {
     handler: async (_: Consul, sent, { view, warn }): Promise<undefined> => {
       const tokenType = TOKEN_TYPES.find((type) => type === sent.token_type);
       if (!tokenType) throw badRequest('token_type must be "client" or "management"');
-      if (sent.policy) legacy200(warn)(NO_LEGACY_TOKENS);
+      if (sent.policy) warn(NO_LEGACY_TOKENS);
       const role: Role = {
         tokenType,
         policies: sent.consul_policies,

@@ -5,7 +5,6 @@ import {
   credentialGuard,
   definePath,
   field,
-  legacy200,
   listPath,
   rejectUnknownProtections,
   returns,
@@ -35,9 +34,6 @@ import { newUserName } from './user-name.ts';
 import { connectionResponse } from './responses.ts';
 import { withValidPassword } from './retired-password.ts';
 import { serverOf } from './user-server.ts';
-
-/** Nodes of an older data format ignore `terminate_sessions`. */
-const TERMINATE_SESSIONS_FORMAT = 7;
 
 export const connectionsPath = listPath('config', connections, 'Lists the connections.', 'The connections');
 
@@ -99,7 +95,6 @@ export const connectionFields = {
   name: field.name('Name of the connection.', { word: true }),
   plugin_name: field.string('Name of the database plugin.', {
     allowedValues: DRIVERS.map(({ pluginName }) => pluginName),
-    sinceFormat: { format: 4, value: /^(?:mongodb|mssql)-database-plugin$/ },
   }),
   plugin_version: field.string('Version of an external plugin.'),
   verify_connection: field.bool('Test the connection before storing it. Default: true.'),
@@ -109,10 +104,7 @@ export const connectionFields = {
   ),
   password_policy: field.string('Password policy for generated passwords.', { secret: false }),
   skip_static_role_import_rotation: field.bool('Do not rotate the password when a static role is created.'),
-  terminate_sessions: field.bool(
-    'Terminate sessions when their lease ends. PostgreSQL and MySQL only. Default: true.',
-    { sinceFormat: 7 },
-  ),
+  terminate_sessions: field.bool('Terminate sessions when their lease ends. PostgreSQL and MySQL only. Default: true.'),
   rotation_period: field.duration('Interval of automatic root password rotation.'),
   rotation_schedule: field.string('Cron schedule (UTC) of root password rotation, instead of rotation_period.'),
   rotation_window: field.duration('How long after a scheduled time the rotation may still run.'),
@@ -320,8 +312,7 @@ export async function writeConnection(
   const { details } = isOffline && external ? untried : await database.tryOut(tried, signal);
   // An imported connection, like a stored one, already has clients, whose pools may rely on the delay.
   const isNew = !before && !isOffline && canTerminate(untried);
-  const hasNoDelay = isNew && (await database.mount.system.dataFormat(view)) >= TERMINATE_SESSIONS_FORMAT;
-  const terminatesSessions = fields.terminate_sessions ?? (hasNoDelay || before?.terminatesSessions);
+  const terminatesSessions = fields.terminate_sessions ?? (isNew || before?.terminatesSessions);
   const connection = { ...untried, details, terminatesSessions };
   if (fields.terminate_sessions && !canTerminate(connection))
     context.warn(`terminate_sessions has no effect with ${connection.pluginName}`);
@@ -337,14 +328,12 @@ export async function writeConnection(
   await tell(database, view, 'config-write', 'config', name);
   const rotation = activeRotation(connection);
   if (connection.rotation && !connection.rotationIsDisabled && !rotation)
-    legacy200(context.warn)(
-      'automatic rotation has no effect without username and password: there is no credential to rotate',
-    );
+    context.warn('automatic rotation has no effect without username and password: there is no credential to rotate');
   if (!rotation) await rootRotation.cancel(database.mount, view, name);
   // The same one goes on: whoever writes a connection each hour would put it off for ever.
   else if (!isDeepStrictEqual(rotation, activeRotation(before)))
     await rootRotation.at(database.mount, view, name, nextRotationMs(rotation, nowMs));
-  warnOfStatements(context.warn, connection, { stored: fields, sent: fields });
+  warnOfStatements(context.warn, connection, fields);
   const warnings = external ? [] : [...unusedByDrivers(fields, data), ...warningsOf(connection)];
   return warnings.length > 0 ? { warnings } : undefined;
 }

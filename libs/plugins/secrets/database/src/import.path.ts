@@ -21,7 +21,6 @@ const connectionPath = definePath('import/config/:name', {
     description: 'Used by `coffer operator import`. An existing connection is never overwritten.',
   },
   sudo: true,
-  sinceFormat: 4,
   actsAs: ({ name }) => [['create', `config/${name}`]],
   moreFields: true,
   update: {
@@ -43,14 +42,13 @@ const staticRolePath = definePath('import/static-roles/:name', {
     rotation_statements: statementsField('Statements that rotate the password.'),
     skip_import_rotation: field.bool('Whether the role was created without a rotation.', { default: false }),
     ...staticCredentialFields,
-    rsa_private_key: field.string('Current private key, in PEM.', { secret: true, sinceFormat: 7 }),
+    rsa_private_key: field.string('Current private key, in PEM.', { secret: true }),
   },
   help: {
     synopsis: 'Imports a static role from another server, keeping its password and its rotation schedule.',
     description: 'Used by `coffer operator import`. An existing role is never overwritten.',
   },
   sudo: true,
-  sinceFormat: 4,
   actsAs: ({ name }) => [['create', `static-roles/${name}`]],
   update: {
     summary: 'Import a static role',
@@ -76,7 +74,7 @@ const staticRolePath = definePath('import/static-roles/:name', {
       });
       await staticRotation.at(database.mount, view, name, user.nextChangeMs);
       await tell(database, view, 'static-role-create', 'static-roles', name);
-      warnOfStatements(warn, connection, { stored: sent }, credential);
+      warnOfStatements(warn, connection, sent, credential);
     },
   },
 });

@@ -1,4 +1,4 @@
-import { RequestError, badRequest, legacy200 } from '@coffer/sdk';
+import { RequestError, badRequest } from '@coffer/sdk';
 import type { RequestContext } from '@coffer/sdk';
 import { connectionNamed } from './connection.ts';
 import type { Database } from './database.ts';
@@ -28,7 +28,7 @@ export async function replacementPassword(
     const mayTryStored =
       sent !== role.password && role.password !== '' && dbName === role.dbName && !hasNewServer(role);
     if (mayTryStored && (await database.letsIn(connection, role.username, role.password, request.signal))) {
-      legacy200(warn)('password was not stored: the rotated password still works. To set a new one, use rotate-role');
+      warn('password was not stored: the rotated password still works. To set a new one, use rotate-role');
       return undefined;
     }
     await database.logIn(connection, role.username, sent, request.signal);

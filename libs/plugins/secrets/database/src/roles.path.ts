@@ -80,7 +80,7 @@ export const rolePath = definePath('roles/:name', {
       if (before && before.dbName !== dbName) await keepRole(database, context, name, before);
       roles.put(view, name, role);
       await tell(database, view, before ? 'role-update' : 'role-create', 'roles', name);
-      warnOfStatements(warn, connection, { stored: describe(role), sent: fields }, role.credential);
+      warnOfStatements(warn, connection, describe(role), role.credential);
     },
   },
   delete: {

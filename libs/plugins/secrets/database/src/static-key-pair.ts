@@ -7,13 +7,11 @@ import type { CredentialConfig } from './credential.ts';
 import type { Database } from './database.ts';
 import type { StaticRole } from './static-role.ts';
 
-/** An older node would rotate the password of such a role instead. */
 export const staticCredentialFields = {
   ...credentialFields,
   credential_type: field.string('Type of credential to generate: password or rsa_private_key.', {
     allowedValues: CREDENTIAL_TYPES,
     secret: false,
-    sinceFormat: { format: 7, value: /^rsa_private_key$/i },
   }),
 };
 

@@ -158,7 +158,7 @@ export const staticRolePath = definePath('static-roles/:name', {
       staticRoles.put(view, name, stored);
       await tell(database, view, before ? 'static-role-update' : 'static-role-create', 'static-roles', name);
       await staticRotation.at(database.mount, view, name, stored.nextChangeMs);
-      warnOfStatements(context.warn, connection, { stored: describe(stored), sent: fields }, credential);
+      warnOfStatements(context.warn, connection, describe(stored), credential);
     },
   },
   delete: {

@@ -1,4 +1,4 @@
-import { legacy200, statementsOf } from '@coffer/sdk';
+import { statementsOf } from '@coffer/sdk';
 import type { Warn } from '@coffer/sdk';
 import { PLACEHOLDERS, builtInType, filledIn, renewalStatements } from './checked-statements.ts';
 import type { StatementsField } from './checked-statements.ts';
@@ -18,31 +18,23 @@ type Statements = Partial<Record<StatementsField, readonly string[] | undefined>
  * Warns of statements that the connection's driver does not run, or cannot. They are no errors, since a role may be
  * written before its connection, and an import keeps what the source has.
  * `rejectCredentialFault` has those that do harm.
- *
- * @param sent those that this request has set; the driver's warnings about them return 200
  */
 export function warnOfStatements(
   warn: Warn,
   connection: Connection | undefined,
-  { stored, sent }: { readonly stored: Statements; readonly sent?: Statements },
+  statements: Statements,
   credential?: CredentialConfig,
 ): void {
   const type = builtInType(connection);
   for (const name of FIELDS) {
-    const all = statementsOf(stored[name] ?? []);
+    const all = statementsOf(statements[name] ?? []);
     const run = all.slice(0, type?.statementsMax?.[name]);
-    const warnOfDriver = sent?.[name] ? legacy200(warn) : warn;
     if (run.length > 0) {
-      for (const fault of faultsOf(type, name, run)) warnOfDriver(fault);
-      const filled = filledIn(name, type, credential);
-      // For SQL Server, 0.4.0 warned of unknown placeholders already.
-      const isLegacy200 =
-        type?.pluginName === 'mssql-database-plugin' && run.some((text) => unfilledIn(text, filled).length > 0);
-      for (const warning of placeholderWarnings(connection, name, run, credential))
-        (isLegacy200 ? warnOfDriver : warn)(warning);
+      for (const fault of faultsOf(type, name, run)) warn(fault);
+      for (const warning of placeholderWarnings(connection, name, run, credential)) warn(warning);
     }
     if (type && run.length < all.length)
-      warnOfDriver(`${name}${run.length > 0 ? ' after the first' : ''} have no effect with ${type.pluginName}`);
+      warn(`${name}${run.length > 0 ? ' after the first' : ''} have no effect with ${type.pluginName}`);
   }
 }
 

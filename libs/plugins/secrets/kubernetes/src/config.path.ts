@@ -1,5 +1,5 @@
 import { isUrl } from '@coffer/kernel';
-import { badRequest, credentialGuard, definePath, field, legacy200, returns, rolePaths } from '@coffer/sdk';
+import { badRequest, credentialGuard, definePath, field, returns, rolePaths } from '@coffer/sdk';
 import type { Cluster } from './cluster.ts';
 import { CERTIFICATE, config } from './config.ts';
 import type { Config } from './config.ts';
@@ -60,9 +60,7 @@ export const configPath = definePath('config', {
       };
       checkHost(after.host);
       if (after.caCert !== '' && !after.caCert.includes(CERTIFICATE))
-        legacy200(warn)(
-          `kubernetes_ca_cert holds no certificate, so no API server is trusted: expected PEM with ${CERTIFICATE}`,
-        );
+        warn(`kubernetes_ca_cert holds no certificate, so no API server is trusted: expected PEM with ${CERTIFICATE}`);
       // The token is hidden from those who write here: they could have it sent to a server of their own.
       const leadsElsewhere = after.host !== before.host || after.caCert !== before.caCert;
       if (before.token !== '' && sent.service_account_jwt === undefined && leadsElsewhere)

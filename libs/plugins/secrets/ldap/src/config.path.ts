@@ -18,7 +18,7 @@ import {
   rootRotationFields,
   rootRotationStatusShape,
 } from '@coffer/schedule';
-import { badRequest, credentialGuard, definePath, field, legacy200, returns, rolePaths, schema } from '@coffer/sdk';
+import { badRequest, credentialGuard, definePath, field, returns, rolePaths, schema } from '@coffer/sdk';
 import { claimConfigAccounts } from './account-uses.ts';
 import { refuseManagedBindDn } from './bind-account.ts';
 import { CONFIG, CREDENTIAL_TYPES, bindNameOf, configs } from './config.ts';
@@ -58,13 +58,11 @@ const fields = {
   }),
   credential_type: field.string('With the racf schema: whether passwords or password phrases are set.', {
     allowedValues: CREDENTIAL_TYPES,
-    sinceFormat: { format: 4, value: /^phrase$/i },
   }),
   ttl: field.duration('Default TTL of passwords.', OF_ROLES),
   max_ttl: field.duration('Maximum TTL of passwords.', OF_ROLES),
   self_managed: field.bool(
     'Use no bind account: the accounts of static roles rotate their own passwords. Cannot be changed later.',
-    { sinceFormat: 5 },
   ),
   ...rootRotationFields,
   length: field.int('Length of generated passwords.', { deprecated: true }),
@@ -143,7 +141,7 @@ export const configPath = definePath('config', {
       if (!config.isSelfManaged && (bindDn === '' || bindPassword === '') && userdn === '' && upndomain === '')
         throw badRequest('no bind credentials: set binddn and bindpass, or userdn or upndomain');
       if (sent.credential_type === 'phrase' && schema !== 'racf')
-        legacy200(warn)('credential_type has no effect unless schema is racf');
+        warn('credential_type has no effect unless schema is racf');
       await rootRotation.reschedule(ldap, context, before, config);
       const write = { sent: sent.bindpass, before, after: config };
       await ldap.servers.record(context, before, config, before && (await ldap.fallbacks.list(before)));

@@ -22,7 +22,6 @@ const staticRolePath = definePath('import/static-role/:name+', {
     description: 'Used by `coffer operator import`. An existing role is never overwritten.',
   },
   sudo: true,
-  sinceFormat: 4,
   actsAs: ({ name }) => [['create', `static-role/${name}`]],
   update: {
     summary: 'Import a static role',
@@ -72,7 +71,6 @@ const libraryPath = definePath('import/library/:name+', {
     description: 'Used by `coffer operator import`. An existing library is never overwritten.',
   },
   sudo: true,
-  sinceFormat: 4,
   actsAs: ({ name }, operation) => [[operation === 'delete' ? 'delete' : 'create', `library/${name}`]],
   update: {
     summary: 'Import a library',

@@ -1,5 +1,5 @@
 import { changeOwnPassword, leadsElsewhere } from '@coffer/ldap-client';
-import { badRequest, legacy200 } from '@coffer/sdk';
+import { badRequest } from '@coffer/sdk';
 import type { CredentialGuard, ReadableView, RequestContext } from '@coffer/sdk';
 import { entryOf } from './account-password.ts';
 import type { Account } from './account-password.ts';
@@ -57,7 +57,7 @@ export async function updatedPassword(
   const { signal, deadlineMs } = context.request;
   const isValid = await ldap.unbound(signal, (directory) => directory.letsIn(role.dn, role.password), deadlineMs);
   if (!isValid) return adoptPassword(ldap, role, sent, context);
-  legacy200(context.warn)('password was not stored: the current password of the role is still valid');
+  context.warn('password was not stored: the current password of the role is still valid');
   return role.password;
 }
 

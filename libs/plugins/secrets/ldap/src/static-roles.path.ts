@@ -1,5 +1,5 @@
 import { describeRotation, nextChangeOf, nextRotationMs, rotationOf } from '@coffer/schedule';
-import { badRequest, definePath, field, legacy200, listPath, pageFields, returns, schema } from '@coffer/sdk';
+import { badRequest, definePath, field, listPath, pageFields, returns, schema } from '@coffer/sdk';
 import type { FieldValues, RequestContext } from '@coffer/sdk';
 import { takeOver } from './account-password.ts';
 import { configOf } from './config.ts';
@@ -17,7 +17,7 @@ const staticRoleFields = {
   name: field.lowerCaseString('Name of the static role.', { default: '' }),
   username: field.string('Name of the existing account: its value of userattr.'),
   dn: field.string('Distinguished name of the account. Default: found by searching for username.'),
-  password: field.string('Current password of the account, in a self_managed mount.', { secret: true, sinceFormat: 5 }),
+  password: field.string('Current password of the account, in a self_managed mount.', { secret: true }),
   rotation_period: field.duration('Interval of password rotation; at least 5 seconds.'),
   rotation_schedule: field.string('Cron schedule (UTC) of password rotation, instead of rotation_period.'),
   rotation_window: field.duration('How long after a scheduled time the rotation may still run; at least 1h.'),
@@ -63,7 +63,7 @@ export const staticRolePath = definePath('static-role/:name+', {
       const before = await staticRoles.get(view, name);
       let role = before ? changed(before, fields, context.nowMs) : await created(ldap, fields, context);
       if (fields.password && !(await configOf(view)).isSelfManaged)
-        legacy200(context.warn)('password has no effect unless the mount is self_managed');
+        context.warn('password has no effect unless the mount is self_managed');
       else if (fields.password && before)
         role = { ...role, password: await updatedPassword(ldap, role, fields.password, context) };
       staticRoles.put(view, name, role);

@@ -1,14 +1,5 @@
 import { isUrl } from '@coffer/kernel';
-import {
-  badRequest,
-  credentialGuard,
-  defineIntent,
-  definePath,
-  field,
-  legacy200,
-  returns,
-  rolePaths,
-} from '@coffer/sdk';
+import { badRequest, credentialGuard, defineIntent, definePath, field, returns, rolePaths } from '@coffer/sdk';
 import { access } from './access.ts';
 import type { Access } from './access.ts';
 import { NomadApi } from './nomad-api.ts';
@@ -74,10 +65,10 @@ export const accessPath = definePath('config/access', {
         guard({ credential: 'token', change: 'address or ca_cert changes' });
       if (config.tokenNameMax < 0) throw badRequest('max_token_name_length must not be negative');
       if ((config.clientCert === '') !== (config.clientKey === ''))
-        legacy200(warn)('client_cert and client_key have no effect without each other');
+        warn('client_cert and client_key have no effect without each other');
       for (const name of ['ca_cert', 'client_cert', 'client_key'] as const)
         if (sent[name] && !sent[name].includes('-----BEGIN '))
-          legacy200(warn)(`${name} is not in PEM format, so TLS connections to Nomad will fail`);
+          warn(`${name} is not in PEM format, so TLS connections to Nomad will fail`);
       const token = config.token || (await outside(bootstrapping, (_begin, signal) => bootstrap(config, signal)));
       await nomad.servers.record(context, await access.get(view), config);
       access.put(view, { ...config, token });

@@ -1,4 +1,4 @@
-import { badRequest, legacy200, refuseLargeJson } from '@coffer/sdk';
+import { badRequest, refuseLargeJson } from '@coffer/sdk';
 import type { Warn } from '@coffer/sdk';
 import type { Permission, Role } from './role.ts';
 
@@ -45,8 +45,7 @@ function patternsIn<K extends keyof Permission>(
     Object.entries(objectIn(name, value)).map(([key, item]) => [key.toLowerCase(), item]),
   );
   const other = Object.keys(given).find((key) => !(kinds as readonly string[]).includes(key));
-  if (other !== undefined)
-    legacy200(warn)(`${name}: ${JSON.stringify(other)} permits nothing: expected ${kinds.join(', ')}`);
+  if (other !== undefined) warn(`${name}: ${JSON.stringify(other)} permits nothing: expected ${kinds.join(', ')}`);
   const patternIn = (kind: K): string => {
     const pattern = given[kind] ?? '';
     if (typeof pattern === 'string') return pattern;

@@ -31,13 +31,13 @@ export const rolePath = definePath('roles/:name', {
   read: {
     summary: 'A role',
     response: settingsResponse,
-    handler: async (_: Rabbitmq, { name }, { view, isLegacy }) => {
+    handler: async (_: Rabbitmq, { name }, { view }) => {
       const role = await roles.get(view, name);
       if (!role) return undefined;
       const { tags, vhosts, vhostTopics, isSharedPerEntity } = role;
       const sharing = isSharedPerEntity ? { share_per_entity: true } : {};
       return {
-        data: { tags, vhosts, vhost_topics: vhostTopics ?? (isLegacy?.('empty-lists') ? {} : null), ...sharing },
+        data: { tags, vhosts, vhost_topics: vhostTopics ?? null, ...sharing },
       };
     },
   },

@@ -7,7 +7,6 @@ import type { FieldValues, MountContext, RequestContext, Response } from '@coffe
 import { configs } from './records.ts';
 import type { Config } from './records.ts';
 import { KEYS, rotation } from './rotation.ts';
-import { describeDuration } from './duration.ts';
 
 /** Those of JWT-SVIDs that Vault has (JWT-SVID, section 3.1). */
 export const ALGORITHMS = ['RS256', 'RS384', 'RS512', 'ES256', 'ES384', 'ES512'];
@@ -25,16 +24,14 @@ const fields = {
 };
 
 /** Durations are strings of seconds, as in Vault Enterprise: the Terraform provider fails on numbers. */
-const describe = (
-  mount: MountContext,
-  { trustDomain, refreshHintSeconds, issuer, forOpenId, keys }: Config,
-): Response => ({
+/** Durations are strings, since the Terraform provider decodes no number here. */
+const describe = ({ trustDomain, refreshHintSeconds, issuer, forOpenId, keys }: Config): Response => ({
   data: {
-    bundle_refresh_hint: describeDuration(mount, refreshHintSeconds),
+    bundle_refresh_hint: String(refreshHintSeconds),
     jwt_issuer_url: issuer,
     jwt_oidc_compatibility_mode: forOpenId,
     jwt_signing_algorithm: keys.algorithm,
-    key_lifetime: describeDuration(mount, keys.rotationPeriodSeconds),
+    key_lifetime: String(keys.rotationPeriodSeconds),
     trust_domain: trustDomain,
   },
 });
@@ -86,9 +83,9 @@ export const configPath = definePath('config', {
   help: { synopsis: 'Configures the trust domain and JWT signing.' },
   read: {
     summary: 'The configuration',
-    handler: async (mount: MountContext, __, { view }) => {
+    handler: async (_: MountContext, __, { view }) => {
       const config = await configs.get(view);
-      return config && describe(mount, config);
+      return config && describe(config);
     },
   },
   update: {
@@ -116,7 +113,7 @@ export const configPath = definePath('config', {
       };
       configs.put(view, config);
       await rotation.at(mount, view, KEYS, keys.nextRotationMs);
-      return describe(mount, config);
+      return describe(config);
     },
   },
 });

@@ -3,13 +3,13 @@ import { badRequest, definePath, field, listPath, returns } from '@coffer/sdk';
 import type { MountContext, Response } from '@coffer/sdk';
 import { TEMPLATE_RULES, roles } from './records.ts';
 import type { Role } from './records.ts';
-import { describeDuration } from './duration.ts';
 
 const TTL_SECONDS = 300;
 
 /** `ttl` is a string of seconds, as in Vault Enterprise: the Terraform provider fails on a number. */
-const describe = (mount: MountContext, name: string, { template, ttlSeconds, hasTokenIds }: Role): Response => ({
-  data: { name, template, ttl: describeDuration(mount, ttlSeconds), use_jti_claim: hasTokenIds },
+/** The TTL is a string, since the Terraform provider decodes no number here. */
+const describe = (name: string, { template, ttlSeconds, hasTokenIds }: Role): Response => ({
+  data: { name, template, ttl: String(ttlSeconds), use_jti_claim: hasTokenIds },
 });
 
 export const rolesPath = listPath('role', roles, 'Lists the roles.', 'Names of roles');
@@ -27,14 +27,14 @@ export const rolePath = definePath('role/:name', {
   exists: (_: MountContext, { name }, { view }) => roles.has(view, name),
   read: {
     summary: 'A role',
-    handler: async (mount: MountContext, { name }, { view }) => {
+    handler: async (_: MountContext, { name }, { view }) => {
       const role = await roles.get(view, name);
-      return role && describe(mount, name, role);
+      return role && describe(name, role);
     },
   },
   update: {
     summary: 'Create or update a role',
-    handler: async (mount: MountContext, sent, { view }): Promise<Response> => {
+    handler: async (_: MountContext, sent, { view }): Promise<Response> => {
       const before = await roles.get(view, sent.name);
       const template = plainTemplate(sent.template ?? before?.template ?? '');
       checkTemplate(template, TEMPLATE_RULES);
@@ -44,7 +44,7 @@ export const rolePath = definePath('role/:name', {
       if (ttlSeconds < 1) throw badRequest('ttl: expected a second or more');
       const role: Role = { template, ttlSeconds, hasTokenIds: sent.use_jti_claim ?? before?.hasTokenIds ?? false };
       roles.put(view, sent.name, role);
-      return describe(mount, sent.name, role);
+      return describe(sent.name, role);
     },
   },
   delete: {

@@ -33,7 +33,6 @@ const otpPath = definePath('import/otp/:id', {
     description: 'Used by `coffer operator import`. An ID that was imported before is ignored.',
   },
   sudo: true,
-  sinceFormat: 4,
   actsAs: ({ role }, operation) => (operation === 'delete' ? [] : [['update', `creds/${role}`]]),
   update: {
     summary: 'Import a one-time password',
@@ -66,7 +65,6 @@ const issuerPath = definePath('import/issuer/:issuer_id', {
     description: 'Used by `coffer operator import`. An existing issuer is never overwritten.',
   },
   sudo: true,
-  sinceFormat: 4,
   actsAs: (sent) => [
     ['update', 'config/ca'],
     ['update', sent.issuer_name ? `issuers/import/${sent.issuer_name}` : 'issuers/import'],

@@ -93,14 +93,10 @@ export const caPath = definePath('config/ca', {
     summary: 'Generate or import a CA key',
     response: issuerResponse,
     handler: async (ssh: Ssh, sent, context) => {
-      const before = await lookUpIssuer(context.view, 'default');
       // Setup scripts that run again rely on this error, and match its text.
-      if (before && !context.isLegacy?.('ssh-ca'))
+      if (await lookUpIssuer(context.view, 'default'))
         throw badRequest('keys are already configured; delete them before reconfiguring');
-      const response = await addIssuer(ssh, sent, context, { name: '', isDefault: true });
-      if (before && before.id !== response.data?.issuer_id)
-        context.warn(`The new key replaces issuer ${before.id} as the default. To go back, write config/issuers.`);
-      return response;
+      return addIssuer(ssh, sent, context, { name: '', isDefault: true });
     },
   },
   delete: {
@@ -109,11 +105,11 @@ export const caPath = definePath('config/ca', {
       roles: await rolePaths(view, roles, 'roles/', (role) => role.key_type === 'ca'),
     }),
     response: returns.empty,
-    handler: async (_: Ssh, _fields, { view, isLegacy }) => {
+    handler: async (_: Ssh, _fields, { view }) => {
       const ids = await issuers.list(view);
       for (const id of ids) await removeIssuer(view, id);
       // Vault has one CA at most, and its clients expect 204.
-      if (ids.length === 0 || (ids.length === 1 && !isLegacy?.('ssh-ca'))) return undefined;
+      if (ids.length <= 1) return undefined;
       return { warnings: [`Deleted ${String(ids.length)} issuers, including default issuer if configured.`] };
     },
   },
@@ -252,8 +248,8 @@ export const publicKeyPath = definePath('public_key', {
   read: {
     summary: 'The key as a line for TrustedUserCAKeys',
     response: returns.raw('text/plain'),
-    handler: async (_: Ssh, _fields, { view, isLegacy }) => {
-      const found = await (isLegacy?.('error-statuses') ? findIssuer : lookUpIssuer)(view, 'default');
+    handler: async (_: Ssh, _fields, { view }) => {
+      const found = await lookUpIssuer(view, 'default');
       return found && plainKey(found);
     },
   },

@@ -3,7 +3,6 @@ import {
   definePath,
   field,
   keptSettings,
-  legacy200,
   listResponse,
   pageFields,
   pageOf,
@@ -94,7 +93,7 @@ export const rolePath = definePath('roles/:role', {
           ? checkedCaRole({ ...ca, ...kept }, lengths)
           : checkedOtpRole({ default_user, allowed_users, cidr_list, exclude_cidr_list, port });
       if (type === 'otp' && (port < 0 || port > 65_535))
-        legacy200(warn)('port is outside 1 to 65535: no client can connect to it');
+        warn('port is outside 1 to 65535: no client can connect to it');
       roles.put(view, name, role);
     },
   },

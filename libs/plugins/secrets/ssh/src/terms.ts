@@ -42,7 +42,7 @@ export async function termsFor(
   const kind = sent.cert_type;
   if (kind !== 'user' && kind !== 'host') throw badRequest("cert_type must be either 'user' or 'host'");
   if (!role[`allow_${kind}_certificates`]) throw badRequest(`cert_type '${kind}' is not allowed by role`);
-  const principals = principalsFor(role, kind, sent.valid_principals, identity, system.isLegacy?.('ssh-principals'));
+  const principals = principalsFor(role, kind, sent.valid_principals, identity);
   const ttlSeconds = ttlFor(role, sent.ttl, system);
   const criticalOptions = optionsFor(role, sent.critical_options);
   const extensions = extensionsFor(role, sent.extensions, identity, warn);
@@ -83,7 +83,6 @@ function principalsFor(
   kind: 'user' | 'host',
   sent: readonly string[] | undefined,
   identity: IdentityTexts,
-  isLegacy = false,
 ): readonly string[] {
   const [allowed, hasTemplates] =
     kind === 'user'
@@ -95,9 +94,9 @@ function principalsFor(
     throw badRequest(`valid_principals: expected one name in each item of a list, got "${joined}"`);
   // hvac sends "" for principals that the caller left out.
   const named = (sent ?? []).filter((name) => name !== '');
-  const isOmitted = isLegacy ? sent === undefined : named.length === 0;
+  const isOmitted = named.length === 0;
   const principals = [...new Set(isOmitted && kind === 'user' ? defaultUsers(role, identity) : named)].sort();
-  if (principals.length === 0 && !role.allow_empty_principals && !(isLegacy && allowed === '*'))
+  if (principals.length === 0 && !role.allow_empty_principals)
     throw badRequest(
       'refusing to issue a certificate without principals, which may be valid for anybody: set valid_principals, or default_user or allow_empty_principals in the role',
     );

@@ -49,15 +49,12 @@ export const codePath = definePath('code/:name', {
   update: {
     summary: 'Validate a code',
     response: validationResponse,
-    handler: async (_: MountContext, { name, code: sent = '' }, { view, nowMs, isLegacy }) => {
+    handler: async (_: MountContext, { name, code: sent = '' }, { view, nowMs }) => {
       const code = sent.trim();
       const key = await keyNamed(view, name);
       if (code === '') throw badRequest('the code value is required');
       // It cannot be a guess that succeeds, so it does not count as one.
-      if (code.length !== key.digits || !/^\d+$/.test(code)) {
-        if (isLegacy?.('error-statuses')) throw badRequest('invalid number of digits for the code');
-        return { data: { valid: false } };
-      }
+      if (code.length !== key.digits || !/^\d+$/.test(code)) return { data: { valid: false } };
       const use = (await uses.get(view, name)) ?? UNUSED;
       const pauseSeconds = Math.ceil(pauseLeftMs(use, key, nowMs) / 1000);
       if (pauseSeconds > 0)

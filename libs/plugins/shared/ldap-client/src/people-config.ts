@@ -22,13 +22,10 @@ export const peopleFields = {
   ...searchFields,
   schema: field.lowerCaseString(
     'LDAP schema, which selects the password attribute for the rotation of bindpass. Defaults to openldap.',
-    { allowedValues: SCHEMAS, sinceFormat: { format: 4, value: /^(?:ad|racf)$/i } },
+    { allowedValues: SCHEMAS },
   ),
   deny_unreadable_groups: field.bool(
     'Whether logins and renewals fail if an unreadable group could be one that restricts access. Default: true.',
-    {
-      sinceFormat: 7,
-    },
   ),
   ...tokenFields,
 };

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { RequestError, defineTask, field, legacy200, schema, singleton, withRotationClaim } from '@coffer/sdk';
+import { RequestError, defineTask, field, schema, singleton, withRotationClaim } from '@coffer/sdk';
 import type {
   FieldValues,
   Infer,
@@ -26,17 +26,13 @@ export const isRotationScheduled = ({ rootRotation, rotationIsDisabled }: RootSc
 
 /** Fields of a configuration whose credential can be rotated on a schedule. */
 export const rootRotationFields = {
-  rotation_period: field.duration('Interval between automatic rotations of the root credential; 0 for none.', {
-    sinceFormat: 4,
-  }),
-  rotation_schedule: field.string('Cron schedule, in UTC, for automatic rotation of the root credential.', {
-    sinceFormat: 4,
-  }),
-  rotation_window: field.duration('Time after a scheduled rotation within which it may still run.', { sinceFormat: 4 }),
+  rotation_period: field.duration('Interval between automatic rotations of the root credential; 0 for none.'),
+  rotation_schedule: field.string('Cron schedule, in UTC, for automatic rotation of the root credential.'),
+  rotation_window: field.duration('Time after a scheduled rotation within which it may still run.'),
   rotation_policy: field.string('Name of the retry policy for automatic rotation.', {
     rejected: 'a failed rotation is retried until it succeeds or rotation_window ends',
   }),
-  disable_automated_rotation: field.bool('Suspends automatic rotation, and keeps its schedule.', { sinceFormat: 4 }),
+  disable_automated_rotation: field.bool('Suspends automatic rotation, and keeps its schedule.'),
 };
 
 /** The former schedule, with the fields that were sent in place of it. @throws RequestError `bad-request` */
@@ -204,9 +200,7 @@ export function defineRootRotation<E extends { readonly mount: MountContext }, C
     async reschedule({ mount }, { view, warn }, before, after): Promise<void> {
       const rotation = activeRotation(after);
       if (after?.rootRotation && !after.rotationIsDisabled && !rotation)
-        legacy200(warn)(
-          `automatic rotation has no effect without ${spec.credential}: there is no credential to rotate`,
-        );
+        warn(`automatic rotation has no effect without ${spec.credential}: there is no credential to rotate`);
       // Otherwise a tool that writes the same configuration every hour would postpone the rotation forever.
       if (!isDeepStrictEqual(rotation, activeRotation(before))) await scheduleNext(mount, view, rotation);
     },

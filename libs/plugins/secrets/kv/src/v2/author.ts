@@ -27,7 +27,7 @@ export function withVersions(
   return {
     ...key,
     versions,
-    updatedMs: context.isLegacy?.('response-values') ? key.updatedMs : context.nowMs,
+    updatedMs: context.nowMs,
     updatedBy,
   };
 }

@@ -11,7 +11,7 @@ import type { KeyRecord, VersionData } from './records.ts';
 import { sentData } from './sent-data.ts';
 import { tellNewest } from './tell.ts';
 import { getData } from './version-store.ts';
-import { inNewestForm, writeVersion } from './write-version.ts';
+import { writeVersion } from './write-version.ts';
 import { secretResponse, versionResponse } from '../responses.ts';
 import { previewData } from './preview.ts';
 import { versionsRemoval } from './removal.ts';
@@ -68,10 +68,7 @@ export const dataPath = definePath('data/:path*', {
   list: {
     summary: 'Fails with 404: list secrets at `metadata/`',
     response: returns.empty,
-    handler: (_: Kv2, { path }, { isLegacy }) => {
-      if (isLegacy?.('error-statuses')) throw new RequestError('unsupported-operation');
-      return elsewhere(path, 'metadata', 'lists');
-    },
+    handler: (_: Kv2, { path }) => elsewhere(path, 'metadata', 'lists'),
   },
   update: {
     summary: 'Write a new version',
@@ -85,7 +82,7 @@ export const dataPath = definePath('data/:path*', {
       const config = await configOf(engine, view);
       const key = await keyRecords.get(view, path);
       checkAndSet(options, config, key);
-      const before = await inNewestForm(engine.mount, view, key ?? newKey(nowMs));
+      const before = key ?? newKey(nowMs);
       const after = writeVersion(view, path, before, config, data, nowMs, authorOf(context, key ? 'update' : 'create'));
       await tellNewest(engine, view, 'data-write', path, after);
       return { data: versionData(after, after.currentVersion), ...warningsOfOptions(options) };
@@ -108,8 +105,7 @@ export const dataPath = definePath('data/:path*', {
       if (!found) throw new RequestError('not-found');
       if (found.data === undefined) return { status: 404, data: versionData(found.key, found.version) };
       const merged = mergePatch(found.data, patch) as VersionData;
-      const before = await inNewestForm(engine.mount, view, key);
-      const after = writeVersion(view, path, before, config, merged, nowMs, authorOf(context, 'patch'));
+      const after = writeVersion(view, path, key, config, merged, nowMs, authorOf(context, 'patch'));
       await tellNewest(engine, view, 'data-patch', path, after);
       return { data: versionData(after, after.currentVersion), ...warningsOfOptions(options) };
     },

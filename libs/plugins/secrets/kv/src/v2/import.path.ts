@@ -116,14 +116,13 @@ export const importPath = definePath('import/:path*', {
     ),
     stage: field.bool(
       'Store only the data of these versions, for a later request that lists them as `staged`. For secrets that are too large for one request.',
-      { default: false, sinceFormat: 4 },
+      { default: false },
     ),
-    replace: field.bool('Overwrite an existing secret, with all its versions.', { default: false, sinceFormat: 4 }),
+    replace: field.bool('Overwrite an existing secret, with all its versions.', { default: false }),
     created_time: field.time('Creation time of the secret.', { default: 0 }),
     updated_time: field.time('Time of the last update.', { default: 0 }),
     last_updated_by: field.any(
       'Author of the last update: `actor`, `client_id` and `operation`. Versions have `created_by` and `deleted_by` in the same form.',
-      { sinceFormat: 4 },
     ),
     current_version: field.int('Number of the latest version.', { default: 0 }),
     oldest_version: field.int('Number of the oldest version; 0 if none has been pruned.', { default: 0 }),

@@ -2,7 +2,7 @@ import { assert } from '@coffer/kernel';
 import type { Author, KeyRecord, VersionRecord } from './records.ts';
 
 /*
- * A key's record has one of two forms. The plain one is a JSON object, and all programs read it. The packed one is
+ * A key's record has one of two forms. The plain one is a JSON object. Writing a version packs the record into
  * lines: `2`, then all about the key as a JSON list, then a line for each version with the JSON of its data. That line
  * is empty where the data has a record of its own, or is destroyed. A write copies these lines and parses none.
  *
@@ -10,9 +10,6 @@ import type { Author, KeyRecord, VersionRecord } from './records.ts';
  */
 
 const PACKED = '2';
-
-/** Data format of the cluster from which on records may be packed. */
-export const PACKED_FROM_FORMAT = 2;
 
 interface PlainKey extends Omit<KeyRecord, 'versions' | 'isPacked'> {
   /** By version number. */
@@ -77,7 +74,6 @@ function packAuthor(author: Author | undefined, before?: Author): PackedAuthor {
   if (approval) return [actor, client_id, operation, clientName ?? actor, approval];
   const isSame = actor === before?.actor && client_id === before.client_id && operation === before.operation;
   if (isSame && clientName === before.clientName && !before.approval) return AS_BEFORE;
-  // Older releases ignore the name and the approval.
   return clientName === undefined ? [actor, client_id, operation] : [actor, client_id, operation, clientName];
 }
 

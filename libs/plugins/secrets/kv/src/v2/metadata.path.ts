@@ -5,7 +5,6 @@ import {
   badRequest,
   definePath,
   field,
-  legacy200,
   listResponse,
   pageFields,
   pageOf,
@@ -128,14 +127,16 @@ function settingsOf(
 }
 
 /** What the mount asks of all keys cannot be taken from one. */
-function warnOfMandates(
+function mandateWarnings(
   sent: { readonly cas_required?: boolean | undefined; readonly metadata_cas_required?: boolean | undefined },
   config: Kv2Config,
-  warn: (text: string) => void,
-): void {
+): string[] {
+  const warnings: string[] = [];
   const mandated = 'set to false, but is mandated by backend config. This value will be ignored.';
-  if (sent.cas_required === false && config.casRequired) warn(`"cas_required" ${mandated}`);
-  if (sent.metadata_cas_required === false && config.metadataCasRequired) warn(`"metadata_cas_required" ${mandated}`);
+  if (sent.cas_required === false && config.casRequired) warnings.push(`"cas_required" ${mandated}`);
+  if (sent.metadata_cas_required === false && config.metadataCasRequired)
+    warnings.push(`"metadata_cas_required" ${mandated}`);
+  return warnings;
 }
 
 /** No texts are none. */
@@ -164,7 +165,7 @@ export const metadataPath = definePath('metadata/:path*', {
     summary: 'Write metadata; omitted fields keep their values',
     removes: (_: Kv2, sent) => expiryRemoval([sent.path], sent.delete_version_after),
     response: returns.empty,
-    handler: async (engine: Kv2, sent, context): Promise<undefined> => {
+    handler: async (engine: Kv2, sent, context) => {
       const { view, nowMs, warn } = context;
       refuseFolder(sent.path);
       if (setsNothing(sent, context)) return undefined;
@@ -173,7 +174,6 @@ export const metadataPath = definePath('metadata/:path*', {
       const isCleared = isNull(context, 'custom_metadata');
       const custom = sent.custom_metadata === undefined ? undefined : checkCustomMetadata(sent.custom_metadata);
       checkAndSetMetadata(isNull(context, 'metadata_cas') ? 0 : sent.metadata_cas, config, before);
-      warnOfMandates(sent, config, legacy200(warn));
       const key = before ?? newKey(nowMs);
       const customMetadata = isCleared ? null : custom === undefined ? key.customMetadata : orNone(custom);
       trackExpiry(view, sent.path, key.customMetadata, customMetadata);
@@ -187,19 +187,19 @@ export const metadataPath = definePath('metadata/:path*', {
       await tellSettings(engine, view, 'metadata-write', `metadata/${sent.path}`);
       warnOfInvalidExpiry(customMetadata, warn);
       warnOfDroppedExpiry(key.customMetadata, customMetadata, warn);
+      return { warnings: mandateWarnings(sent, config) };
     },
   },
   patch: {
     summary: 'Merge into the metadata (RFC 7396)',
     removes: (_: Kv2, sent) => expiryRemoval([sent.path], sent.delete_version_after),
     response: returns.empty,
-    handler: async (engine: Kv2, sent, context): Promise<undefined> => {
+    handler: async (engine: Kv2, sent, context) => {
       const { view, nowMs, warn } = context;
       if (setsNothing(sent, context)) return undefined;
       const config = await configOf(engine, view);
       const key = await keyRecords.get(view, sent.path);
       if (!key) throw new RequestError('not-found');
-      warnOfMandates(sent, config, legacy200(warn));
       checkAndSetMetadata(isNull(context, 'metadata_cas') ? 0 : sent.metadata_cas, config, key);
       const customMetadata = patchedCustom(context, key);
       trackExpiry(view, sent.path, key.customMetadata, customMetadata);
@@ -213,6 +213,7 @@ export const metadataPath = definePath('metadata/:path*', {
       await tellSettings(engine, view, 'metadata-patch', `metadata/${sent.path}`);
       warnOfInvalidExpiry(customMetadata, warn);
       if (isNull(context, 'custom_metadata')) warnOfDroppedExpiry(key.customMetadata, customMetadata, warn);
+      return { warnings: mandateWarnings(sent, config) };
     },
   },
   delete: {

@@ -2,8 +2,7 @@ import { openEngine } from '@coffer/testing';
 import type { OpenEngine } from '@coffer/testing';
 import { KvEngine } from '../kv.engine.ts';
 
-const open = (format = 2): Promise<OpenEngine> =>
-  openEngine(new KvEngine(), { options: { version: '2' }, system: { dataFormat: () => format } });
+const open = (): Promise<OpenEngine> => openEngine(new KvEngine(), { options: { version: '2' } });
 const as = (name: string) => ({ caller: { displayName: name, entityId: `id-${name}` } });
 const by = (name: string, operation: string) => ({
   actor: name,
@@ -13,9 +12,9 @@ const by = (name: string, operation: string) => ({
 });
 const DATA = { data: { a: 1 } };
 
-describe.each([1, 2])('metadata in data format %d', (format) => {
+describe('metadata', () => {
   it('names who wrote and who deleted each version, and who changed the secret last', async () => {
-    const engine = await open(format);
+    const engine = await open();
     const metadata = async () => (await engine.read('metadata/app'))?.data;
     await engine.update('data/app', DATA, as('ann'));
     await engine.patch('data/app', DATA, as('bob'));
@@ -37,7 +36,7 @@ describe.each([1, 2])('metadata in data format %d', (format) => {
   });
 
   it('moves updated_time when a version is deleted, undeleted or destroyed, and not when nothing changes', async () => {
-    const engine = await open(format);
+    const engine = await open();
     await engine.update('data/app', DATA);
     const moves = async (change: () => Promise<unknown>): Promise<boolean> => {
       await engine.clock.advance(1000);

@@ -6,9 +6,7 @@ import { kv2Secrets } from './secret-tree.ts';
 
 type Data = Readonly<Record<string, unknown>>;
 
-/** @param dataFormat of its cluster */
-const open = (dataFormat: () => number = () => 2): Promise<OpenEngine> =>
-  openEngine(new KvEngine(), { options: { version: '2' }, system: { dataFormat } });
+const open = (): Promise<OpenEngine> => openEngine(new KvEngine(), { options: { version: '2' } });
 
 const write = (engine: OpenEngine, data: unknown): Promise<unknown> => engine.update('data/app', { data });
 const valueOf = async (engine: OpenEngine, version = 0): Promise<unknown> =>
@@ -33,26 +31,6 @@ const store = (engine: OpenEngine, records: Readonly<Record<string, string>>): P
   engine.mount.transact((view) => {
     for (const [key, text] of Object.entries(records)) view.put(key, new TextEncoder().encode(text));
   });
-
-describe('while the cluster has format 1', () => {
-  it('records are written as its programs wrote them', async () => {
-    const engine = await open(() => 1);
-    await store(engine, PLAIN);
-    await write(engine, { a: 3 });
-    const nowMs = engine.clock.nowMs();
-    const before = JSON.parse(PLAIN['metadata/app']) as { readonly versions: Data };
-    const createdBy = { actor: 'token', client_id: '', operation: 'update' };
-    expect(JSON.parse(await record(engine))).toStrictEqual({
-      ...before,
-      updatedMs: nowMs,
-      currentVersion: 3,
-      oldestVersion: 2,
-      versions: { 2: before.versions[2], 3: { createdMs: nowMs, deletedMs: 0, destroyed: false, createdBy } },
-    });
-    expect(await names(engine)).toEqual(['metadata/app', 'versions/app/2', 'versions/app/3']);
-    expect((await engine.stored()).get('versions/app/3')).toBe('{"data":{"a":3}}');
-  });
-});
 
 describe('a plain record', () => {
   it('names the author of its newest version as the last one', async () => {
@@ -172,8 +150,8 @@ describe('a packed record', () => {
     expect(JSON.stringify([answers, shown])).not.toContain('canary');
   });
 
-  it('passes whole to a mount of a cluster of format 1', async () => {
-    const [from, to] = [await open(), await open(() => 1)];
+  it('passes whole to another mount', async () => {
+    const [from, to] = [await open(), await open()];
     for (const data of [parseExactJson('{"a":1.0}'), large('2'), null, { a: 4 }]) await write(from, data);
     await from.update('destroy/app', { versions: [4] });
     const secret = await kv2Secrets.take(from.mount.view, 'app');
@@ -185,34 +163,4 @@ describe('a packed record', () => {
     expect(await kv2Secrets.take(to.mount.view, 'app')).toStrictEqual(secret);
     expect(JSON.parse(await record(to))).toMatchObject({ currentVersion: 4 });
   });
-});
-
-it('answers alike whether records are plain, packed, or packed on the way', async () => {
-  let format = 1;
-  const engines = [await open(() => 1), await open(), await open(() => format)];
-  let seed = 18;
-  const below = (bound: number): number => (seed = (seed * 48_271) % 2_147_483_647) % bound;
-  for (let step = 0; step < 300; step++) {
-    if (step === 60) format = 2;
-    const data = { [`f${String(below(3))}`]: 'x'.repeat(below(220)) };
-    const asker = { caller: { displayName: `user-${String(below(2))}` } };
-    const newest = Number((await engines[0]?.read('metadata/app'))?.data?.current_version ?? 0);
-    const version = newest - below(5);
-    const choices: Parameters<OpenEngine['ask']>[] = [
-      ['update', 'data/app', { data }],
-      ['update', 'data/app', { data, options: { cas: newest } }],
-      ['patch', 'data/app', { data }],
-      ['delete', 'data/app', {}],
-      ['update', `${['delete', 'undelete', 'destroy'][below(3)] ?? ''}/app`, { versions: [version] }],
-      ['update', 'metadata/app', { max_versions: below(14) }],
-    ];
-    const [operation, path, sent] = choices[below(choices.length)] ?? ['read', ''];
-    const seen: string[] = [];
-    for (const engine of engines) {
-      const answer = await engine.ask(operation, path, sent, asker).catch(String);
-      const metadata = await engine.read('metadata/app', { attribution: true });
-      seen.push(JSON.stringify([answer, metadata, await engine.read('data/app', { version })]));
-    }
-    expect(new Set(seen).size).toBe(1);
-  }
 });

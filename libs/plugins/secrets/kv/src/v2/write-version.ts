@@ -1,14 +1,7 @@
-import type { MountContext, StorageView } from '@coffer/sdk';
-import { PACKED_FROM_FORMAT } from './key-record.codec.ts';
+import type { StorageView } from '@coffer/sdk';
 import { deletionMs, keyRecords, versionLimit } from './records.ts';
 import type { Author, KeyRecord, Kv2Config, VersionData } from './records.ts';
 import { deleteData, fitsInside, putData } from './version-store.ts';
-
-/** A key in the form in which it is to be written: packed, once all nodes read that. */
-export async function inNewestForm({ system }: MountContext, view: StorageView, key: KeyRecord): Promise<KeyRecord> {
-  if (key.isPacked) return key;
-  return (await system.dataFormat(view)) < PACKED_FROM_FORMAT ? key : { ...key, isPacked: true };
-}
 
 /** Adds a version to a key and lets the oldest fall off; data and metadata of those that do are deleted. */
 export function writeVersion(
@@ -30,12 +23,13 @@ export function writeVersion(
     else versions.push(record);
   }
   const json = JSON.stringify(data);
-  const inside = key.isPacked && fitsInside(json, versions) ? json : undefined;
+  const inside = fitsInside(json, versions) ? json : undefined;
   if (inside === undefined) putData(view, path, version, json);
   const deletedMs = deletionMs(nowMs, config, key);
   versions.push({ version, createdMs: nowMs, deletedMs, destroyed: false, createdBy, deletedBy: undefined, inside });
   const after: KeyRecord = {
     ...key,
+    isPacked: true,
     currentVersion: version,
     oldestVersion,
     versions,

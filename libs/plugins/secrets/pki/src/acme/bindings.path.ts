@@ -1,5 +1,5 @@
 import { UUID } from '@coffer/kernel';
-import { RequestError, definePath, field, legacy200, listResponse, pageFields, pageOf, returns } from '@coffer/sdk';
+import { RequestError, definePath, field, listResponse, pageFields, pageOf, returns } from '@coffer/sdk';
 import type { Pki } from '../pki.ts';
 import { PLACES } from './acme-paths.ts';
 import { bindings } from './bindings.ts';
@@ -58,10 +58,11 @@ const bindingPath = definePath('eab/:key_id', {
   delete: {
     summary: 'Delete a key',
     response: returns.empty,
-    handler: async (_: Pki, { key_id: id }, { view, warn }): Promise<undefined> => {
+    handler: async (_: Pki, { key_id: id }, { view }) => {
       if (!UUID.test(id)) throw new RequestError('unsupported-path');
-      if (await bindings.has(view, id)) bindings.delete(view, id);
-      else legacy200(warn)(`No key id found with id: ${id}`);
+      if (!(await bindings.has(view, id))) return { warnings: [`No key id found with id: ${id}`] };
+      bindings.delete(view, id);
+      return undefined;
     },
   },
 });

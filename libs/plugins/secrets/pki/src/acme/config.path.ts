@@ -104,19 +104,11 @@ export const acmeConfigPath = definePath('config/acme', {
     }),
     challenge_permitted_ip_ranges: field.commaStrings(
       'CIDR blocks to which challenge validation is limited. A fully private block is also allowed as an internal address.',
-      {
-        ...// It opens private addresses, too: a policy that denies the one field denies the other.
-        { spelling: 'cidr', asWritten: true, newerName: 'allowed_internal_addresses' },
-        sinceFormat: 4,
-      },
+      { spelling: 'cidr', asWritten: true, newerName: 'allowed_internal_addresses' },
     ),
     challenge_excluded_ip_ranges: field.commaStrings(
       'CIDR blocks in which no challenge is validated, even if permitted.',
-      {
-        spelling: 'cidr',
-        asWritten: true,
-        sinceFormat: 4,
-      },
+      { spelling: 'cidr', asWritten: true },
     ),
   },
   help: { synopsis: 'Configures the ACME server.' },

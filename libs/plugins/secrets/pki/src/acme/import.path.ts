@@ -45,7 +45,6 @@ const accountPath = definePath('import/acme-account/:key_id', {
     description: 'Used by `coffer operator import`. An existing account is never changed.',
   },
   sudo: true,
-  sinceFormat: 4,
   actsAs: (sent, operation) => [
     ['update', `acme/mgmt/account/keyid/${sent.key_id}`],
     // An imported account needs no external account binding.
@@ -105,7 +104,6 @@ const bindingPath = definePath('import/acme-eab', {
     description: 'Used by `coffer operator import`. A key that exists, or was imported before, is ignored.',
   },
   sudo: true,
-  sinceFormat: 4,
   actsAs: (sent) => [['update', `${sent.directory}new-eab`]],
   update: {
     summary: 'Import an EAB key',

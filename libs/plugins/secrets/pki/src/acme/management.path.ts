@@ -61,16 +61,12 @@ async function describeOrders(
   return described;
 }
 
-const legacySudo = { rule: 'new-paths' } as const;
-
 const accountPath = definePath('acme/mgmt/account/keyid/:keyid', {
-  legacySudo,
   fields: {
     keyid: field.name('Key ID of the account: the last segment of its URL.'),
     status: field.string('Account status: valid or revoked.', { default: '', allowedValues: ['valid', 'revoked'] }),
   },
   help: { synopsis: 'Reads, revokes or reinstates an ACME account.' },
-  sinceFormat: 4,
   read: {
     summary: 'An ACME account with its orders',
     response: accountResponse,
@@ -101,7 +97,6 @@ const accountPath = definePath('acme/mgmt/account/keyid/:keyid', {
 export const managementPaths = [
   {
     ...listPath('acme/mgmt/account/keyid', accounts, 'Lists the ACME accounts.', 'The key IDs of the accounts'),
-    legacySudo,
   },
   accountPath,
 ];

@@ -1,4 +1,4 @@
-import { badRequest, definePath, field, legacy200, listResponse, pageFields, pageOf } from '@coffer/sdk';
+import { badRequest, definePath, field, listResponse, pageFields, pageOf } from '@coffer/sdk';
 import { ENDING_MAX, endingWithin, toRenewWithin } from './ending.ts';
 import { isOrderedByEnd } from './order-by-end.ts';
 import { fromSerialKey, serialKey } from '../pki.ts';
@@ -30,9 +30,9 @@ export const expiringPath = definePath('certs/expiring', {
       const found =
         toRenew?.found.slice(0, limit) ?? (await endingWithin(view, nowMs, untilMs, Math.min(limit, ENDING_MAX), key));
       if (toRenew?.isWhole === false || found.length === ENDING_MAX)
-        legacy200(warn)('the list is truncated: more certificates may expire in this period');
+        warn('the list is truncated: more certificates may expire in this period');
       if (!(await isOrderedByEnd(view)))
-        legacy200(warn)('the expiry index is still being built: some older certificates are not listed yet');
+        warn('the expiry index is still being built: some older certificates are not listed yet');
       const info = found.map((one) => [fromSerialKey(one.key), one.overview] as const);
       return listResponse(
         info.map(([serial]) => serial),

@@ -27,7 +27,6 @@ const importKeyPath = definePath('import/key', {
     description: 'Used by `coffer operator import`. If the mount already has the key, its ID is returned unchanged.',
   },
   sudo: true,
-  sinceFormat: 4,
   actsAs: (sent) => [
     ['update', 'keys/import'],
     ['update', `key/${sent.key_id}`],
@@ -62,7 +61,6 @@ const importIssuerPath = definePath('import/issuer', {
       'keeps its ID and settings, and takes over only a revocation and a higher CRL number.',
   },
   sudo: true,
-  sinceFormat: 4,
   actsAs: (sent) => [
     ['update', 'issuers/import/cert'],
     ['update', `issuer/${sent.issuer_id}`],

@@ -30,14 +30,8 @@ export const importPath = definePath('certs/import', {
       },
     ),
     revocation_time: field.time('Revocation time; 0 if the certificate is not revoked.', { default: 0 }),
-    acme_account_id: field.string('Key ID of the ACME account that ordered it, if any.', {
-      default: '',
-      sinceFormat: 4,
-    }),
-    merge: field.bool('If the certificate exists, add its revocation instead of failing.', {
-      default: false,
-      sinceFormat: 4,
-    }),
+    acme_account_id: field.string('Key ID of the ACME account that ordered it, if any.', { default: '' }),
+    merge: field.bool('If the certificate exists, add its revocation instead of failing.', { default: false }),
   },
   help: {
     synopsis: 'Imports a certificate issued by another server.',
@@ -81,7 +75,6 @@ export const tidiedCertificatePath = definePath('import/cert/:serial', {
     description: 'Used by `coffer operator import`. A certificate that has not expired cannot be deleted.',
   },
   sudo: true,
-  sinceFormat: 4,
   actsAs: () => [['update', 'tidy']],
   delete: {
     summary: 'Delete an expired certificate',

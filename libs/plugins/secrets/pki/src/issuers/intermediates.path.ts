@@ -37,7 +37,7 @@ const requestFields = {
   ...withoutEffect({ ...timeFields, not_before_duration }, NOT_IN_CSR, { protection: 'none' }),
   ...withoutEffect({ max_path_length, ...nameLimitFields }, NOT_IN_CSR),
   ...keyFields,
-  key_usage: field.commaStrings('Key usages to request in the CSR.', { default: [], sinceFormat: 4 }),
+  key_usage: field.commaStrings('Key usages to request in the CSR.', { default: [] }),
   add_basic_constraints: field.bool('Add a Basic Constraints extension with CA set to true to the CSR.', {
     default: false,
   }),
@@ -62,13 +62,12 @@ async function newRequest(
   if (!hasUrls(await urlsOfMount(context.view))) context.warn(NO_URLS_WARNING);
   const csr = sent.format === 'der' ? request : pemOf('CERTIFICATE REQUEST', request);
   if (sent.exported !== 'exported') return { data: { csr, key_id: id } };
-  const format = context.isLegacy?.('pki-formats') ? 'pem' : sent.format;
   const keyFormat = sent.private_key_format === 'pkcs8' ? 'pkcs8' : '';
   return {
     data: {
-      csr: format === 'pem_bundle' ? `${secretPem(key, '')}\n${csr}` : csr,
+      csr: sent.format === 'pem_bundle' ? `${secretPem(key, '')}\n${csr}` : csr,
       key_id: id,
-      private_key: format === 'der' ? secretForm(key, keyFormat).der : secretPem(key, keyFormat),
+      private_key: sent.format === 'der' ? secretForm(key, keyFormat).der : secretPem(key, keyFormat),
       private_key_type: key.type,
     },
   };
@@ -80,7 +79,6 @@ const generateAt = (pattern: 'intermediate/generate/:exported' | 'issuers/genera
     help: { synopsis: 'Generates a key and a CSR for an intermediate CA.' },
     otherPaths: samePaths('intermediate/generate/:exported', 'issuers/generate/intermediate/:exported'),
     effect: 'ordinary',
-    sinceFormat: { format: 5, when: ({ path }) => path.endsWith('/kms') },
     update: {
       summary: 'The CSR',
       response: csrResponse,

@@ -1,5 +1,5 @@
-import { badRequest, definePath, field, legacy200, listResponse, returns, samePaths, unsetList } from '@coffer/sdk';
-import type { DataOf, IsLegacy, ReadableView, RequestContext, ResponseOf } from '@coffer/sdk';
+import { badRequest, definePath, field, listResponse, returns, samePaths } from '@coffer/sdk';
+import type { DataOf, ReadableView, RequestContext, ResponseOf } from '@coffer/sdk';
 import { rawCertificate } from '../inventory/certs.path.ts';
 import { CHAIN_LENGTH_MAX, chainOf } from './issuer-chain.ts';
 import {
@@ -72,15 +72,14 @@ const issuersPath = definePath('issuers', {
 });
 
 /** As in Vault, the unused lists of an issuer that has URLs of its own are null. */
-function describeUrls({ urls }: Issuer, isLegacy: IsLegacy | undefined) {
+function describeUrls({ urls }: Issuer) {
   const own = urls && hasUrls(urls) ? urls : undefined;
-  const unset = (name: string): unknown => (name === 'delta_crl_distribution_points' ? null : unsetList(isLegacy));
-  const lists = URL_LISTS.map((name) => [name, own ? (own[name].length > 0 ? own[name] : unset(name)) : []] as const);
+  const lists = URL_LISTS.map((name) => [name, own ? (own[name].length > 0 ? own[name] : null) : []] as const);
   return { ...Object.fromEntries(lists), enable_aia_url_templating: own?.enable_templating ?? false };
 }
 
 export async function describeIssuer(
-  { view, isLegacy }: RequestContext,
+  { view }: RequestContext,
   found: FoundIssuer,
 ): Promise<{ readonly data: DataOf<typeof issuerResponse> }> {
   const { id, issuer } = found;
@@ -99,7 +98,7 @@ export async function describeIssuer(
       revoked: issuer.revokedMs > 0,
       ...(issuer.revokedMs > 0 ? revocationTimes(issuer.revokedMs) : {}),
       ...(issuer.revokedInChain && { revoked_in_chain: issuer.revokedInChain.serial }),
-      ...describeUrls(issuer, isLegacy),
+      ...describeUrls(issuer),
       ...Object.fromEntries(CHECKS.map((name) => [name, disabledChecks.includes(name)])),
     },
   };
@@ -283,7 +282,7 @@ const issuerPath = definePath('issuer/:issuer_ref', {
       const isDefault = config?.defaultId === found.id;
       if (isDefault) {
         issuersConfig.put(view, { ...config, defaultId: '' });
-        legacy200(warn)(
+        warn(
           `Deleted issuer ${found.id}, which was the default: there is none now. Write config/issuers to choose another.`,
         );
       }

@@ -1,5 +1,5 @@
 import { loopShare, onceForEach } from '@coffer/kernel';
-import { badRequest, collection, failedOrBadRequest, singleton } from '@coffer/sdk';
+import { badRequest, collection, failedWith, singleton } from '@coffer/sdk';
 import type { ReadableView, RequestContext, StorageView } from '@coffer/sdk';
 import { extensions, managedSigner, pemOf, readCertificate } from '@coffer/x509';
 import type { Certificate, AnySigner } from '@coffer/x509';
@@ -101,10 +101,10 @@ export async function findIssuer(view: ReadableView, reference: string): Promise
 }
 
 /** The same for reads of an issuer: Terraform and hvac know a deleted one by status 500 and these words. */
-export async function readIssuer({ view, isLegacy }: RequestContext, reference: string): Promise<FoundIssuer> {
+export async function readIssuer({ view }: RequestContext, reference: string): Promise<FoundIssuer> {
   const found = await lookUpIssuer(view, reference);
   if (found) return found;
-  throw failedOrBadRequest(isLegacy, notFound(reference));
+  throw failedWith(notFound(reference));
 }
 
 const notFound = (reference: string): string =>

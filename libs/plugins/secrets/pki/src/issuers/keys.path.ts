@@ -62,7 +62,6 @@ const generatePath = definePath('keys/generate/:exported', {
   },
   help: { synopsis: 'Generates a private key for use by issuers.' },
   effect: 'ordinary',
-  sinceFormat: { format: 5, when: ({ path }) => path.endsWith('/kms') },
   update: {
     summary: 'A new key',
     response: keyResponse,

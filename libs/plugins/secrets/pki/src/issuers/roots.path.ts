@@ -67,7 +67,6 @@ const generateAt = (pattern: 'root/generate/:exported' | 'issuers/generate/root/
     help: { synopsis: 'Generates a self-signed root CA.' },
     otherPaths: samePaths('root/generate/:exported', 'issuers/generate/root/:exported', 'root/rotate/:exported'),
     effect: 'ordinary',
-    sinceFormat: { format: 5, when: ({ path }) => path.endsWith('/kms') },
     update: {
       summary: 'The new root CA',
       response: rootResponse,

@@ -124,8 +124,7 @@ export async function signAndKeep(
     { offLoop, warn },
   );
   if (isVerbatim) checkReadable(issued.certificate);
-  if (!mount.system.isLegacy?.('pki-unusable-certificates'))
-    await checkNameConstraints(view, issuer, issued.certificate);
+  await checkNameConstraints(view, issuer, issued.certificate);
   if (!role.no_store)
     keepCertificate(view, toSerialKey(issued.serial), {
       certificate: issued.certificate,

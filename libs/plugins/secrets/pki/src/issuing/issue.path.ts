@@ -238,7 +238,7 @@ const verbatimPath = (place: Place, end: '' | '/:role') =>
     fields: {
       ...csrField,
       ...withoutEffect(subjectFields, 'the subject and the SANs come from the CSR'),
-      other_sans: { ...subjectFields.other_sans, sinceFormat: 4 },
+      other_sans: subjectFields.other_sans,
       ...timeFields,
       ...answerFields,
       ...usageFields,
@@ -261,10 +261,8 @@ const verbatimPath = (place: Place, end: '' | '/:role') =>
         const role = name === undefined ? undefined : await roleNamed(context.view, name);
         const csr = readCsr(sent.csr);
         const constraints = requestedConstraints(csr);
-        if (constraints === 'ca' && !pki.mount.system.isLegacy?.('pki-unusable-certificates'))
-          throw badRequest('csr: its basic constraints ask for a CA certificate: use root/sign-intermediate');
         if (constraints === 'ca')
-          context.warn('the basic constraints of the CSR are left out: use sign-intermediate for a CA');
+          throw badRequest('csr: its basic constraints ask for a CA certificate: use root/sign-intermediate');
         const issuer = await signingIssuer(context.view, referenceOf(place, sent.issuer_ref, role, context));
         const own = Object.fromEntries(
           Object.keys(usageFields).map((each) => [each, sent[each as keyof typeof usageFields]]),

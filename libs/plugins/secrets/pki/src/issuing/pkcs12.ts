@@ -16,15 +16,12 @@ const PASSWORD = /^[ -~]{1,1023}$/;
 export const pkcs12Fields = {
   format: field.string('Output format: pem, der (base64), pem_bundle (concatenated PEM) or pkcs12_bundle (base64).', {
     default: 'pem',
-    sinceFormat: { format: 5, value: /^pkcs12_bundle$/ },
   }),
   pkcs12_password: field.string('Password of a pkcs12_bundle, in printable ASCII. Default: changeit.', {
     secret: true,
-    sinceFormat: 5,
   }),
   pkcs12_encoder: field.string(
     'Integrity check of a pkcs12_bundle: modern2023 (HMAC; the default) or modern2026 (PBMAC1; the default in FIPS mode).',
-    { sinceFormat: 5 },
   ),
 };
 

@@ -33,7 +33,7 @@ export const roleFields = {
   allowed_serial_numbers: field.commaStrings('Allowed subject serial numbers; * is a glob.', { default: none }),
   serial_number_source: field.string(
     "Source of the subject's serial number: json-csr (serial_number, else the CSR) or json (serial_number only).",
-    { default: 'json-csr', sinceFormat: { format: 4, value: /^json$/ } },
+    { default: 'json-csr' },
   ),
   allowed_user_ids: field.commaStrings('Allowed subject user IDs; * is a glob.', { default: none }),
   allow_globs_in_identity_templates: field.bool('Treat * in the value of an identity template as a glob.', {

@@ -25,15 +25,13 @@ const OWN_SETTINGS = [
 const roleResponse = returns.settings(roleFields);
 
 async function save(
-  { view, request, isLegacy }: RequestContext,
+  { view, request }: RequestContext,
   name: string,
   sent: Role,
 ): Promise<ResponseOf<typeof roleResponse>> {
   const policies = policiesInJson(request.data.policy_identifiers) ?? sent.policy_identifiers;
   const issuer = await lookUpIssuer(view, sent.issuer_ref || 'default');
-  const signsWithRsa = isLegacy?.('response-values')
-    ? sent.key_type === 'rsa'
-    : !issuer || issuer.certificate.publicKey.asymmetricKeyType === 'rsa';
+  const signsWithRsa = !issuer || issuer.certificate.publicKey.asymmetricKeyType === 'rsa';
   const bounds = {
     not_after_bound: sent.not_after_bound || String(roleFields.not_after_bound.default),
     not_before_bound: sent.not_before_bound || String(roleFields.not_before_bound.default),

@@ -1,5 +1,4 @@
 import { DomainSet, matchesAny } from '@coffer/glob';
-import type { IsLegacy } from '@coffer/sdk';
 import { asciiHost, asciiLowerCase, hasControls, isDnsName } from './name-forms.ts';
 import type { Role } from '../issuing/role.ts';
 
@@ -32,11 +31,10 @@ export class AllowedDomains {
 export interface NameScope {
   readonly displayName: string;
   readonly domains: AllowedDomains;
-  readonly isLegacy?: IsLegacy | undefined;
 }
 
 /** Whether a role allows a name of a host, or a mail address. */
-export function isAllowedName(role: Role, { displayName, domains, isLegacy }: NameScope, name: string): boolean {
+export function isAllowedName(role: Role, { displayName, domains }: NameScope, name: string): boolean {
   if (hasControls(name)) return false;
   const at = name.lastIndexOf('@');
   const host = at === -1 ? name : name.slice(at + 1);
@@ -47,7 +45,6 @@ export function isAllowedName(role: Role, { displayName, domains, isLegacy }: Na
   const written = asciiHost(host);
   const isWildcard = written.includes('*');
   if (isWildcard && (!role.allow_wildcard_certificates || !/^[^.*]*\*[^.*]*(\.[^*]+)?$/.test(written))) return false;
-  if (isWildcard && !written.startsWith('*.') && isLegacy?.('pki-names')) return false;
   if (role.enforce_hostnames && written !== '*' && !isDnsName(written)) return false;
   if (role.allow_any_name) return true;
   const plain = asciiLowerCase(host);

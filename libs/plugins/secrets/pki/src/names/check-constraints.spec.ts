@@ -1,12 +1,9 @@
 import { openEngine } from '@coffer/testing';
-import { readCertificate } from '@coffer/x509';
-import { EC, csrOf, derOf } from '../issuers/authority.fixture.ts';
+import { EC } from '../issuers/authority.fixture.ts';
 import { PkiEngine } from '../pki.engine.ts';
 
-let isLegacy = false;
-const engine = await openEngine(new PkiEngine(), { system: { isLegacy: () => isLegacy } });
+const engine = await openEngine(new PkiEngine());
 afterAll(() => engine.close());
-afterEach(() => void (isLegacy = false));
 const write = async (path: string, sent: Record<string, unknown>) => (await engine.update(path, sent))?.data ?? {};
 
 await write('root/generate/internal', { common_name: 'Top', permitted_dns_domains: 'example.com', ...EC });
@@ -26,10 +23,3 @@ it.each(['issuer/default', below])(
     await write(issuer, { disable_name_constraint_checks: false });
   },
 );
-
-it('the compatibility setting signs any name, and a CSR of a CA as a leaf', async () => {
-  isLegacy = true;
-  const sent = csrOf('/CN=a', 'basicConstraints=CA:TRUE', 'subjectAltName=DNS:a.example.org');
-  const signed = await write('sign-verbatim', { csr: sent, ttl: '1m' });
-  expect(readCertificate(derOf(String(signed.certificate))).isCa).toBe(false);
-});

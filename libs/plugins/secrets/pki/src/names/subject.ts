@@ -45,13 +45,12 @@ export async function subjectFor(
   role: Role,
   sent: SentSubject,
   csr: CertificateRequest | undefined,
-  { caller, isLegacy }: RequestContext,
+  { caller }: RequestContext,
 ): Promise<Subject> {
   const identity = new IdentityTexts(await caller?.entity());
   const filled = (texts: readonly string[], isTemplate: boolean): readonly string[] =>
     isTemplate ? texts.flatMap((text) => identity.fill(text, role.allow_globs_in_identity_templates) ?? []) : texts;
   const scope = {
-    isLegacy,
     displayName: caller?.displayName ?? '',
     domains: new AllowedDomains(filled(role.allowed_domains, role.allowed_domains_template)),
   };
@@ -65,11 +64,7 @@ export async function subjectFor(
   if (commonName !== '' && !isAllowedCommonName(role, scope, commonName))
     throw badRequest(`common name ${commonName} not allowed by this role`);
   // With those that the common name adds: however little is asked of it, a client trusts these.
-  const { dnsNames, emails } = withCommonName(
-    names,
-    sent.exclude_cn_from_sans ? '' : commonName,
-    isLegacy?.('pki-formats'),
-  );
+  const { dnsNames, emails } = withCommonName(names, sent.exclude_cn_from_sans ? '' : commonName);
   for (const [names, what, isMail] of [
     [dnsNames, 'subject alternate name', false],
     [emails, 'email address', true],
@@ -82,8 +77,6 @@ export async function subjectFor(
       const turn = loopShare();
       if (turn) await turn;
     }
-  const dotted = [...dnsNames, ...emails, ...[hostIn(commonName)].filter(isDnsName)].find((name) => name.endsWith('.'));
-  if (dotted && isLegacy?.('pki-names')) throw badRequest(`${dotted}: expected a name without a trailing dot`);
   const by = fromRequest ? 'CSR' : 'the API';
   checkAddresses(role, names.addresses.map(unmappedAddress), by);
   checkUris(filled(role.allowed_uri_sans, role.allowed_uri_sans_template), names.uris, by);
@@ -112,10 +105,8 @@ export async function subjectFor(
 export const withCommonName = (
   { dnsNames, emails }: Pick<OtherNames, 'dnsNames' | 'emails'>,
   commonName: string,
-  keepsOrder = false,
 ): Pick<OtherNames, 'dnsNames' | 'emails'> => {
-  const listed = (names: readonly string[]): readonly string[] =>
-    keepsOrder ? unique(names) : unique(names).toSorted();
+  const listed = (names: readonly string[]): readonly string[] => unique(names).toSorted();
   return {
     dnsNames: listed([...[hostIn(commonName)].filter(isDnsName), ...dnsNames]),
     emails: listed([...(commonName.includes('@') ? [commonName] : []), ...emails]),

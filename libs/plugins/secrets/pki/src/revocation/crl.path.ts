@@ -20,7 +20,7 @@ const configFields = {
   allow_expired_cert_revocation: field.bool('Allow revoking expired certificates.'),
   ocsp_disable: field.bool('Disable the OCSP responder.'),
   ocsp_expiry: field.string('Validity period of an OCSP response.'),
-  max_crl_entries: field.int('A CRL with more entries is not rebuilt; -1 for no limit.', { sinceFormat: 4 }),
+  max_crl_entries: field.int('A CRL with more entries is not rebuilt; -1 for no limit.'),
 };
 
 const ONE_CLUSTER = { noEffect: 'there is no replication between clusters, so the local CRL is complete' };

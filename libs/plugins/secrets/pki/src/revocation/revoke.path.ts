@@ -28,7 +28,7 @@ interface Sent {
 async function revokeOne(
   pki: Pki,
   sent: Sent,
-  { view, offLoop, nowMs, warn, isLegacy }: RequestContext,
+  { view, offLoop, nowMs, warn }: RequestContext,
   privateKey?: string,
 ): Promise<ResponseOf<typeof revokedResponse>> {
   if (!sent.serial_number && !sent.certificate)
@@ -38,7 +38,6 @@ async function revokeOne(
   const serial = sent.serial_number || (await knownSerial(view, sent.certificate ?? ''));
   if (privateKey !== undefined) await checkIsKeyOf(view, serial, privateKey);
   const { certificate, revokedMs, issuerId, crlFailure } = await revoke(pki, view, offLoop, serial, nowMs);
-  if (revokedMs === 0 && isLegacy?.('error-statuses')) throw badRequest(expiredText(serial));
   // No error: Terraform revokes on destroy, whatever has become of the certificate.
   if (revokedMs === 0) return { warnings: [expiredText(serial)] };
   if (!crlFailure && !(await hasLists(view, issuerId)))

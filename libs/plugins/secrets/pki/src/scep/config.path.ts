@@ -52,7 +52,6 @@ export const scepConfigPath = definePath('config/scep', {
     }),
   },
   help: { synopsis: 'Configures SCEP enrollment (RFC 8894).' },
-  sinceFormat: 6,
   read: {
     summary: 'The configuration',
     response,

@@ -69,7 +69,6 @@ const scepPath = (pattern: string, fields: Fields): PathDeclaration<Pki> =>
     },
     protocolParameters: /^(operation|message)$/,
     help: { synopsis: 'Serves SCEP clients (RFC 8894). They send no token.' },
-    sinceFormat: 6,
     rawBody: true,
     neverWrapped: true,
     effect: 'ordinary',

@@ -9,17 +9,12 @@ import { USUAL, hasTargets, wishFields, wishOf } from './tidy-wish.ts';
 const ownFields = {
   enabled: field.bool('Enables automatic tidy.'),
   interval_duration: field.duration('Interval between tidy runs.'),
-  min_startup_backoff_duration: field.duration('Minimum delay before the first run after a node becomes active.', {
-    sinceFormat: 4,
-  }),
-  max_startup_backoff_duration: field.duration('Maximum delay before the first run after a node becomes active.', {
-    sinceFormat: 4,
-  }),
+  min_startup_backoff_duration: field.duration('Minimum delay before the first run after a node becomes active.'),
+  max_startup_backoff_duration: field.duration('Maximum delay before the first run after a node becomes active.'),
   maintain_stored_certificate_counts: field.bool(
     'Report the numbers of stored and revoked certificates in tidy-status.',
-    { sinceFormat: 4 },
   ),
-  publish_stored_certificate_count_metrics: field.bool('Publish these counts as metrics, too.', { sinceFormat: 4 }),
+  publish_stored_certificate_count_metrics: field.bool('Publish these counts as metrics, too.'),
 };
 
 const configOf = async (view: ReadableView): Promise<Required<AutoTidy>> => ({

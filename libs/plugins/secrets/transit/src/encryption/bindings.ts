@@ -1,5 +1,4 @@
 import { field, badRequest } from '@coffer/sdk';
-import type { RequestContext } from '@coffer/sdk';
 import { decodeBase64 } from '@coffer/byte-tools';
 import type { Binding } from './aead.ts';
 import { BATCH_OPTIONS, textOf } from '../batch.ts';
@@ -25,11 +24,9 @@ export const bindingFields = {
   ),
 };
 
-/** Keys that took a client's nonce (Vault before 0.6.2) do not exist here. @throws RequestError */
-export function rejectNonce(item: BatchItem, { isLegacy, warn }: Pick<RequestContext, 'isLegacy' | 'warn'>): void {
-  if (!item.nonce) return;
-  if (!isLegacy?.('transit-nonce')) throw badRequest('provided nonce not allowed for this key');
-  warn('nonce has no effect: the server generates it');
+/** The server generates the nonce for every type of key. @throws RequestError */
+export function rejectNonce(item: BatchItem): void {
+  if (item.nonce) throw badRequest('provided nonce not allowed for this key');
 }
 
 /** @param index of the item in its batch, for errors. @throws RequestError */

@@ -1,6 +1,6 @@
 import { constants, publicEncrypt } from 'node:crypto';
 import { discard, ownTurn } from '@coffer/kernel';
-import { badRequest } from '@coffer/sdk';
+import { RequestError, badRequest } from '@coffer/sdk';
 import type { Random } from '@coffer/kernel';
 import { base64Fault } from '@coffer/byte-tools';
 import { seal, unseal } from './aead.ts';
@@ -16,7 +16,12 @@ import { readVersioned, versionedText } from '../versioned-text.ts';
 import type { OffLoop } from '@coffer/sdk';
 import { decodeInput } from '../decode-input.ts';
 
-export const RSA_FAILED = 'failed to RSA decrypt the ciphertext: crypto/rsa: decryption error';
+/** An RSA key cannot decrypt a ciphertext. The text is Vault's, and does not reveal why. */
+export class RsaDecryptionError extends RequestError {
+  constructor() {
+    super('bad-request', 'failed to RSA decrypt the ciphertext: crypto/rsa: decryption error');
+  }
+}
 
 export interface Encrypted {
   readonly ciphertext: string;
@@ -97,6 +102,6 @@ export async function decrypt(
   const plain = await (scheme === 'oaep'
     ? offLoop(decryptingOaep, version.secret, 'sha256', sealed)
     : offLoop(decryptingPkcs1, version.secret, sealed));
-  if (!plain) throw badRequest(RSA_FAILED);
+  if (!plain) throw new RsaDecryptionError();
   return Buffer.from(plain).toString('base64');
 }

@@ -2,7 +2,7 @@ import { badRequest, definePath, field } from '@coffer/sdk';
 import { bindingFields, bindingOf, rejectNonce } from './bindings.ts';
 import { encrypt } from './cipher.ts';
 import { usableKey } from '../keys/key.ts';
-import { encryptionPaddingField, encryptionPadding } from './padding-scheme.ts';
+import { paddingField, encryptionPadding } from './padding-scheme.ts';
 import type { Transit } from '../transit.ts';
 import { dataKeyResponse } from '../responses.ts';
 
@@ -20,7 +20,7 @@ export const dataKeyPath = definePath('datakey/:plaintext/:name', {
     context,
     associated_data,
     nonce,
-    padding_scheme: encryptionPaddingField,
+    padding_scheme: paddingField,
   },
   help: { synopsis: 'Generates a data key for envelope encryption, encrypted with the named key.' },
   secretAnswer: true,
@@ -28,13 +28,13 @@ export const dataKeyPath = definePath('datakey/:plaintext/:name', {
     summary: 'A new data key',
     runs: 'any',
     response: dataKeyResponse,
-    handler: async ({ mount, encryptions }: Transit, sent, { view, offLoop, isLegacy, warn }) => {
+    handler: async ({ mount, encryptions }: Transit, sent, { view, offLoop }) => {
       if (sent.plaintext !== 'plaintext' && sent.plaintext !== 'wrapped')
         throw badRequest("Invalid path, must be 'plaintext' or 'wrapped'");
       const key = await usableKey(view, sent.name, 'encryption key not found');
       if (!BITS.includes(sent.bits)) throw badRequest('invalid bit length');
-      rejectNonce(sent, { isLegacy, warn });
-      const padding = encryptionPadding(key, sent, { isLegacy, warn });
+      rejectNonce(sent);
+      const padding = encryptionPadding(key, sent);
       const plaintext = Buffer.from(mount.random.bytes(sent.bits / 8)).toString('base64');
       const { ciphertext, keyVersion } = await encrypt(
         key,

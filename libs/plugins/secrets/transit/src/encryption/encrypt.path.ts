@@ -1,15 +1,15 @@
-import { RequestError, badRequest, definePath, failedOrBadRequest, field } from '@coffer/sdk';
+import { badRequest, definePath, failedWith, field } from '@coffer/sdk';
 import type { FieldValues, RequestContext, ResponseWith } from '@coffer/sdk';
 import { batchOf, checkContexts, eachOf, keyVersionOf, textOf, warnOfFieldsBesideBatch } from '../batch.ts';
 import type { BatchItem, BatchResult } from '../batch.ts';
 import { bindingFields, bindingOf, rejectNonce } from './bindings.ts';
-import { RSA_FAILED, decrypt, encrypt } from './cipher.ts';
+import { RsaDecryptionError, decrypt, encrypt } from './cipher.ts';
 import { keys, usableKey } from '../keys/key.ts';
 import type { Key } from '../keys/key.ts';
 import { keysConfig } from '../keys/keys-config.path.ts';
 import { keyTypeNamed } from '../keys/key-types.ts';
 import { newKey } from '../keys/new-key.ts';
-import { decryptionPadding, encryptionPadding, encryptionPaddingField, paddingField } from './padding-scheme.ts';
+import { encryptionPadding, paddingField, paddingOf } from './padding-scheme.ts';
 import type { Transit } from '../transit.ts';
 import { decryptResponse, encryptResponse } from '../responses.ts';
 
@@ -23,7 +23,7 @@ const encryptFields = {
   convergent_encryption: field.bool('Enable convergent encryption, if this request creates the key.', {
     default: false,
   }),
-  padding_scheme: encryptionPaddingField,
+  padding_scheme: paddingField,
   iv: field.string('Initialization vector of an AES-CBC key.', { noEffect: 'AES-CBC keys are not supported' }),
   ...bindingFields,
 };
@@ -64,7 +64,7 @@ export const encryptPath = definePath('encrypt/:name', {
       const key = await keyFor({ mount }, sent, batch?.[0] ?? sent, context);
       if (batch) warnOfFieldsBesideBatch(sent, context.warn);
       const one = async (item: BatchItem, wanted: number, index = 0): Promise<BatchResult> => {
-        rejectNonce(item, context);
+        rejectNonce(item);
         const plain = textOf(item, 'plaintext') ?? '';
         const binding = bindingOf(key, item, index);
         const { ciphertext, keyVersion } = await encrypt(
@@ -74,7 +74,7 @@ export const encryptPath = definePath('encrypt/:name', {
           binding,
           mount.random,
           context.offLoop,
-          encryptionPadding(key, item, context),
+          encryptionPadding(key, item),
         );
         encryptions.add(sent.name, key, keyVersion);
         return { ciphertext, key_version: keyVersion };
@@ -117,10 +117,8 @@ function ciphertextOf(item: BatchItem): string {
 }
 
 /** Outside a batch, Vault responds with 500 to a ciphertext that RSA cannot decrypt. */
-function asVaultFails(error: unknown, { isLegacy }: RequestContext): never {
-  throw error instanceof RequestError && error.message === RSA_FAILED
-    ? failedOrBadRequest(isLegacy, RSA_FAILED)
-    : error;
+function asVaultFails(error: unknown): never {
+  throw error instanceof RsaDecryptionError ? failedWith(error.message) : error;
 }
 
 export const decryptPath = definePath('decrypt/:name', {
@@ -147,10 +145,10 @@ export const decryptPath = definePath('decrypt/:name', {
           ciphertextOf(item),
           bindingOf(key, item, index),
           context.offLoop,
-          decryptionPadding(key, item, context),
+          paddingOf(key, item),
         ),
       });
-      if (!batch) return { data: await one(sent).catch((error: unknown) => asVaultFails(error, context)) };
+      if (!batch) return { data: await one(sent).catch(asVaultFails) };
       warnOfFieldsBesideBatch(sent, context.warn);
       return batchAnswer(await eachOf(batch, one, { plaintext: '' }), sent.partial_failure_response_code, context);
     },
@@ -163,7 +161,7 @@ export const rewrapPath = definePath('rewrap/:name', {
     ciphertext: field.string('Ciphertext to rewrap, as returned by encrypt.'),
     key_version: field.int('Version of the key. Default: the latest.', { default: 0 }),
     decrypt_padding_scheme: paddingField,
-    encrypt_padding_scheme: encryptionPaddingField,
+    encrypt_padding_scheme: paddingField,
     ...bindingFields,
   },
   help: { synopsis: 'Re-encrypts ciphertext with the latest key version, without returning the plaintext.' },
@@ -178,19 +176,18 @@ export const rewrapPath = definePath('rewrap/:name', {
       checkContexts(batch ?? []);
       const key = await usableKey(view, sent.name, MISSING);
       const one = async (item: BatchItem, wanted: number, index = 0): Promise<BatchResult> => {
-        rejectNonce(item, context);
+        rejectNonce(item);
         const binding = bindingOf(key, item, index);
         const [from, to] = [
-          decryptionPadding(key, item, context, 'decrypt_padding_scheme'),
-          encryptionPadding(key, item, context, 'encrypt_padding_scheme'),
+          paddingOf(key, item, 'decrypt_padding_scheme'),
+          encryptionPadding(key, item, 'encrypt_padding_scheme'),
         ];
         const plain = await decrypt(key, ciphertextOf(item), binding, offLoop, from);
         const { ciphertext, keyVersion } = await encrypt(key, plain, wanted, binding, mount.random, offLoop, to);
         encryptions.add(sent.name, key, keyVersion);
         return { ciphertext, key_version: keyVersion };
       };
-      if (!batch)
-        return { data: await one(sent, sent.key_version).catch((error: unknown) => asVaultFails(error, context)) };
+      if (!batch) return { data: await one(sent, sent.key_version).catch(asVaultFails) };
       warnOfFieldsBesideBatch(sent, warn);
       const { results } = await eachOf(batch, (item, index) => one(item, keyVersionOf(item, sent.key_version), index));
       return { data: { batch_results: results } };

@@ -1,5 +1,4 @@
 import { badRequest, field, rejectInFipsMode } from '@coffer/sdk';
-import type { RequestContext } from '@coffer/sdk';
 import { textOf } from '../batch.ts';
 import type { BatchItem } from '../batch.ts';
 import { typeOf } from '../keys/key.ts';
@@ -10,18 +9,13 @@ export type PaddingScheme = 'oaep' | 'pkcs1v15';
 
 export const paddingField = field.string('Padding for RSA keys: oaep (the default) or pkcs1v15.');
 
-export const encryptionPaddingField: typeof paddingField = {
-  ...paddingField,
-  sinceFormat: { format: 4, value: /^pkcs1v15$/i, when: (_, isLegacy) => !isLegacy('transit-padding') },
-};
-
 /**
  * The scheme that a request or a batch item names.
  *
  * @param name of its field
  * @throws RequestError for an unknown scheme, and for any scheme with a key that is not RSA
  */
-function paddingOf(key: Key, item: BatchItem, name: string): PaddingScheme {
+export function paddingOf(key: Key, item: BatchItem, name = 'padding_scheme'): PaddingScheme {
   const scheme = textOf(item, name);
   if (!scheme) return 'oaep';
   if (scheme !== 'oaep' && scheme !== 'pkcs1v15')
@@ -30,28 +24,8 @@ function paddingOf(key: Key, item: BatchItem, name: string): PaddingScheme {
   return scheme;
 }
 
-type Context = Pick<RequestContext, 'isLegacy' | 'warn'>;
-
-/** The padding to encrypt with. @throws RequestError as `paddingOf` */
-export function encryptionPadding(
-  key: Key,
-  item: BatchItem,
-  { isLegacy, warn }: Context,
-  name = 'padding_scheme',
-): PaddingScheme {
+/** The padding to encrypt with. @throws RequestError as `paddingOf`, and for a padding that FIPS mode forbids */
+export function encryptionPadding(key: Key, item: BatchItem, name = 'padding_scheme'): PaddingScheme {
   if (item[name] === 'pkcs1v15') rejectInFipsMode(`${name} pkcs1v15`, 'use oaep');
-  if (!isLegacy?.('transit-padding')) return paddingOf(key, item, name);
-  if (item[name] && item[name] !== 'oaep') warn(`${name} has no effect with compatibility "0.3": RSA keys use OAEP`);
-  return 'oaep';
-}
-
-/** The padding to decrypt with. No setting makes a ciphertext unreadable. @throws RequestError as `paddingOf` */
-export function decryptionPadding(
-  key: Key,
-  item: BatchItem,
-  { isLegacy }: Context,
-  name = 'padding_scheme',
-): PaddingScheme {
-  if (!isLegacy?.('transit-padding')) return paddingOf(key, item, name);
-  return item[name] === 'pkcs1v15' ? 'pkcs1v15' : 'oaep';
+  return paddingOf(key, item, name);
 }

@@ -1,4 +1,4 @@
-import { badRequest, definePath, failedOrBadRequest, field, legacy200, returns } from '@coffer/sdk';
+import { badRequest, definePath, failedWith, field, returns } from '@coffer/sdk';
 import type { OtherPath } from '@coffer/sdk';
 import { decodeBase64 } from '@coffer/byte-tools';
 import { rotation } from '../keys/auto-rotation.ts';
@@ -17,11 +17,10 @@ export const backupPath = definePath('backup/:name', {
     // It notes when that was.
     runs: 'active',
     response: backupResponse,
-    handler: async (_: Transit, { name }, { view, isLegacy, nowMs }) => {
+    handler: async (_: Transit, { name }, { view, nowMs }) => {
       const key = await usableKey(view, name, `key ${JSON.stringify(name)} not found`);
-      if (!key.isExportable) throw failedOrBadRequest(isLegacy, 'exporting is disallowed on the policy');
-      if (!key.allowsPlaintextBackup)
-        throw failedOrBadRequest(isLegacy, 'plaintext backup is disallowed on the policy');
+      if (!key.isExportable) throw failedWith('exporting is disallowed on the policy');
+      if (!key.allowsPlaintextBackup) throw failedWith('plaintext backup is disallowed on the policy');
       const noted = { ...key, backup: { timeMs: nowMs, version: key.latestVersion } };
       keys.put(view, name, noted);
       return { data: { backup: await backupOf(name, noted) } };
@@ -51,16 +50,15 @@ const restoreAt = (pattern: 'restore' | 'restore/:name+') =>
     update: {
       summary: 'Restore a key',
       response: returns.empty,
-      handler: async ({ mount }: Transit, sent, { view, isLegacy, nowMs, warn }): Promise<undefined> => {
+      handler: async ({ mount }: Transit, sent, { view, nowMs, warn }): Promise<undefined> => {
         if (!sent.backup) throw badRequest("'backup' must be supplied");
         const isPath = (name: string): boolean => name.includes('/');
         if (isPath(sent.name ?? '')) throw badRequest('key names cannot be paths');
         decodeBase64(sent.backup);
-        const { name: former, key } = await readBackup(sent.backup, legacy200(warn));
+        const { name: former, key } = await readBackup(sent.backup, warn);
         const name = sent.name || former;
         if (isPath(name)) throw badRequest('backup: key names cannot be paths');
-        if (!sent.force && (await keys.has(view, name)))
-          throw failedOrBadRequest(isLegacy, `key ${JSON.stringify(name)} already exists`);
+        if (!sent.force && (await keys.has(view, name))) throw failedWith(`key ${JSON.stringify(name)} already exists`);
         const restored = { ...key, restore: { timeMs: nowMs, version: key.latestVersion } };
         keys.put(view, name, restored);
         await rotation.schedule(mount, view, name, restored, nowMs);

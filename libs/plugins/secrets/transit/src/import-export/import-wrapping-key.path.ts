@@ -1,4 +1,4 @@
-import { badRequest, definePath, field, legacy200, returns } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import { decodeBase64 } from '@coffer/byte-tools';
 import { versionOf } from '../keys/key.ts';
 import type { Transit } from '../transit.ts';
@@ -13,21 +13,22 @@ export const importWrappingKeyPath = definePath('import/wrapping-key', {
     description: 'Used by `coffer operator import`. An existing wrapping key is never replaced.',
   },
   sudo: true,
-  sinceFormat: 4,
   actsAs: () => [['update', 'wrapping_key']],
   update: {
     summary: 'Import the wrapping key',
     response: returns.empty,
-    handler: async (_: Transit, { backup }, { view, warn }): Promise<undefined> => {
+    handler: async (_: Transit, { backup }, { view }) => {
       if (backup === '') throw badRequest("'backup' must be supplied");
       decodeBase64(backup);
-      const { key } = await readBackup(backup, legacy200(warn));
+      const warnings: string[] = [];
+      const { key } = await readBackup(backup, (text) => warnings.push(text));
       const { secret, publicKey } = versionOf(key, key.latestVersion);
       if (key.type !== 'rsa-4096' || secret === '') throw badRequest('backup: expected a private key of type rsa-4096');
       const existing = await wrappingKey.get(view);
       if (!existing) wrappingKey.put(view, { secret, publicKey });
       else if (existing.publicKey !== publicKey)
-        legacy200(warn)('the mount already has another wrapping key, which is kept');
+        warnings.push('the mount already has another wrapping key, which is kept');
+      return { warnings };
     },
   },
 });

@@ -31,7 +31,6 @@ export const keyPath = definePath('keys/:name', {
     type: field.string('Key type, which determines the algorithm and the supported operations.', {
       default: 'aes256-gcm96',
       allowedValues: [...KEY_TYPE_NAMES, MANAGED_KEY],
-      sinceFormat: { format: 5, value: /^managed_key$/ },
     }),
     parameter_set: parameterSetField,
     key_size: field.int('Key size in bytes, for type hmac.', { default: 0 }),

@@ -1,4 +1,4 @@
-import { badRequest, claimRotation, defineIntent, definePath, defineTask, legacy200, returns } from '@coffer/sdk';
+import { badRequest, claimRotation, defineIntent, definePath, defineTask, returns } from '@coffer/sdk';
 import { RetiredCredentials } from '../retired-credentials.ts';
 import { defineRootRotation } from '../root-rotation.ts';
 import type { RotationContext, StoreCredential } from '../root-rotation.ts';
@@ -112,7 +112,7 @@ export const rotateRootPath = definePath('rotate-root', {
     response: returns.empty,
     handler: async (azure: AzureMount, _fields, context): Promise<undefined> => {
       await claimRotation(context, configs.key);
-      const store = await addSecret(azure, context, legacy200(context.warn));
+      const store = await addSecret(azure, context, context.warn);
       await store(context.view);
     },
   },

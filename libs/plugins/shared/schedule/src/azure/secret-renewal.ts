@@ -6,9 +6,6 @@ import { configs } from './config.ts';
 import type { AzureMount, Config } from './config.ts';
 import { addSecret } from './rotate-root.path.ts';
 
-/** Nodes of an older data format have no handler for the task. */
-const RENEWAL_FORMAT = 6;
-
 const NAME = 'config';
 /** The secret for which the task was scheduled. */
 const scheduled = singleton<{ readonly keyId: string }>('secret-renewal');
@@ -53,13 +50,12 @@ export const renewingSecret = defineTask('renew-secret', {
   },
 });
 
-/** Schedules the task once for each secret, including those that an earlier release created. */
+/** Schedules the task once for each secret. */
 export async function scheduleRenewal(azure: AzureMount): Promise<void> {
   const { mount } = azure;
   const { secretKeyId: keyId, rotation } = (await withGeneratedSecret(azure)) ?? {};
   if (!keyId || rotation || (await scheduled.get(mount.view))?.keyId === keyId) return;
   await mount.transact(async (view) => {
-    if ((await mount.system.dataFormat(view)) < RENEWAL_FORMAT) return;
     scheduled.put(view, { keyId });
     await renewingSecret.at(mount, view, NAME, mount.clock.nowMs());
   });
