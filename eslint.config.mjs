@@ -118,6 +118,9 @@ const boundaries = [
   { sourceTag: 'scope:testing', onlyDependOnLibsWithTags: ['*'] },
 ];
 
+/** These files of the kernel use nothing of Node, so every package may import them. */
+const browserSafeEntryPoints = ['@coffer/kernel/decode-text', '@coffer/kernel/exact-json'];
+
 const restrictedSyntax = [
   {
     selector: "CallExpression[callee.object.name='Date'][callee.property.name='now']",
@@ -209,7 +212,7 @@ export default tseslint.config(
     rules: {
       '@nx/enforce-module-boundaries': [
         'error',
-        { enforceBuildableLibDependency: false, allow: [], depConstraints: boundaries },
+        { enforceBuildableLibDependency: false, allow: browserSafeEntryPoints, depConstraints: boundaries },
       ],
       'no-console': 'error',
       'no-restricted-syntax': ['error', ...restrictedSyntax],
@@ -256,7 +259,10 @@ export default tseslint.config(
     },
   },
   {
-    files: ['libs/{base/hcl,clients/projects,formats/secret-files}/src/**/*.ts'],
+    files: [
+      'libs/{base/hcl,clients/projects,formats/secret-files}/src/**/*.ts',
+      'libs/base/kernel/src/text/{decode-text,exact-json}.ts',
+    ],
     ignores: ['**/*.{spec,fixture}.ts'],
     rules: {
       'no-restricted-imports': ['error', { patterns: [{ group: ['node:*'], message: 'It also runs in browsers.' }] }],

@@ -141,11 +141,11 @@ it("the manual's script finds keys with a backslash", async () => {
 
 it('lossy input is stored with a warning that names its field', () => {
   for (const [args, input, warning] of [
-    [`kv put kv/lossy v="$(printf 'S3cret\\344')"`, '', /"v" is not valid UTF-8/],
+    [`kv put kv/lossy v="$(printf 'S3cret\\344')"`, '', /"v" has U\+FFFD/],
     ['kv put kv/lossy -', '{"v":"S3cret","v":"S3cret"}', /"v" is a duplicate/],
     ['kv put kv/lossy -', '{"v":"S3cret\\ud800"}', /"data\.v" has an unpaired/],
     ['write cubbyhole/lossy -', '{"v":"S3cret\\ud800"}', /"v" has an unpaired/],
-    ['kv put kv/lossy v=\ufffd', '', /^$/],
+    ['kv put kv/lossy v=-', '\ufffd', /^$/],
   ]) {
     const { status, stderr } = run(args, { input });
     assert.equal(status, 0);

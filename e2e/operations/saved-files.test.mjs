@@ -32,7 +32,7 @@ describe('saved files', () => {
 
   it('give a secret its text, and a value its bytes', async () => {
     for (const [bytes, argument, expected] of [
-      ['\uFEFF{"a":"päss",}\r\n', '@f', 'päss'],
+      ['\uFEFF{"a":"päss"}\r\n', '@f', 'päss'],
       [utf16('{"a":"wörd"}\r\n'), '-', 'wörd'],
       [utf16('päss\r\n'), 'a=@f', 'päss\r\n'],
       ['\uFEFFone\r\ntwo\n\n', 'a=-', '\uFEFFone\r\ntwo\n\n'],
@@ -50,7 +50,7 @@ describe('saved files', () => {
     ]) {
       const { status, said } = run(bytes, 'kv', 'put', 'secret/binary', argument);
       assert.equal(status, 1);
-      assert.match(said, /line 1 is not valid UTF-8.*base64/);
+      assert.match(said, /it is not valid UTF-8.*base64/);
     }
     assert.equal((await call(server.url, 'GET', 'secret/data/binary', server)).status, 404);
   });
@@ -59,21 +59,26 @@ describe('saved files', () => {
     const json = '{"path":{"secret/*":{"capabilities":["read",]}}}';
     for (const [bytes, path, expected] of [
       [utf16(POLICY), 'f', POLICY],
-      [latin1(`# r\xe9seau\n${POLICY}`), '-', `# réseau\n${POLICY}`],
+      [`\uFEFF# réseau\n${POLICY}`, '-', `# réseau\n${POLICY}`],
       [json, 'f', json],
     ]) {
       succeeds(bytes, 'policy', 'write', 'saved', path);
       assert.equal((await must(server, 'GET', 'sys/policies/acl/saved')).data.policy, expected);
     }
-    assert.match(run(latin1(POLICY.replace('*', '\xe9')), 'policy', 'write', 'saved', 'f').said, /not valid UTF-8/);
+    assert.match(
+      run(latin1(`# r\xe9seau\n${POLICY}`), 'policy', 'write', 'saved', 'f').said,
+      /f: it is not valid UTF-8/,
+    );
   });
 
   it('give a server its configuration', () => {
     mkdirSync(join(server.folder, 'data'));
     const hcl = 'storage "file" { path = "data" }\r\nlistener "tcp" { address = "127.0.0.1:0" tls_disable = 1 }\r\n';
     const json = '{"storage":{"inmem":{}},"listener":{"tcp":{"address":"127.0.0.1:0","tls_disable":1,}},}';
-    for (const bytes of [utf16(hcl), latin1(`# r\xe9seau\n${hcl}`), json])
-      succeeds(bytes, 'server', '-test', '-config=f');
+    for (const bytes of [utf16(hcl), `\uFEFF${hcl}`, json]) succeeds(bytes, 'server', '-test', '-config=f');
+    const { status, said } = run(latin1(`# r\xe9seau\n${hcl}`), 'server', '-test', '-config=f');
+    assert.equal(status, 1);
+    assert.match(said, /f: it is not valid UTF-8: save it as UTF-8/);
   });
 
   it('give keys and certificates from PEM with blank lines', async () => {

@@ -82,7 +82,7 @@ describe('data on the command line', () => {
 
   it('warns of a duplicate key, which the server will not see', () => {
     const warnings: string[] = [];
-    expect(parse(['-'], '{"db":{"pw":"1","pw":"2",}}', warnings)).toEqual({ db: { pw: '2' } });
+    expect(parse(['-'], '{"db":{"pw":"1","pw":"2"}}', warnings)).toEqual({ db: { pw: '2' } });
     expect(warnings).toEqual(['WARNING! Field "db.pw" is a duplicate key: only its last value is used.']);
   });
 

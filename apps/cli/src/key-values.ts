@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { exactNumber, parseExactJson } from '@coffer/api-client';
-import { NotTextError, decodeText, decodeValue, jsonLosses, lossWarning, withoutTrailingCommas } from '@coffer/kernel';
+import { NotTextError, decodeText, decodeValue, jsonLosses, lossWarning } from '@coffer/kernel';
 import { UsageError } from './flags.ts';
 import type { Printer } from './output/printer.ts';
 import type { ReadInput } from './standard-input.ts';
@@ -26,7 +26,7 @@ export function parseKeyValues(
     try {
       const json = jsonOf(arg, input);
       if (json === undefined) addPair(data, arg, input);
-      else addJson(data, withoutTrailingCommas(json), print);
+      else addJson(data, json, print);
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
       // A word after a pair may be the rest of a password with a space.
@@ -111,7 +111,7 @@ function addJson(data: Map<string, unknown>, text: string, print: Pick<Printer, 
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
     // The parser's own message quotes the text, which may be a secret.
-    throw new UsageError('expected a JSON object, but it is not valid JSON');
+    throw new UsageError('expected a JSON object, but it is not valid JSON: check its quotes and commas');
   }
   if (typeof parsed !== 'object' || parsed === null || Array.isArray(parsed) || exactNumber(parsed) !== undefined)
     throw new UsageError('expected a JSON object');
@@ -136,7 +136,7 @@ export const codeOf = (error: unknown): string =>
 
 /** Why a file could not be read, as Go says it. */
 export function reason(error: unknown): string {
-  if (error instanceof NotTextError) return error.message;
+  if (error instanceof NotTextError) return error.reason;
   const code = codeOf(error);
   return code === 'ENOENT'
     ? 'no such file or directory'

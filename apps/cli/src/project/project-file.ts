@@ -1,4 +1,4 @@
-import { jsonLosses, readFailureOf, readTextFile, withoutTrailingCommas } from '@coffer/kernel';
+import { jsonLosses, readFailureOf, readTextFile } from '@coffer/kernel';
 import { statSync } from 'node:fs';
 import { SetupError } from '../http-flags.ts';
 
@@ -55,7 +55,7 @@ export function readProject(file: string): Project {
 /** @throws SetupError that names the field */
 export function parseProject(text: string, file: string): Project {
   try {
-    const fields = objectAt('', parseJson(withoutTrailingCommas(text)), [...FIELDS, ...SETTINGS]);
+    const fields = objectAt('', parseJson(text), [...FIELDS, ...SETTINGS]);
     const { environments: listed = {}, resolve_references: resolvesReferences = false } = fields;
     const environments = new Map(
       Object.entries(objectAt('environments', listed)).map(([name, value]) => [name, environmentOf(name, value)]),

@@ -65,6 +65,7 @@ export * from './logging/message-of.ts';
 export * from './logging/reason-of.ts';
 export * from './network/refuse-upgrade.ts';
 export * from './network/same-origin.ts';
+export * from './text/decode-text.ts';
 export * from './text/saved-text.ts';
 export * from './text/short-list.ts';
 export * from './text/similar-names.ts';

@@ -3,15 +3,7 @@ import * as http from 'node:http';
 import type { ClientRequest, IncomingMessage, RequestOptions } from 'node:http';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import {
-  decodePem,
-  heldBytes,
-  isUntrustedCertificate,
-  messageOf,
-  onceForEach,
-  readPemFile,
-  refuseUpgrade,
-} from '@coffer/kernel';
+import { heldBytes, isUntrustedCertificate, messageOf, onceForEach, readPemFile, refuseUpgrade } from '@coffer/kernel';
 import { DIRECT, USER_AGENT, outboundAgent, proxyFromEnvironment, tlsClientOptions } from '@coffer/outbound';
 import type { ProxySettings, TlsClientSettings } from '@coffer/outbound';
 import { ConnectionError } from './api-error.ts';
@@ -240,12 +232,14 @@ function folderOfPem(folder: string): string[] {
     readdirSync(folder)
       .map((name) => join(folder, name))
       .filter((path) => !statSync(path).isDirectory())
-      .map((path) => readFileSync(path))
       // Such a directory may hold other files too, such as certificates in DER.
-      .filter((bytes) => bytes.includes('-----BEGIN ') || bytes.includes('-----BEGIN ', 0, 'utf16le'))
-      .map(decodePem)
+      .filter((path) => holdsPem(readFileSync(path)))
+      .map(readPemFile)
   );
 }
+
+const holdsPem = (bytes: Buffer): boolean =>
+  bytes.includes('-----BEGIN ') || bytes.includes('-----BEGIN ', 0, 'utf16le');
 
 /** What system errors tell; of whatever realm they are, since `instanceof` knows those of one only. */
 interface Failure {

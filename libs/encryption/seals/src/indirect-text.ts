@@ -24,7 +24,7 @@ export function contentsOf(options: SealOptions, name: string, path: string): st
   try {
     return readTextFile(path).replace(/\r?\n$/, '');
   } catch (error) {
-    if (error instanceof NotTextError) throw options.refuse(name, `${name}: the file ${path}: ${error.message}`);
+    if (error instanceof NotTextError) throw options.refuse(name, `${name}: the file ${path}: ${error.reason}`);
     return undefined;
   }
 }

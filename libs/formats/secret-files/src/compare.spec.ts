@@ -1,5 +1,5 @@
 import { compareSecrets, compareValues } from './compare.ts';
-import { parseExact } from './exact-json.ts';
+import { parseExact } from './json-values.ts';
 import type { Values } from './values.ts';
 
 it.each([

@@ -1,4 +1,4 @@
-import { parseExact } from './exact-json.ts';
+import { parseExact } from './json-values.ts';
 import { exportValues } from './export-file.ts';
 import type { Target } from './export-file.ts';
 import { githubMasks } from './github-masks.ts';

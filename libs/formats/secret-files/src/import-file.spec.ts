@@ -13,8 +13,6 @@ const SAVED: Record<string, (text: string) => Buffer> = {
   'BOM and CRLF': (text) => Buffer.from(`\uFEFF${text.replaceAll('\n', '\r\n')}`),
   CR: (text) => Buffer.from(text.replaceAll('\n', '\r')),
   'UTF-16LE': (text) => Buffer.from(`\uFEFF${text}`, 'utf16le'),
-  'UTF-16LE without a BOM': (text) => Buffer.from(text, 'utf16le'),
-  'UTF-16BE without a BOM': (text) => Buffer.from(text, 'utf16le').swap16(),
   'UTF-16BE': (text) => Buffer.from(`\uFEFF${text}`, 'utf16le').swap16(),
 };
 const read = (bytes: Buffer): Promise<string> => readTextFile(new Blob([new Uint8Array(bytes)]));
@@ -26,7 +24,8 @@ for (const [format, text] of Object.entries(FILES))
     });
 
 it('rejects files that it would misread', async () => {
-  await expect(read(Buffer.from('A=zoë', 'latin1'))).rejects.toThrow('not UTF-8');
+  await expect(read(Buffer.from('A=zoë', 'latin1'))).rejects.toThrow('not valid UTF-8');
+  await expect(read(Buffer.from('A=b', 'utf16le'))).rejects.toThrow('UTF-16 without a byte order mark');
   await expect(read(Buffer.alloc(2 ** 20 + 1, 'a'))).rejects.toThrow('larger than 1 MiB');
 });
 

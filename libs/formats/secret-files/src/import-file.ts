@@ -1,7 +1,8 @@
+import { NotTextError, decodeText } from '@coffer/kernel/decode-text';
 import { parseDocument, visit } from 'yaml';
 import type { YAMLError } from 'yaml';
 import { parseDotenv } from './dotenv.ts';
-import { hasDuplicateKey, parseExact } from './exact-json.ts';
+import { hasDuplicateKey, parseExact } from './json-values.ts';
 import { ImportError } from './import-error.ts';
 import type { Values } from './values.ts';
 
@@ -11,20 +12,13 @@ export type Format = (typeof FORMATS)[number];
 /** The largest file that can be imported. */
 export const IMPORT_BYTES_MAX = 1 << 20;
 
-/** UTF-16 is known by its byte order mark, or by two ASCII characters at the start. */
-function encodingOf(bytes: Uint8Array): string {
-  const [a, b, c, d] = bytes;
-  if ((a === 0xff && b === 0xfe) || (a && b === 0 && c && d === 0)) return 'utf-16le';
-  return (a === 0xfe && b === 0xff) || (a === 0 && b && c === 0 && d) ? 'utf-16be' : 'utf-8';
-}
-
 /** The text of a file in UTF-8, or in UTF-16, as PowerShell writes it. @throws ImportError */
 export function decodeFile(bytes: Uint8Array): string {
   if (bytes.length > IMPORT_BYTES_MAX) throw new ImportError('The file is larger than 1 MiB.');
   try {
-    return new TextDecoder(encodingOf(bytes), { fatal: true }).decode(bytes);
-  } catch {
-    throw new ImportError('The file is not UTF-8 text. Save it as UTF-8 and try again.');
+    return decodeText(bytes);
+  } catch (error) {
+    throw error instanceof NotTextError ? new ImportError(`The file cannot be read: ${error.message}.`) : error;
   }
 }
 

@@ -1,7 +1,7 @@
 export * from './compare.ts';
 export { variableProblem, variableText } from './env-writers.ts';
 export * from './environment-names.ts';
-export * from './exact-json.ts';
+export * from './json-values.ts';
 export * from './export-file.ts';
 export * from './github-masks.ts';
 export * from './import-error.ts';

@@ -1,4 +1,4 @@
-import { parseExact } from './exact-json.ts';
+import { parseExact } from './json-values.ts';
 import { inexactInPatch, mergeKeys, selectKeys } from './promote.ts';
 import type { Values } from './values.ts';
 

@@ -350,6 +350,6 @@ describe('files and folders', () => {
     expect(complaint(() => loadServerConfig([join(folder, 'none')]))).toBe(`${folder}/none: cannot be read: ENOENT`);
     expect(complaint(() => loadServerConfig([folder]))).toContain('expected at least one configuration file');
     const binary = write('b.hcl', new Uint8Array([0x61, 0xff, 0xfe]));
-    expect(complaint(() => loadServerConfig([binary]))).toContain(`${binary}: line 1 is not valid UTF-8`);
+    expect(complaint(() => loadServerConfig([binary]))).toContain(`${binary}: it is not valid UTF-8`);
   });
 });

@@ -1,3 +1,5 @@
+/** Parses JSON without changing its numbers. The web UI imports this file too, so it uses nothing of Node. */
+
 /** `JSON.rawJSON` (ECMA-262, JSON.parse source text access) is newer than the types. */
 const { rawJSON: rawJson, isRawJSON } = JSON as unknown as {
   rawJSON(text: string): RawJson;
@@ -50,9 +52,10 @@ export function jsonObjectIn(text: string): Readonly<Record<string, unknown>> | 
 }
 
 /*
- * A reviver would be called for each member, which takes ten times as long as to parse it. Instead, each delicate
- * number makes room for its place in a list, below zero (-1, -2, …). All numbers that are left as they are are whole
- * and not below zero.
+ * A reviver is called for each member. That takes 3 to 20 times as long as the code below, blocks the event loop on a
+ * large body, and overflows the stack on a deep one. Instead, each number that may change is moved to a list, and
+ * replaced in the text by its negated position in that list (-1, -2, …). The numbers that stay in the text are whole
+ * and not negative, so the two kinds can be told apart after parsing.
  */
 
 interface Marked {

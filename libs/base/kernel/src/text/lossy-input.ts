@@ -5,6 +5,7 @@ const EFFECTS = {
   duplicate: 'is a duplicate key: only its last value is used',
   surrogate: 'has an unpaired surrogate, which was replaced with U+FFFD',
   encoding: 'is not valid UTF-8: the invalid bytes were replaced with U+FFFD',
+  replacement: 'has U+FFFD, which replaces bytes that are not valid UTF-8',
 } as const;
 
 /** A part of the input that decoding drops or replaces. */

@@ -3,7 +3,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { normalizePem } from '../crypto/normalize-pem.ts';
-import { decodeText, decodeValue, readPemFile, withoutTrailingCommas } from './saved-text.ts';
+import { decodeText } from './decode-text.ts';
+import { decodeValue, readPemFile } from './saved-text.ts';
 
 const TEXT = 'päss 🔑\r\nword\n';
 const utf16 = (text: string): Buffer => Buffer.from(text, 'utf16le');
@@ -14,8 +15,6 @@ describe('a saved file', () => {
     ['UTF-8 with a byte order mark', Buffer.from(`\uFEFF${TEXT}`)],
     ['UTF-16LE', utf16(`\uFEFF${TEXT}`)],
     ['UTF-16BE', utf16(`\uFEFF${TEXT}`).swap16()],
-    ['UTF-16LE without a mark', utf16(TEXT)],
-    ['UTF-16BE without a mark', utf16(TEXT).swap16()],
   ])('is read from %s, with its line ends', (_name, bytes) => {
     const before = Buffer.from(bytes);
     expect(decodeText(bytes)).toBe(TEXT);
@@ -23,8 +22,8 @@ describe('a saved file', () => {
   });
 
   it.each([
-    [Buffer.from('one\np\xe4ss\n', 'latin1'), /^line 2 is not valid UTF-8.*base64/],
-    [Buffer.from('3082fffe01', 'hex'), /^line 1 is not valid UTF-8/],
+    [Buffer.from('one\np\xe4ss\n', 'latin1'), /^it is not valid UTF-8.*base64/],
+    [Buffer.from('3082fffe01', 'hex'), /^it is not valid UTF-8/],
     [Buffer.from('fffe610062', 'hex'), /not valid UTF-16/],
     [Buffer.from('fffe00d8', 'hex'), /not valid UTF-16/],
     [Buffer.from('fffe000061000000', 'hex'), /UTF-32/],
@@ -33,22 +32,17 @@ describe('a saved file', () => {
     expect(() => decodeValue(bytes)).toThrow(message);
   });
 
+  it('is rejected in UTF-16 without a byte order mark', () => {
+    expect(() => decodeText(utf16('a = 1'))).toThrow('UTF-16 without a byte order mark');
+    expect(() => decodeText(utf16('a = 1').swap16())).toThrow('UTF-16 without a byte order mark');
+  });
+
   it.each(['', TEXT, `\uFEFF${TEXT}`, 'a\0b\0'])('keeps the bytes of the value %j', (value) => {
     expect(decodeValue(Buffer.from(value))).toBe(value);
   });
 
   it('gives the text of a value in UTF-16', () => {
     expect(decodeValue(utf16(`\uFEFF${TEXT}`))).toBe(TEXT);
-  });
-});
-
-describe('trailing commas', () => {
-  it('are dropped outside of strings', () => {
-    expect(JSON.parse(withoutTrailingCommas('{"a":[1,"x\\",]",\r\n],"b":",}",}'))).toEqual({ a: [1, 'x",]'], b: ',}' });
-  });
-
-  it.each(['[,]', '{,}', '[1,,]', '{"a":,}'])('do not make %s valid', (json) => {
-    expect(withoutTrailingCommas(json)).toBe(json);
   });
 });
 
@@ -68,13 +62,14 @@ describe('PEM', () => {
     expect(createPrivateKey({ key, passphrase: 'p' }).equals(privateKey)).toBe(true);
   });
 
-  it('is read from UTF-16, and after text in Latin-1', () => {
+  it('is read from UTF-16, and rejected after text in Latin-1', () => {
     const directory = mkdtempSync(join(tmpdir(), 'coffer-pem-'));
+    const path = join(directory, 'key.pem');
     try {
-      for (const bytes of [utf16(`\uFEFF${pem}`), Buffer.from(`friendlyName: caf\xe9\n${pem}`, 'latin1')]) {
-        writeFileSync(join(directory, 'key.pem'), bytes);
-        expect(createPublicKey(readPemFile(join(directory, 'key.pem'))).equals(publicKey)).toBe(true);
-      }
+      writeFileSync(path, utf16(`\uFEFF${pem}`));
+      expect(createPublicKey(readPemFile(path)).equals(publicKey)).toBe(true);
+      writeFileSync(path, `friendlyName: caf\xe9\n${pem}`, 'latin1');
+      expect(() => readPemFile(path)).toThrow(`${path}: it is not valid UTF-8`);
     } finally {
       rmSync(directory, { recursive: true });
     }

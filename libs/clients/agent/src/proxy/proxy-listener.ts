@@ -78,7 +78,7 @@ function pemIn(path: string): string {
   try {
     return readPemFile(path);
   } catch (error) {
-    throw error instanceof NotTextError ? new ConfigError(path, undefined, error.message) : error;
+    throw error instanceof NotTextError ? new ConfigError(path, undefined, error.reason) : error;
   }
 }
 

@@ -1,6 +1,6 @@
 import { Readable, pipeline } from 'node:stream';
 import { createGunzip } from 'node:zlib';
-import { utf16EncodingOf } from '@coffer/kernel';
+import { declaredEncoding } from '@coffer/kernel';
 
 /** An entry holds a whole request and response. */
 export const LINE_BYTES_MAX = 128 * 1024 * 1024;
@@ -36,7 +36,7 @@ async function* decompressed(input: Bytes): AsyncGenerator<Uint8Array> {
 /** Without a byte order mark. Windows PowerShell redirects output as UTF-16. */
 async function* inUtf8(input: Bytes): AsyncGenerator<Uint8Array> {
   const [head, all] = await peek(input);
-  const decoder = new TextDecoder(utf16EncodingOf(head));
+  const decoder = new TextDecoder(declaredEncoding(head));
   for await (const piece of all) yield Buffer.from(decoder.decode(piece, { stream: true }));
   yield Buffer.from(decoder.decode());
 }

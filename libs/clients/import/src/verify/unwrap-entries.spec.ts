@@ -38,7 +38,7 @@ describe('the entries of an audit log', () => {
   const formats = {
     'UTF-8 with a byte order mark': `\uFEFF${PLAIN}`,
     'UTF-16': UTF16,
-    'UTF-16, big-endian and unmarked': Buffer.from(PLAIN, 'utf16le').swap16(),
+    'UTF-16, big-endian': Buffer.from(UTF16).swap16(),
     'UTF-16 in gzip': gzipSync(UTF16),
     syslog: each((line) => `<14>Jan  1 00:00:00 host vault[1]: ${line}`),
     Docker: split((piece, isLast) => json({ log: piece + (isLast ? '\n' : ''), stream: 'stdout' })),

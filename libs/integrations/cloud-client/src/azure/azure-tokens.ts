@@ -23,7 +23,7 @@ export const secretTokenRequest = (application: AzureApplication, clientSecret: 
 
 /** By a token of a service account of Kubernetes, which is renewed in its file ("workload identity"). */
 export const federatedTokenRequest = async (application: AzureApplication, tokenFile: string): Promise<HttpRequest> =>
-  assertionTokenRequest(application, decodeText(await readFile(tokenFile)).trim());
+  assertionTokenRequest(application, decodeText(await readFile(tokenFile), tokenFile).trim());
 
 /** By a JWT that a federated credential of the application trusts (RFC 7523, section 2.2). */
 export const assertionTokenRequest = (application: AzureApplication, assertion: string): HttpRequest =>

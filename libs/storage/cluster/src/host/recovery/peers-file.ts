@@ -1,7 +1,7 @@
 import { access, constants, readFile, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Log } from '@coffer/kernel';
-import { NotTextError, decodeText, withoutTrailingCommas } from '@coffer/kernel';
+import { NotTextError, decodeText } from '@coffer/kernel';
 import { StorageError, type NodeAddress } from '@coffer/storage';
 import type { ClusterConfig } from '../../cluster.ts';
 import type { DiskIdentity } from '../../disk/identity.ts';
@@ -194,7 +194,7 @@ function removedSelf({ nodeId, peer }: DiskIdentity, { apiAddress, clusterAddres
 function readPeers(text: string): readonly ListedPeer[] {
   let parsed: unknown;
   try {
-    parsed = JSON.parse(withoutTrailingCommas(text));
+    parsed = JSON.parse(text);
   } catch {
     throw wrong('invalid JSON');
   }

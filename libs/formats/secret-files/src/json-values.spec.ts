@@ -1,4 +1,4 @@
-import { hasDuplicateKey, parseExact, textOf } from './exact-json.ts';
+import { hasDuplicateKey, parseExact, textOf } from './json-values.ts';
 
 it.each([
   '{"a":12345678901234567890,"b":1.0,"c":1e400,"d":[0.1,-0],"__proto__":{"x":1}}',

@@ -1,0 +1,41 @@
+/** Turns bytes into text. The web UI imports this file too, so it uses nothing of Node. */
+
+/** Bytes that are not text. The message gives the cause and the way out, and never quotes the contents. */
+export class NotTextError extends Error {
+  override readonly name = 'NotTextError';
+  /** The message without the file's name. */
+  readonly reason: string;
+
+  constructor(problem: string, file?: string) {
+    const reason = `${problem}: save it as UTF-8 or, if it is binary data, encode it with base64`;
+    super(file === undefined ? reason : `${file}: ${reason}`);
+    this.reason = reason;
+  }
+}
+
+/** Returns the encoding that the byte order mark declares, or UTF-8 if there is no mark. */
+export function declaredEncoding(bytes: Uint8Array): 'UTF-8' | 'UTF-16LE' | 'UTF-16BE' {
+  if (bytes[0] === 0xff && bytes[1] === 0xfe) return 'UTF-16LE';
+  if (bytes[0] === 0xfe && bytes[1] === 0xff) return 'UTF-16BE';
+  return 'UTF-8';
+}
+
+/**
+ * Decodes a file that a person saved: UTF-8, or UTF-16 with a byte order mark, as PowerShell writes it. The mark is
+ * dropped, and line endings stay as they are.
+ *
+ * @param file named in errors
+ * @throws NotTextError for invalid bytes, and for NUL, which no text file holds
+ */
+export function decodeText(bytes: Uint8Array, file?: string): string {
+  const encoding = declaredEncoding(bytes);
+  let text: string;
+  try {
+    text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
+  } catch {
+    throw new NotTextError(`it is not valid ${encoding}`, file);
+  }
+  if (text.includes('\0'))
+    throw new NotTextError('it has NUL bytes, like UTF-32 or UTF-16 without a byte order mark', file);
+  return text;
+}
