@@ -77,6 +77,22 @@ it('keeps the renewals of tokens and leases, and the revocations below a renewed
   }
 });
 
+it('keeps the renewals of a lease and its tokens through the restore of a snapshot that lacks them', async () => {
+  const wrong = await save();
+  const parent = await newToken({ ttl: '1h' });
+  const lease = await issue(await newToken({ ttl: '1h' }, parent));
+  await server.write('auth/token/renew', { token: parent, increment: 3 });
+  const witness = await newToken({ ttl: 3 });
+  const right = await save();
+  await server.write('auth/token/renew', { token: parent, increment: '1h' });
+  await eventually('the stored expiry has passed', async () => !(await isValid(witness)));
+  await restore(wrong);
+  expect(await leftovers()).toEqual([expect.not.objectContaining({ renewals: expect.anything() })]);
+  await restore(right);
+  await settleLeases();
+  expect([await isValid(parent), await exists(lease), await leftovers()]).toEqual([true, true, []]);
+});
+
 it('repeats the revocation of children whose parent has expired by its stored time', async () => {
   const parent = await newToken({ ttl: '1h' });
   const child = await newToken({ ttl: '1h' }, parent);

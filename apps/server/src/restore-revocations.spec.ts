@@ -109,7 +109,7 @@ it.each(['service', 'batch'])('brings back a deleted entity, but not its %s toke
   const { client_token: newer } = await logIn();
   await remove(`identity/entity/id/${id}`);
   for (let round = 0; round < 2; round++) {
-    expect(await reportOf(snapshot)).toMatchObject({ not_repeated: {} });
+    expect((await reportOf(snapshot)).not_repeated).toEqual({});
     const fresh = await logIn();
     expect(fresh.entity_id).toBe(id);
     expect(await Promise.all([older, newer, fresh.client_token].map(isValid))).toEqual([false, false, true]);
@@ -322,4 +322,64 @@ it('after a failed comparison, restores, and says what is unknown', async () => 
   } finally {
     spy.mockRestore();
   }
+});
+
+it('keeps an issuer revoked', async () => {
+  await server.write('sys/mounts/ca', { type: 'pki' });
+  await server.write('ca/root/generate/internal', { common_name: 'root', key_type: 'ec', ttl: '24h' });
+  await server.write('ca/roles/web', { allow_any_name: true, key_type: 'ec', ttl: '1h' });
+  const snapshot = await save();
+  await server.write('ca/issuer/default/revoke');
+  for (let round = 0; round < 2; round++) {
+    expect(await reportOf(snapshot)).toMatchObject({ complete: true, repeated: { 'revoked issuer': 1 } });
+    await expect(server.write('ca/issue/web', { common_name: 'web' })).rejects.toThrow();
+  }
+});
+
+it('rotates the derivation key again', async () => {
+  const version = async () => Number((await server.must({ path: 'sys/rotate/derivation-key' })).data.version);
+  const token = await newToken({ type: 'batch', policies: ['default'] });
+  const saved = await version();
+  const snapshot = await save();
+  await server.write('sys/rotate/derivation-key');
+  for (let round = 0; round < 2; round++) {
+    expect((await reportOf(snapshot)).not_repeated).toEqual({});
+    expect([await isValid(token), await version()]).toEqual([false, saved + 1]);
+  }
+});
+
+it('keeps the batch token key rotated and retired', async () => {
+  const newBatchToken = () => newToken({ type: 'batch', policies: ['default'] });
+  const ofRetiredKey = await newBatchToken();
+  const snapshot = await save();
+  await server.write('sys/rotate/batch-token-key');
+  await server.write('sys/rotate/batch-token-key/retire');
+  const ofNewKey = await newBatchToken();
+  for (let round = 0; round < 2; round++) {
+    expect((await reportOf(snapshot)).not_repeated).toEqual({});
+    expect(await Promise.all([ofRetiredKey, ofNewKey].map(isValid))).toEqual([false, true]);
+  }
+});
+
+it.each(['', 'branch/'])('keeps a person disabled whose first login came after the snapshot (%s)', async (space) => {
+  const logIn = (mount: string) => server.write(`${space}auth/${mount}/login/ann`, { password: 'password' });
+  const addMount = async (mount: string) => {
+    await server.write(`${space}sys/auth/${mount}`, { type: 'userpass' });
+    await server.write(`${space}auth/${mount}/users/ann`, { password: 'password' });
+    return (await server.must({ path: `${space}sys/auth/${mount}` })).data.accessor;
+  };
+  if (space) await server.write('sys/namespaces/branch');
+  await addMount('joiners');
+  const snapshot = await save();
+
+  const { entity_id: id } = (await logIn('joiners')).auth;
+  const alias = { name: 'ann', canonical_id: id, mount_accessor: await addMount('newer') };
+  await server.write(`${space}identity/entity-alias`, alias);
+  await server.write(`${space}identity/entity/id/${id}`, { name: 'ann', disabled: true });
+  for (let round = 0; round < 2; round++) {
+    expect(await reportOf(snapshot)).toMatchObject({ complete: true, repeated: { 'disabled entity': 1 } });
+    await expect(logIn('joiners')).rejects.toThrow('400');
+  }
+  await server.write(`${space}identity/entity/name/ann`, { disabled: false });
+  expect((await logIn('joiners')).auth.entity_id).toBe(id);
 });

@@ -2,7 +2,15 @@ export * from './core-parts.ts';
 export * from './make-parts.ts';
 export * from './part-sequence.ts';
 export { lostCoreRecords } from './lost-writes/core-records.ts';
-export { entitiesByAlias, entityKey, entityOfToken, groupKey, wasDisabledKey } from '@coffer/core-identity';
+export {
+  entitiesByAlias,
+  entityByName,
+  entityKey,
+  entityOfToken,
+  groupKey,
+  wasDisabledKey,
+} from '@coffer/core-identity';
 export { tokenRecords } from '@coffer/core-tokens';
 export { policyDeletionCheck, policyKeys, writablePrefixes } from '@coffer/core-policies';
 export { ENDED_TOKENS } from './lost-writes/ended-tokens.ts';
+export { BATCH_KEY_TYPE } from './lost-writes/tokens-and-leases.ts';

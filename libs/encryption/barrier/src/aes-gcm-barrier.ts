@@ -77,6 +77,7 @@ export interface RecordDecrypter {
 export interface OtherKeyring extends RecordDecrypter {
   /** Of the newest key that this cluster has too; 0 if there is none. */
   readonly sharedTerm: number;
+  readonly derivationVersion: number;
   /** @throws BarrierError */
   readonly decrypt: (key: string, envelope: Uint8Array) => MaybePromise<Uint8Array>;
 }
@@ -230,6 +231,7 @@ export class AesGcmBarrier implements Barrier, RecordDecrypter {
     try {
       return await work({
         sharedTerm: this.#keys.open().keyring.sharedTerm(other),
+        derivationVersion: other.derivation.length + 1,
         decryptRecord: (key, envelope) => this.#decryptRecord(other, key, envelope),
         decrypt: (key, envelope) => {
           const plaintext = decrypt(other, key, envelope);

@@ -1,56 +1,51 @@
 /* A restore does not roll back when a lease or a token expires: its holder relies on the last renewal. */
 import { leaseRecords } from '@coffer/core-leases';
 import { tokenRecords } from '@coffer/core-parts';
-import { EMPTY } from '@coffer/core-scheduler';
 import type { ComparedView, LostObject } from '@coffer/sdk';
 import type { ComparedStates } from '../replication/lost-writes/compared-states.ts';
-import { inTurns } from '../replication/lost-writes/in-turns.ts';
+import { leftoverKey } from './leftovers.ts';
+import type { StoredLeftover } from './leftovers.ts';
+import { applyRenewal, readRenewal } from './renewals.ts';
+import type { Additions, Renewal } from './renewals.ts';
+import { visitSavedRecords } from './saved-records.ts';
 
-const { dueKey, encodeLease, hasExpired, leaseIdOfKey, parseLease } = leaseRecords;
-const { encode, parseToken, tokenKey } = tokenRecords;
+const { leaseIdOfKey, parseLease } = leaseRecords;
+const { parseToken, tokenKey } = tokenRecords;
 
-/** What a restore installs with the snapshot. */
-export interface Additions {
-  /** In plaintext. */
-  readonly records: Map<string, Uint8Array>;
-  /** What is not installed, whether it is the snapshot's record or this site's. */
-  readonly obsoleteKeys: Set<string>;
-}
-
-async function keepExpiry(states: ComparedStates, key: string, isAncestor: boolean, added: Additions): Promise<void> {
-  const { former: present, current: restored } = states.views('');
-  const lease = await present.getParsed(key, parseLease);
-  const saved = await restored.getParsed(key, parseLease);
-  // A revocation moves the expiry too, and is repeated as such.
-  if (!lease || !saved || !hasExpired(lease) || !hasExpired(saved)) return;
-  const { id, namespace, saltedTokenId, expiresMs, lastRenewedMs, ttlSeconds } = lease;
-  if (expiresMs === saved.expiresMs || (expiresMs < saved.expiresMs && !isAncestor)) return;
-  if (!lease.secret) {
-    const token = await present.getParsed(tokenKey(saltedTokenId), parseToken);
-    const savedToken = await restored.getParsed(tokenKey(saltedTokenId), parseToken);
-    // A custom ID may have been given to a new token.
-    if (!savedToken || token?.accessor !== savedToken.accessor || token.revoking) return;
-    added.records.set(tokenKey(saltedTokenId), encode({ ...savedToken, expiresMs, lastRenewedMs }));
-  }
-  added.records.set(key, encodeLease({ ...saved, expiresMs, dueMs: expiresMs, lastRenewedMs, ttlSeconds }));
-  if (saved.dueMs !== expiresMs) added.obsoleteKeys.add(dueKey(saved.dueMs, namespace.id, id));
-  if (expiresMs > 0) added.records.set(dueKey(expiresMs, namespace.id, id), EMPTY);
+/** Returns the renewals that an earlier restore stored when it lost a lease, for the records that it lost too. */
+async function lostRenewals(states: ComparedStates, key: string, leaseId: string): Promise<readonly Renewal[]> {
+  const leftover = await states.views('').former.getJson<StoredLeftover>(leftoverKey(key, leaseId));
+  return leftover?.renewals?.filter(({ leaseKey }) => states.differences.get(leaseKey)?.isInFormer === false) ?? [];
 }
 
 /**
- * Gives the snapshot's leases and tokens their present expiry.
+ * Gives the snapshot's leases and tokens their last known expiry.
  *
  * @param isAncestor whether the present state descends from the snapshot. If not, only a later expiry is kept
  * @returns whether all records could be read
  */
 export async function keepExpiries(states: ComparedStates, isAncestor: boolean, added: Additions): Promise<boolean> {
-  let isComplete = true;
-  for await (const [key, { isInFormer, current }] of inTurns(states.differences)) {
-    if (!isInFormer || !current || leaseIdOfKey(key) === undefined) continue;
-    // One damaged record must not keep the revocations from being found.
-    await keepExpiry(states, key, isAncestor, added).catch(() => (isComplete = false));
-  }
-  return isComplete;
+  const { former: present, current: restored } = states.views('');
+  const lost = new Map<string, Renewal>();
+  const arePresentKept = await visitSavedRecords(states, async (key, { isInFormer }) => {
+    const leaseId = leaseIdOfKey(key);
+    if (leaseId === undefined) return;
+    if (isInFormer) {
+      const renewal = await readRenewal(present, key);
+      if (renewal) await applyRenewal(restored, renewal, isAncestor, added);
+      return;
+    }
+    // Leases can share a token, and different restores may have lost them.
+    for (const renewal of await lostRenewals(states, key, leaseId)) {
+      const known = lost.get(renewal.leaseKey);
+      if (!known || known.expiresMs < renewal.expiresMs) lost.set(renewal.leaseKey, renewal);
+    }
+  });
+  const areLostKept = await visitSavedRecords(states, async (key) => {
+    const renewal = lost.get(key);
+    if (renewal) await applyRenewal(restored, renewal, false, added);
+  });
+  return arePresentKept && areLostKept;
 }
 
 /** Returns when an object expires after the restore: by itself, with its token, or with an ancestor of that. */

@@ -3,8 +3,8 @@ import { tokenRecords } from '@coffer/core-parts';
 import { TOKEN_KEYS, isRecordOf } from '@coffer/core-records';
 import { EMPTY } from '@coffer/core-scheduler';
 import type { ComparedStates } from '../replication/lost-writes/compared-states.ts';
-import { inTurns } from '../replication/lost-writes/in-turns.ts';
-import type { Additions } from './kept-expiries.ts';
+import type { Additions } from './renewals.ts';
+import { visitSavedRecords } from './saved-records.ts';
 
 const { childKey, createdBy, encode, parseToken } = tokenRecords;
 
@@ -28,12 +28,8 @@ async function keepState(states: ComparedStates, key: string, added: Additions):
  *
  * @returns whether all records could be read
  */
-export async function keepTokenStates(states: ComparedStates, added: Additions): Promise<boolean> {
-  let isComplete = true;
-  for await (const [key, { isInFormer, current }] of inTurns(states.differences)) {
-    if (!isInFormer || !current || !isRecordOf(key, TOKEN_KEYS)) continue;
-    // One damaged record must not keep the revocations from being found.
-    await keepState(states, key, added).catch(() => (isComplete = false));
-  }
-  return isComplete;
+export function keepTokenStates(states: ComparedStates, added: Additions): Promise<boolean> {
+  return visitSavedRecords(states, async (key, { isInFormer }) => {
+    if (isInFormer && isRecordOf(key, TOKEN_KEYS)) await keepState(states, key, added);
+  });
 }

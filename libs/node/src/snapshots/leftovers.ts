@@ -7,6 +7,7 @@ import { SITE_PREFIX } from '@coffer/replication';
 import { schema } from '@coffer/sdk';
 import type { Infer } from '@coffer/sdk';
 import type { NodeReplication } from '../replication/node-replication.ts';
+import type { Renewal } from './renewals.ts';
 
 export const LEFTOVERS_PATH = 'sys/storage/raft/restore-leftovers';
 export const LEFTOVERS_PREFIX = `${SITE_PREFIX}restore-leftovers/`;
@@ -26,7 +27,10 @@ export const leftoverShape = {
 export type Leftover = Infer<typeof leftoverShape>;
 
 /** `createdOn` is the Raft cluster that has made the change in the other system, if that is known. */
-export type StoredLeftover = Leftover & OwnedWork;
+export interface StoredLeftover extends Leftover, OwnedWork {
+  /** Of a lease. They apply again if a later restore brings it back with an earlier expiry. */
+  readonly renewals?: readonly Renewal[] | undefined;
+}
 
 /** Yields pages of leftovers by ID. Those of the original cluster wait for the takeover: it may still use them. */
 export async function* leftoverPages({ deps, records }: NodeReplication): AsyncGenerator<Map<string, Leftover>> {
@@ -35,7 +39,7 @@ export async function* leftoverPages({ deps, records }: NodeReplication): AsyncG
     for (const key of keys) {
       const stored = (await deps.barrier.getParsed(key, parseFrozen)) as StoredLeftover | undefined;
       if (!stored) continue;
-      const { createdOn, ...leftover } = stored;
+      const { createdOn, renewals: _, ...leftover } = stored;
       const isListed = !records.awaitsTakeover || createdOn === deps.raft.clusterId();
       if (isListed) page.set(key.slice(LEFTOVERS_PREFIX.length), leftover);
     }

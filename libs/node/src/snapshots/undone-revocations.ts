@@ -7,7 +7,7 @@ import type { RestoreResult } from '@coffer/core-system';
 import { AssertionFailure, confirmedMs, isoTime } from '@coffer/kernel';
 import { TAKEOVER_PENDING_KEY, canBeLost } from '@coffer/replication';
 import type { Fork } from '@coffer/replication';
-import type { LostObject } from '@coffer/sdk';
+import type { ComparedView, LostObject } from '@coffer/sdk';
 import { ComparedStates } from '../replication/lost-writes/compared-states.ts';
 import { findDifferences } from '../replication/lost-writes/differences.ts';
 import type { Difference } from '../replication/lost-writes/differences.ts';
@@ -22,11 +22,13 @@ import { accessOfDeletedEntities } from './deleted-entities.ts';
 import type { Found } from './deleted-entities.ts';
 import { keepCaller } from './kept-caller.ts';
 import { expiryOf, keepExpiries } from './kept-expiries.ts';
-import type { Additions } from './kept-expiries.ts';
 import { keepTokenStates } from './kept-token-state.ts';
 import { keptWithdrawals } from './kept-withdrawals.ts';
 import { leftoverKey } from './leftovers.ts';
 import type { StoredLeftover } from './leftovers.ts';
+import { renewalsOfLease } from './renewals.ts';
+import type { Additions } from './renewals.ts';
+import { withRestoreRequest } from './restore-requests.ts';
 import { isRevocation, planRecords } from './revocation-plan.ts';
 import type { ReceivedSnapshot } from './site-restore.ts';
 import { UndoneSummary } from './undone-summary.ts';
@@ -77,10 +79,17 @@ async function ownerCheck(
   return async (key) => (isAllOwn ? ownId : (await states.views('').former.getJson<OwnedWork>(key))?.createdOn);
 }
 
-function addLeftover({ records }: Findings, found: Found, nowMs: number, createdOn: string | undefined): void {
-  const { type, change, name, details = {}, remedy } = found.object;
-  const shown = { type, change, ...found.place, name, details, remedy, restore_time: isoTime(nowMs) };
-  records.set(leftoverKey(found.key, name), encodeJson({ ...shown, createdOn } satisfies StoredLeftover));
+async function addLeftover(
+  { records, summary }: Findings,
+  { object, place, key }: Found,
+  present: ComparedView,
+  origin: Pick<StoredLeftover, 'restore_time' | 'createdOn'>,
+): Promise<void> {
+  const { type, change, name, details = {}, remedy } = object;
+  const renewals =
+    type === 'lease' ? await renewalsOfLease(present, key).catch(() => void summary.addUnknown(UNREADABLE)) : undefined;
+  const leftover: StoredLeftover = { type, change, ...place, name, details, remedy, ...origin, renewals };
+  records.set(leftoverKey(key, name), encodeJson(leftover));
 }
 
 function addFinding({ summary, plan, obsoleteKeys }: Findings, { object, place, key, difference }: Found): void {
@@ -89,7 +98,8 @@ function addFinding({ summary, plan, obsoleteKeys }: Findings, { object, place, 
   // This snapshot has the record that an earlier restore rolled back.
   if (!difference.isInFormer) obsoleteKeys.add(leftoverKey(key, name));
   if (!plan || !isRevocation(object)) return summary.add(object, place);
-  const { repeat } = withSafeRequest(object, difference, true);
+  // With a plan, the snapshot precedes the present state, also where it lacks a record.
+  const { repeat } = withSafeRequest(object, { isFromBeforeFork: true }, true);
   plan.push({ ...object, ...place, ...NO_FAILOVER, repeat, contents: [], key, digest: digestOf(difference.current) });
 }
 
@@ -97,7 +107,7 @@ function addFinding({ summary, plan, obsoleteKeys }: Findings, { object, place, 
 async function compare(
   deps: ReplicationDeps,
   restore: Restore,
-  { decrypt }: OtherKeyring,
+  { decrypt, derivationVersion }: OtherKeyring,
   findings: Findings,
 ): Promise<string | undefined> {
   const { raft, barrier, clock } = deps;
@@ -133,10 +143,13 @@ async function compare(
   const ownerOf = await ownerCheck(deps, restore, states);
   endMs = clock.monotonicMs() + phaseMs;
   const keptKeys: string[] = [];
+  const facts = { present, states, hasFormerDerivationKey: derivationVersion < barrier.derivationVersion() };
   // Tokens and policies have the last keys.
   for await (const [key, difference] of inTurns([...byKey].reverse())) {
     if (isLate()) break;
-    for (const object of await describe(key, difference)) {
+    for (const described of await describe(key, difference)) {
+      const object = plan ? await withRestoreRequest(described, facts) : described;
+      if (!object) continue;
       // A token is accepted until the expiry of its ancestor has been carried out, which may take a while.
       const countsAncestors = !plan || object.type === 'lease';
       const expiresMs = await expiryOf(object, key, states.views('').current, findings, countsAncestors);
@@ -147,7 +160,7 @@ async function compare(
       else if (object.impact !== 'external') addFinding(findings, found);
       else {
         const createdOn = await ownerOf(key);
-        addLeftover(findings, found, fork.endMs, createdOn);
+        await addLeftover(findings, found, states.views('').former, { restore_time: isoTime(fork.endMs), createdOn });
         if (createdOn === raft.clusterId()) summary.add(object, found.place);
       }
     }

@@ -152,6 +152,9 @@ async function lostBatchRanges(record: LostRecord): Promise<readonly LostObject[
   }));
 }
 
+/** The `LostObject.type` of a rotation or retirement of the batch token key. */
+export const BATCH_KEY_TYPE = 'batch-token-key';
+
 interface BatchKeys {
   readonly keys: readonly { readonly version: number; readonly rotatedMs?: number }[];
 }
@@ -167,7 +170,7 @@ async function lostBatchKeys(record: LostRecord): Promise<LostObject | undefined
   );
   if (retired.length === 0 && !isRotated) return undefined;
   return {
-    type: 'batch-token-key',
+    type: BATCH_KEY_TYPE,
     name: 'rotate/batch-token-key',
     change: 'rotated',
     impact: 'access',

@@ -37,7 +37,8 @@ async function lostIssuer(record: LostRecord): Promise<LostObject> {
   const object = { ...lostKeyRecord('issuer')(record), details: { issuer_name: (current ?? former)?.name } };
   if (!former?.revokedMs || current?.revokedMs !== 0) return object;
   const remedy = 'Revoke it again. That invalidates what it has issued on the new primary, too.';
-  return { ...object, ...REVOKED, remedy };
+  const repeatAfterRestore = { method: 'POST', path: `issuer/${record.name}/revoke` } as const;
+  return { ...object, ...REVOKED, remedy, repeatAfterRestore };
 }
 
 const newCertificate: CredentialFinder = async ({ name, isNew, nowMs, read }) => {
