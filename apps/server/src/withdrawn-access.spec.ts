@@ -1,3 +1,5 @@
+import { generateKeyPairSync } from 'node:crypto';
+import type { KeyObject } from 'node:crypto';
 import { jest } from '@jest/globals';
 import { leaseRecords } from '@coffer/core-leases';
 import { tokenRecords } from '@coffer/core-tokens';
@@ -437,6 +439,53 @@ describe('a renewal', () => {
     await write(tighter);
     expect((await renew({ client_token: id })).errors).toMatch(/bindings are tighter/);
   });
+
+  const [firstKey, secondKey] = [1, 2].map(() => generateKeyPairSync('ec', { namedCurve: 'P-256' }).publicKey);
+  const pemKeys = (...keys: KeyObject[]) => ({
+    jwt_validation_pubkeys: keys.map((key) => key.export({ type: 'spki', format: 'pem' })),
+  });
+  const bundle = (...keys: KeyObject[]) => ({
+    trust_domain: 'example.org',
+    profile: 'static',
+    audience: 'a',
+    bundle: JSON.stringify({
+      keys: keys.map((key, kid) => ({ ...key.export({ format: 'jwk' }), use: 'jwt-svid', kid: String(kid) })),
+    }),
+  });
+  const TENANT = { tenant_id: 'one', resource: 'https://management.azure.com/' };
+  const SPIFFE_ROLE = { workload_id_patterns: 'app' };
+  it.each<[string, string, Data, Data, Data, Data]>([
+    ['jwt', 'key', JWT_ROLE, pemKeys(firstKey!), pemKeys(secondKey!, firstKey!), pemKeys(secondKey!)],
+    ['azure', 'tenant', { bound_group_ids: 'g' }, TENANT, { ...TENANT, tenant_id: 'ONE' }, { tenant_id: 'two' }],
+    ['spiffe', 'key', SPIFFE_ROLE, bundle(firstKey!), bundle(secondKey!, firstKey!), bundle(secondKey!)],
+    ['spiffe', 'audience', SPIFFE_ROLE, bundle(firstKey!), bundle(firstKey!), { ...bundle(firstKey!), audience: 'b' }],
+  ])(
+    'of a %s token that does not record its login stops when a %s is removed',
+    async (type, what, role, ...configs) => {
+      const id = `untrusted-${type}-${what}`;
+      const [first, wider, tighter] = configs;
+      await done(`sys/auth/${id}`, { type });
+      await done(`auth/${id}/config`, first);
+      await done(`auth/${id}/role/app`, { ...role, token_policies: 'a' });
+      const times = { creation_time: new Date().toISOString(), expire_time: '2100-01-01T00:00:00Z' };
+      const origin = { path: `auth/${id}/login`, login: { role: 'app', trustDomain: 'example.org', workload: 'app' } };
+      await done('auth/token/import', {
+        id,
+        accessor: id,
+        policies: 'a',
+        renewable: true,
+        ttl: 60,
+        ...times,
+        ...origin,
+      });
+      for (const config of [first, wider]) {
+        await done(`auth/${id}/config`, config);
+        expect((await renew({ client_token: id })).errors).toBe('');
+      }
+      await done(`auth/${id}/config`, tighter);
+      expect((await renew({ client_token: id })).errors).toMatch(/bindings are tighter/);
+    },
+  );
 
   it('ignores a change from before the import, until the role is narrowed again', async () => {
     await roleLogin('imported', { token_policies: 'a,c' });

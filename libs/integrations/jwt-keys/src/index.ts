@@ -10,7 +10,7 @@ export { remoteKeys } from './remote-keys.ts';
 export type { KeyMemory, KeySet, RemoteKeysOptions } from './remote-keys.ts';
 export { KEYS_MAX, keysOfSet, publicKeyOf } from './verification-key.ts';
 export type { VerificationKey } from './verification-key.ts';
-export { signerOf, trustedSigner } from './signer.ts';
+export { fingerprintOf, signerOf, trustedSigner } from './signer.ts';
 export type { Signer } from './signer.ts';
 export { isTrustDomain, spiffeIdOf } from './spiffe-id.ts';
 export type { SpiffeId } from './spiffe-id.ts';

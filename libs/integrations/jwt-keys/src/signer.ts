@@ -13,7 +13,8 @@ export interface Signer extends Pick<VerifiedToken, 'algorithm'> {
 
 const fingerprints = new WeakMap<KeyObject, string>();
 
-function fingerprintOf(key: KeyObject): string {
+/** Identifies a public key, however it was written. */
+export function fingerprintOf(key: KeyObject): string {
   const fingerprint = fingerprints.get(key) ?? hash('sha256', key.export({ type: 'spki', format: 'der' }), 'base64url');
   fingerprints.set(key, fingerprint);
   return fingerprint;

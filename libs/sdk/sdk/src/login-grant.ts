@@ -1,5 +1,7 @@
 import { loopShare } from '@coffer/kernel';
+import type { MaybePromise } from '@coffer/kernel';
 import type { Collection } from './collection.ts';
+import { NO_TOKEN_PARAMETERS } from './fields/token-parameters.ts';
 import type { TokenParameters } from './fields/token-parameters.ts';
 import type { AliasClaim } from './login.ts';
 import type { ReadableView } from './storage-view.ts';
@@ -106,6 +108,20 @@ export function configGrants(path: string | undefined, details: GrantDetails): r
   const { policies } = details.parameters;
   const grant: LoginGrant = { type: 'config', name: '', path: 'config', policies, unknown: UNKNOWN.config, ...details };
   return path === undefined || path === grant.path ? [grant] : [];
+}
+
+/**
+ * For a configuration that gives no policies, but says whose logins are trusted. It is not listed, and is found only
+ * by its path, so that a write which trusts less stops the renewals of tokens with `areBindingsUnchecked`.
+ */
+export async function* trustGrants<T>(
+  view: ReadableView,
+  path: string | undefined,
+  configs: { get(view: ReadableView): MaybePromise<T | undefined> },
+  bindingsOf: (config: T) => LoginGrant['bindings'],
+): AsyncIterable<LoginGrant> {
+  const config = path === 'config' ? await configs.get(view) : undefined;
+  if (config) yield* configGrants(path, { parameters: NO_TOKEN_PARAMETERS, bindings: bindingsOf(config) });
 }
 
 /** For a user or group whose policies are added to those of the configuration. */

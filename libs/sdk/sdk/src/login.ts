@@ -109,8 +109,8 @@ export interface LoginRenewal {
    */
   readonly policies?: readonly string[];
   /**
-   * The token does not record what its role's bindings need, as after an import. It renews until the role gets tighter
-   * `LoginGrant.bindings`.
+   * The token does not record what its role's bindings need, as after an import. It renews until the role or the
+   * configuration gets tighter `LoginGrant.bindings`.
    */
   readonly areBindingsUnchecked?: boolean;
   /** As of a login. */

@@ -12,6 +12,7 @@ import { checkNewUser, deleteUserAlias } from './user-alias.ts';
 
 /** The grant cannot be read: the auth method lists none, or its record is damaged. */
 const UNKNOWN = 'unknown';
+const TRUSTS_NOBODY: GrantChanges = { isNarrowed: false, hasGainedPolicy: false, hasTighterBindings: true };
 
 async function readGrant(
   tx: Transaction,
@@ -64,6 +65,7 @@ async function withdraw(
   grant: LoginGrant,
   keepsAlias = false,
 ): Promise<void> {
+  if (grant.type === 'config') await deps.tokens().withdrawals.markChanged(tx, mount, grant, TRUSTS_NOBODY);
   if (!endsTokens(grant)) return;
   const entityIds = grant.type === 'user' ? await entitiesOfUser(deps, mount, grant) : [];
   const formerEntityId = await deleteUserAlias(tx, mount, grant, keepsAlias);

@@ -48,7 +48,10 @@ export async function requireLoginRights(
   readChanges: () => Promise<GrantChanges>,
 ): Promise<void> {
   if (areBindingsUnchecked && (await readChanges()).hasTighterBindings)
-    throw badRequest("the role's bindings are tighter, and this token does not record what they need. Log in again");
+    throw badRequest(
+      'the bindings are tighter in the role or the configuration, and this token does not record what they need. ' +
+        'Log in again',
+    );
   const granted = policyNames(policies ?? parameters.policies);
   const ofNewLogin = parameters.noDefaultPolicy ? granted : policyNames([...granted, 'default']);
   if (isDeepStrictEqual(ofNewLogin, token.policies) && areWithin(token.boundCidrs, parameters.boundCidrs)) return;

@@ -9,10 +9,11 @@ import {
   secretAccount,
   switchingSecret,
 } from '@coffer/schedule/azure';
-import { lostAccessRecord, roleGrants } from '@coffer/sdk';
+import { lostAccessRecord, roleGrants, trustGrants } from '@coffer/sdk';
 import type {
   EngineType,
   IntentType,
+  LoginGrant,
   LoginRenewal,
   LoginToRenew,
   MountContext,
@@ -22,8 +23,10 @@ import type {
 } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import type { Environment } from '@coffer/cloud-client/azure-access';
+import { trustOf } from './admission.ts';
 import { AzureMount } from './azure-mount.ts';
 import { configPath } from './config.path.ts';
+import { configs } from './config.ts';
 import { loginPath } from './login.path.ts';
 import { renew } from './renewal.ts';
 import { bindingsOf, roles } from './role.ts';
@@ -75,6 +78,11 @@ export class AzureMethod implements EngineType<AzureMount> {
     return typeof role === 'string' && (await roles.has(view, role)) ? role : undefined;
   }
 
-  readonly loginGrants: Required<EngineType<AzureMount>>['loginGrants'] = (_, view, path) =>
-    roleGrants(view, path, roles, (role) => ({ bindings: bindingsOf(role) }));
+  async *loginGrants(_: AzureMount, view: ReadableView, path?: string): AsyncIterable<LoginGrant> {
+    yield* trustGrants(view, path, configs, (config) => {
+      const { tenant, audience } = trustOf(config);
+      return { tenant: [tenant], audience: [audience] };
+    });
+    yield* roleGrants(view, path, roles, (role) => ({ bindings: bindingsOf(role) }));
+  }
 }

@@ -1,5 +1,7 @@
-import { singleton } from '@coffer/sdk';
+import { fingerprintOf, publicKeyOf } from '@coffer/jwt-keys';
 import type { SigningAlgorithm } from '@coffer/jwt-keys';
+import { singleton } from '@coffer/sdk';
+import type { LoginGrant } from '@coffer/sdk';
 
 /** Where a set of keys is, and which authorities its server may have. */
 export interface KeySetPlace {
@@ -50,3 +52,14 @@ export const hasClient = ({ clientId, clientSecret }: Config): boolean => client
 /** The places that the mount fetches its keys from. */
 export const keyUrlsOf = ({ discoveryUrl, keySets }: Config): readonly string[] =>
   discoveryUrl === '' ? keySets.map(({ url }) => url) : [discoveryUrl];
+
+/** See `trustGrants`. */
+export function trustOf(config: Config): LoginGrant['bindings'] {
+  const fingerprints = config.publicKeys.map((pem) => fingerprintOf(publicKeyOf(pem).key));
+  return {
+    keys: [...fingerprints, ...keyUrlsOf(config)],
+    algorithms: config.algorithms,
+    issuer: config.boundIssuer === '' ? [] : [config.boundIssuer],
+    client: config.clientId === '' ? [] : [config.clientId],
+  };
+}

@@ -1,7 +1,8 @@
-import { lostAccessRecord, roleGrants } from '@coffer/sdk';
+import { lostAccessRecord, roleGrants, trustGrants } from '@coffer/sdk';
 import type {
   EngineType,
   ImportedLogin,
+  LoginGrant,
   LoginRenewal,
   LoginToRenew,
   MountContext,
@@ -11,7 +12,7 @@ import type {
 import { AuthMethod } from '@coffer/sdk-nest';
 import { checkPath } from './check.path.ts';
 import { configPath } from './config.path.ts';
-import { configs, issuerNamed } from './config.ts';
+import { configs, issuerNamed, trustOf } from './config.ts';
 import { JwtMount } from './jwt-mount.ts';
 import { loginPath } from './login.path.ts';
 import { askingForCode, authUrlPath } from './oidc/auth-url.path.ts';
@@ -69,12 +70,14 @@ export class JwtMethod implements EngineType<JwtMount> {
     return name && (await roles.has(view, name)) ? name : undefined;
   }
 
-  readonly loginGrants: Required<EngineType<JwtMount>>['loginGrants'] = (_, view, path) =>
-    roleGrants(view, path, roles, (role, name) => ({
+  async *loginGrants(_: JwtMount, view: ReadableView, path?: string): AsyncIterable<LoginGrant> {
+    yield* trustGrants(view, path, configs, trustOf);
+    yield* roleGrants(view, path, roles, (role, name) => ({
       aliasMetadata: { role: name },
       bindings: bindingsOf(role),
       ...(role.templatesPolicies && {
         unknown: 'claims decide who can log in with this role, and fill in its policy names',
       }),
     }));
+  }
 }

@@ -1,10 +1,11 @@
 import { httpClient } from '@coffer/http-client';
 import type { HttpClient } from '@coffer/http-client';
-import { fixedKeys, keyMemory, keysOfSet, remoteKeys } from '@coffer/jwt-keys';
+import { fingerprintOf, fixedKeys, keyMemory, keysOfSet, remoteKeys } from '@coffer/jwt-keys';
 import type { KeySource, VerificationKey } from '@coffer/jwt-keys';
 import { Complaints } from '@coffer/outside-login';
 import { badRequest, refuseLargeJson } from '@coffer/sdk';
-import type { MountContext } from '@coffer/sdk';
+import type { LoginGrant, MountContext } from '@coffer/sdk';
+import { hasPemBundle, keyUrlsOf } from './config.ts';
 import type { Config } from './config.ts';
 
 interface OpenBundle {
@@ -70,4 +71,11 @@ function keysIn(text: string): readonly VerificationKey[] {
     typeof set === 'object' && set !== null ? keysOfSet(set as Readonly<Record<string, unknown>>) : undefined;
   if (!keys) throw badRequest('bundle: expected a SPIFFE bundle in JWKS format');
   return keys;
+}
+
+/** See `trustGrants`. An empty list would accept all, so each has an item that no login matches. */
+export function trustOf(config: Config): LoginGrant['bindings'] {
+  const hasOwnKeys = config.profile === 'static' && !hasPemBundle(config);
+  const fingerprints = hasOwnKeys ? keysIn(config.bundle).map(({ key }) => fingerprintOf(key)) : [];
+  return { keys: ['', ...fingerprints, ...keyUrlsOf(config)], audiences: ['', ...config.audiences] };
 }

@@ -1,14 +1,22 @@
 import { trustedSigner } from '@coffer/jwt-keys';
-import { badRequest, lostAccessRecord, roleGrants } from '@coffer/sdk';
-import type { EngineType, LoginAuth, LoginRenewal, MountContext, ReadableView, RequestContext } from '@coffer/sdk';
+import { badRequest, lostAccessRecord, roleGrants, trustGrants } from '@coffer/sdk';
+import type {
+  EngineType,
+  LoginAuth,
+  LoginGrant,
+  LoginRenewal,
+  MountContext,
+  ReadableView,
+  RequestContext,
+} from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { configPath } from './config.path.ts';
-import { configOf, hasPemBundle, keyUrlsOf } from './config.ts';
+import { configOf, configs, hasPemBundle, keyUrlsOf } from './config.ts';
 import { bundleKeys, loginPath } from './login.path.ts';
 import type { ProvenId } from './login.path.ts';
 import { rolePath, roles, rolesPath } from './roles.path.ts';
 import { matchesWorkload } from './matches-workload.ts';
-import { SpiffeMount } from './spiffe-mount.ts';
+import { SpiffeMount, trustOf } from './spiffe-mount.ts';
 
 /** Logs in workloads of a SPIFFE trust domain. */
 @AuthMethod()
@@ -54,7 +62,7 @@ export class SpiffeMethod implements EngineType<SpiffeMount> {
     if (!role?.patterns.some((pattern) => matchesWorkload(pattern, workload)))
       throw badRequest(`role "${name}" no longer allows ${workload}`);
     const renewal = { parameters: role.parameters };
-    if (!audiences || !signer) return renewal;
+    if (!audiences || !signer) return { ...renewal, areBindingsUnchecked: true };
     if (!audiences.some((audience) => config.audiences.includes(audience)))
       throw badRequest('the audience of the login is no longer configured: log in again');
     if (hasPemBundle(config)) throw badRequest('the trust bundle no longer has keys for JWT-SVIDs');
@@ -72,6 +80,8 @@ export class SpiffeMethod implements EngineType<SpiffeMount> {
     return typeof role === 'string' && (await roles.has(view, role)) ? role : undefined;
   }
 
-  readonly loginGrants: Required<EngineType<SpiffeMount>>['loginGrants'] = (_, view, path) =>
-    roleGrants(view, path, roles, (role, name) => ({ aliasMetadata: { ...role.aliasMetadata, role: name } }));
+  async *loginGrants(_: SpiffeMount, view: ReadableView, path?: string): AsyncIterable<LoginGrant> {
+    yield* trustGrants(view, path, configs, trustOf);
+    yield* roleGrants(view, path, roles, (role, name) => ({ aliasMetadata: { ...role.aliasMetadata, role: name } }));
+  }
 }
