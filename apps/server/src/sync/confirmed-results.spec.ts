@@ -46,5 +46,7 @@ it('disabling a mount succeeds only once its copies are deleted', async () => {
   world.store.intercept = () => Promise.reject(badRequest('access denied'));
   const failed = { status: 400, errors: [expect.stringMatching(/copies of its secrets remain: .*access denied/)] };
   expect(await world.call('sys/mounts/failing', {}, 'delete')).toMatchObject(failed);
+  expect(await world.call('sys/mounts/failing', {}, 'delete')).toMatchObject(failed);
+  await world.must('sys/mounts/healthy', {}, 'delete');
   expect(world.store.values).toHaveProperty('failing-a');
 });

@@ -5,6 +5,9 @@ import type { CoreRequestContext } from './core-context.ts';
 import type { EventOrigin } from './events.ts';
 import type { LiveMount, MountEntry } from './mount-table.ts';
 
+/** A mount without an accessor was already gone when it was asked for, as when a request is repeated. */
+export type DisabledMount = Pick<MountEntry, 'namespace' | 'path'> & Partial<Pick<MountEntry, 'accessor'>>;
+
 /** Vault's statuses of an association. */
 export const SYNC_STATUS = schema.enum('Outcome of the last sync.', [
   'PENDING',
@@ -49,7 +52,7 @@ export interface SecretsSync {
   /** Has the copies of a disabled mount's secrets deleted in the background. It may be repeated. */
   removeAssociations(entry: MountEntry): Promise<void>;
   /** Waits a moment for those deletions. @throws RequestError `bad-request` if a copy remains */
-  confirmRemoval(entry: MountEntry): Promise<void>;
+  confirmRemoval(mount: DisabledMount): Promise<void>;
   /** @throws RequestError `bad-request` if the mount would leave associations behind in its namespace */
   checkMove(entry: MountEntry, to: NamespaceRef): Promise<void>;
   /** @throws RequestError `bad-request` while it has copies, of which no record would be left */

@@ -1,5 +1,5 @@
 /* Keeps copies from being stranded when their mount or namespace goes. */
-import type { MountEntry } from '@coffer/core-api';
+import type { DisabledMount, MountEntry } from '@coffer/core-api';
 import { prefixOf } from '@coffer/core-router';
 import { backoffMs, isCorrupt, sleep, trustedMs } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
@@ -8,6 +8,7 @@ import { associationsOf, beginRemoval, idPages, isAlmostRemoved } from './associ
 import type { SyncDeps } from './deps.ts';
 import { parseSourceId, readerIn, sources } from './records.ts';
 import type { Association, Source } from './records.ts';
+import { mountOf } from './source.ts';
 
 const WAIT_MS_MAX = 10_000;
 
@@ -34,24 +35,34 @@ export async function removeAssociations(deps: SyncDeps, entry: MountEntry): Pro
   }
 }
 
-/** Returns an association whose copies have not been deleted, in a namespace or in one of its mounts. */
-async function findWithCopies(
+/** Yields the associations whose copies have not been deleted, in a namespace or in one of its mounts. */
+async function* withCopies(
   deps: SyncDeps,
   namespaceId: string,
   accessor?: string,
-): Promise<Association | undefined> {
+): AsyncGenerator<[Source, Association]> {
   for await (const source of syncedSecrets(deps, namespaceId, accessor))
     for (const [, association] of await associationsOf(deps.barrier, source))
-      if (association.copies.length > 0 && !isAlmostRemoved(association)) return association;
+      if (association.copies.length > 0 && !isAlmostRemoved(association)) yield [source, association];
+}
+
+async function findRemaining(
+  deps: SyncDeps,
+  { namespace, path, accessor }: DisabledMount,
+): Promise<Association | undefined> {
+  for await (const [source, association] of withCopies(deps, namespace.id, accessor)) {
+    const isOfFormerMount = association.mountPath === path && !mountOf(deps, source, association);
+    if (accessor !== undefined || isOfFormerMount) return association;
+  }
   return undefined;
 }
 
 /** See `SecretsSync.confirmRemoval`. @param paused why sync sends nothing */
-export async function confirmRemoval(deps: SyncDeps, entry: MountEntry, paused: string | undefined): Promise<void> {
+export async function confirmRemoval(deps: SyncDeps, mount: DisabledMount, paused: string | undefined): Promise<void> {
   const { clock } = deps;
   const untilMs = clock.monotonicMs() + WAIT_MS_MAX;
   for (let polls = 0; ; polls++) {
-    const remaining = await findWithCopies(deps, entry.namespace.id, entry.accessor);
+    const remaining = await findRemaining(deps, mount);
     if (!remaining) return;
     if (paused !== undefined || clock.monotonicMs() >= untilMs) {
       const reason = paused ?? remaining.failures[0]?.message ?? 'the destination is slow';
@@ -77,7 +88,8 @@ export async function checkMove(deps: SyncDeps, entry: MountEntry, to: Namespace
 
 /** See `SecretsSync.checkNamespaceDeletion`. */
 export async function checkNamespaceDeletion(deps: SyncDeps, namespace: NamespaceRef): Promise<void> {
-  if (await findWithCopies(deps, namespace.id))
+  const { done: hasNone } = await withCopies(deps, namespace.id).next();
+  if (!hasNone)
     throw badRequest(
       'unable to delete a namespace whose secrets have synced copies: first delete its sync destinations, ' +
         'with purge=true to delete the copies, or with force_delete=true to leave them',

@@ -157,8 +157,8 @@ export class SyncService implements SecretsSync {
 
   removeAssociations: SecretsSync['removeAssociations'] = (entry) => removeAssociations(this.deps, entry);
 
-  confirmRemoval: SecretsSync['confirmRemoval'] = async (entry) =>
-    confirmRemoval(this.deps, entry, this.pausedMessage(await readConfig(this.deps.barrier)));
+  confirmRemoval: SecretsSync['confirmRemoval'] = async (mount) =>
+    confirmRemoval(this.deps, mount, this.pausedMessage(await readConfig(this.deps.barrier)));
 
   checkMove: SecretsSync['checkMove'] = (entry, to) => checkMove(this.deps, entry, to);
 

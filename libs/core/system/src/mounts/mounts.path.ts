@@ -198,7 +198,7 @@ async function disable(
       .list(table, namespace)
       .find((each) => each.path === asFolder(path));
     await remove();
-    if (entry) await deps.sync().confirmRemoval(entry);
+    await deps.sync().confirmRemoval(entry ?? { namespace, path: asFolder(path) });
     return;
   }
   const subject = `auth/${withEndSlash(path)}`;
