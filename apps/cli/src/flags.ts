@@ -1,6 +1,6 @@
-import { parseTruth } from '@coffer/kernel';
+import { DurationError, parseDuration, parseTruth } from '@coffer/kernel';
 import type { NameKind } from './completion/name-kind.ts';
-import { DurationError, durationString, parseDuration, wholeSeconds } from './go-duration.ts';
+import { durationString, wholeSeconds } from './go-duration.ts';
 
 /** One flag of a command. */
 export interface FlagSpec {

@@ -1,10 +1,9 @@
-import { parseTruth, readPemFile } from '@coffer/kernel';
+import { DurationError, parseDuration, parseTruth, readPemFile } from '@coffer/kernel';
 import type { ClientSettings } from '@coffer/api-client';
 import { existsSync } from 'node:fs';
 import { fixedProxy, proxyFromEnvironment } from '@coffer/outbound';
 import { durationText } from './flags.ts';
 import type { FlagSpec, FlagValues } from './flags.ts';
-import { DurationError, parseDuration } from './go-duration.ts';
 import { reason } from './key-values.ts';
 
 /** Flags of every command that talks to the server. */

@@ -48,6 +48,9 @@ it.each<[PatchOperation]>([
   [{ op: 'test', path: '/a', value: 2 }],
   [{ op: 'grow', path: '/a' }],
   [{ op: 'remove', path: '/constructor' }],
+  [{ op: 'add', path: '/toString/x', value: 1 }],
+  [{ op: 'replace', path: '/list/x', value: 1 }],
+  [{ op: 'copy', from: '/a', path: '/list/7' }],
 ])('refuses %j', (operation) => {
   expect(() => patched(DOCUMENT, [operation])).toThrow(InjectionError);
 });

@@ -23,6 +23,9 @@ const COPIED_LENGTH_MAX = 256 * 1024;
 /**
  * Changes a copy of a document.
  *
+ * Anyone who creates a pod writes these patches. The library `rfc6902` is unfit for that: it follows inherited members,
+ * so a path such as `/toString/x` would change objects that the whole process shares.
+ *
  * @throws InjectionError for a path that leads nowhere, a test that fails, what is no operation, and too much
  */
 export function patched<T extends object>(document: T, operations: readonly PatchOperation[]): T {

@@ -1,8 +1,7 @@
-import { systemClock } from '@coffer/kernel';
+import { DurationError, parseDuration, systemClock } from '@coffer/kernel';
 import type { Command } from '../command.ts';
 import { CommandError, withErrorPrefix } from '../command-error.ts';
 import type { FlagSpec, FlagValues } from '../flags.ts';
-import { DurationError, parseDuration } from '../go-duration.ts';
 import { titledTable } from '../output/table.ts';
 import type { Data } from '@coffer/api-types';
 

@@ -33,6 +33,7 @@ export * from './scheduling/fair-room.ts';
 export * from './text/fold-name.ts';
 export * from './crypto/keyed-hash.ts';
 export * from './network/idle-timeout.ts';
+export * from './network/ip-address.ts';
 export * from './network/listen-host.ts';
 export * from './network/url-host.ts';
 export * from './caching/load-once.ts';

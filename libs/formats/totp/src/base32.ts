@@ -1,40 +1,24 @@
-const ALPHABET = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567';
-const BITS = 5;
+import { base32nopad } from '@scure/base';
 
-/** Bytes in base32 (RFC 4648, section 6), without padding, as authenticators take keys. */
-export function encodeBase32(bytes: Uint8Array): string {
-  let text = '';
-  let held = 0;
-  let count = 0;
-  for (const byte of bytes) {
-    held = ((held << 8) | byte) & 0xfff;
-    count += 8;
-    while (count >= BITS) {
-      count -= BITS;
-      text += ALPHABET.charAt((held >> count) & 31);
-    }
-  }
-  return count > 0 ? text + ALPHABET.charAt((held << (BITS - count)) & 31) : text;
-}
+const DIGITS_PER_GROUP = 8;
+const BITS_PER_DIGIT = 5;
+
+/** Encodes bytes in base32 (RFC 4648, section 6), without padding, as authenticators take keys. */
+export const encodeBase32 = (bytes: Uint8Array): string => base32nopad.encode(bytes);
 
 /**
- * The bytes of a text in base32, in either case, with or without padding.
+ * Decodes base32 in either case, with or without padding.
  *
- * @returns undefined for a text that is none
+ * @returns undefined for a text that is not base32
  */
 export function decodeBase32(text: string): Uint8Array | undefined {
-  if (!/^[a-z2-7]*=*$/i.test(text)) return undefined;
-  const digits = text.toUpperCase().replace(/=+$/, '');
-  const bytes: number[] = [];
-  let held = 0;
-  let count = 0;
-  for (const digit of digits) {
-    held = ((held << BITS) | ALPHABET.indexOf(digit)) & 0xfff;
-    count += BITS;
-    if (count < 8) continue;
-    count -= 8;
-    bytes.push((held >> count) & 0xff);
-  }
+  const digits = /^([a-z2-7]*)=*$/i.exec(text)?.[1]?.toUpperCase();
+  if (digits === undefined) return undefined;
+  const bits = digits.length * BITS_PER_DIGIT;
   // A whole digit that is left over belongs to no byte.
-  return count >= BITS ? undefined : Uint8Array.from(bytes);
+  if (bits % 8 >= BITS_PER_DIGIT) return undefined;
+  // Many providers make a key of random digits, so the unused bits of its last digit need not be zero. The library
+  // rejects that, unless the last group is complete.
+  const wholeGroups = digits.padEnd(Math.ceil(digits.length / DIGITS_PER_GROUP) * DIGITS_PER_GROUP, 'A');
+  return base32nopad.decode(wholeGroups).slice(0, Math.floor(bits / 8));
 }

@@ -43,6 +43,10 @@ describe('one-time passwords', () => {
 });
 
 describe('base32', () => {
+  it('ignores the unused bits of the last digit', () => {
+    expect(decodeBase32('MZ')).toEqual(Uint8Array.of(0x66));
+  });
+
   it.each([
     ['', ''],
     ['f', 'MY'],

@@ -1,5 +1,5 @@
+import { DurationError, parseDuration } from '@coffer/kernel';
 import { UsageError } from '../../flags.ts';
-import { DurationError, parseDuration } from '../../go-duration.ts';
 import type { Finding } from './finding.ts';
 import type { Data, MountReader } from './mount-reader.ts';
 

@@ -1,5 +1,4 @@
-import { systemClock } from '@coffer/kernel';
-import { parseDuration } from '../../go-duration.ts';
+import { parseDuration, systemClock } from '@coffer/kernel';
 import { isRoot } from '../issuer.ts';
 import type { Finding, Status } from './finding.ts';
 import type { HealthCheck } from './health-check.ts';

@@ -1,4 +1,5 @@
 import { isIP } from 'node:net';
+import { ipText, ipValue } from '@coffer/kernel';
 import { TemplateError } from '../template-error.ts';
 
 /** An IP address and the length of its network's prefix. */
@@ -30,17 +31,7 @@ export function parseNetwork(text: string): IpNetwork {
   const bits = Number(prefix ?? widthOf({ version }));
   if (isIP(address) === 0 || bits > widthOf({ version }))
     throw new TemplateError('network: expected one such as 10.0.0.0/8');
-  const [groups, digits] = version === 4 ? [address.split('.'), 2] : [groupsOf(address), 4];
-  const hex = groups.map((group) => (version === 4 ? Number(group).toString(16) : group).padStart(digits, '0'));
-  return { version, bits, value: BigInt(`0x${hex.join('')}`) };
-}
-
-/** The form of RFC 5952, which has no dotted end. */
-const canonical = (ipv6: string): string => new URL(`http://[${ipv6}]`).hostname.slice(1, -1);
-
-function groupsOf(ipv6: string): readonly string[] {
-  const short = canonical(ipv6);
-  return short.replace('::', ':'.repeat(10 - short.split(':').length)).split(':');
+  return { version, bits, value: ipValue(address) };
 }
 
 /** The address with all its leading zeros. */
@@ -51,9 +42,5 @@ export const digitsOf = (network: IpNetwork, radix: 2 | 16): string =>
 export const octetsOf = (network: IpNetwork): readonly number[] => [...Buffer.from(digitsOf(network, 16), 'hex')];
 
 /** @param value another address of the same version */
-export function addressText(network: IpNetwork, value = network.value): string {
-  const address = { ...network, value };
-  return network.version === 4
-    ? octetsOf(address).join('.')
-    : canonical(digitsOf(address, 16).replace(/.{4}(?!$)/g, '$&:'));
-}
+export const addressText = (network: IpNetwork, value = network.value): string =>
+  ipText(octetsOf({ ...network, value }));

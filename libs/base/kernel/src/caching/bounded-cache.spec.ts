@@ -57,7 +57,7 @@ describe('a bounded cache', () => {
         cache.clear();
         model.entries = [];
       }
-      assert.deepEqual([cache.count, cache.size], [model.entries.length, model.size]);
+      assert.deepEqual([cache.size, cache.calculatedSize], [model.entries.length, model.size]);
     }
   });
 
@@ -65,5 +65,29 @@ describe('a bounded cache', () => {
     const cache = new BoundedCache<string, string>(2);
     for (const key of ['a', 'b', 'c']) cache.set(key, key);
     expect(['a', 'b', 'c'].map((key) => cache.get(key))).toEqual([undefined, 'b', 'c']);
+  });
+
+  it('measures a value again when it is set again', () => {
+    const cache = new BoundedCache<string, { bytes: number }>(10, ({ bytes }) => bytes);
+    const growing = { bytes: 1 };
+    cache.set('other', { bytes: 5 });
+    cache.set('growing', growing);
+    growing.bytes = 6;
+    cache.set('growing', growing);
+    expect([...cache.keys()]).toEqual(['growing']);
+  });
+
+  it('counts an empty value as 1, and reports only the entries that it evicts', () => {
+    const evicted: string[] = [];
+    const cache = new BoundedCache<string, string>(
+      2,
+      (value) => value.length,
+      (_, key) => evicted.push(key),
+    );
+    for (const key of ['a', 'b', 'c']) cache.set(key, '');
+    cache.set('b', 'x');
+    cache.delete('c');
+    cache.clear();
+    expect(evicted).toEqual(['a']);
   });
 });

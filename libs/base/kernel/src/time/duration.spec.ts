@@ -1,4 +1,4 @@
-import { formatDuration, parseDurationSeconds } from './duration.ts';
+import { formatDuration, parseDurationSeconds, parseGoDuration } from './duration.ts';
 
 describe('durations', () => {
   it.each([
@@ -69,6 +69,11 @@ describe('durations', () => {
     `${'0'.repeat(100)}s`,
   ])('refuses %j', (text) => {
     expect(parseDurationSeconds(text)).toBeUndefined();
+  });
+
+  it("has no days and no bare seconds in Go's form", () => {
+    const texts = ['0', '-1.5ms', '', '00', '5', '1d'];
+    expect(texts.map(parseGoDuration)).toEqual([0n, -1_500_000n, undefined, undefined, undefined, undefined]);
   });
 
   it.each([

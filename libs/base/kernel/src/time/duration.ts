@@ -1,74 +1,92 @@
-const UNIT_NANOSECONDS: Readonly<Record<string, bigint>> = {
-  ns: 1n,
-  us: 1000n,
-  µs: 1000n,
-  μs: 1000n,
-  ms: 1_000_000n,
-  s: 1_000_000_000n,
-  m: 60_000_000_000n,
-  h: 3_600_000_000_000n,
-  d: 86_400_000_000_000n,
-};
 const NANOSECONDS_PER_SECOND = 1_000_000_000n;
+const NANOSECONDS_PER_DAY = 86_400n * NANOSECONDS_PER_SECOND;
+const UNIT_NANOSECONDS: ReadonlyMap<string, bigint> = new Map([
+  ['ns', 1n],
+  ['us', 1000n],
+  ['µs', 1000n],
+  ['μs', 1000n],
+  ['ms', 1_000_000n],
+  ['s', NANOSECONDS_PER_SECOND],
+  ['m', 60n * NANOSECONDS_PER_SECOND],
+  ['h', 3600n * NANOSECONDS_PER_SECOND],
+]);
 /** Go counts nanoseconds in 64 bits: 292 years. */
 const NANOSECONDS_MAX = 2n ** 63n - 1n;
 /** The longest duration there is, in seconds. */
 export const DURATION_SECONDS_MAX = Number(NANOSECONDS_MAX / NANOSECONDS_PER_SECOND);
 /** No real duration is longer; parsing a text of megabytes would take seconds. */
 const LENGTH_MAX = 100;
-/** More digits than these cannot be in range, or do not count. */
-const DIGITS_MAX = 19;
+/** Further digits of a fraction are ignored. */
+const FRACTION_DIGITS_MAX = 19;
+const INTEGER = /^[+-]?\d+$/;
+
+/** A text that is no duration. The message is Go's, as Vault's CLI prints it. */
+export class DurationError extends Error {
+  override readonly name = 'DurationError';
+}
 
 /**
- * Reads a duration as Vault does (`ParseDurationSecond` of hashicorp/go-secure-stdlib): Go's form ("1h30m", "1.5h",
- * "-5m"), whole days alone ("30d"), or whole seconds ("3600"). Fractions of a second are dropped. "" is 0.
+ * Parses a duration as Vault does (`ParseDurationSecond` of hashicorp/go-secure-stdlib): Go's form ("1h30m", "1.5h",
+ * "-5m"), whole days alone ("30d"), or whole seconds ("3600"). "" is 0.
  *
- * @returns seconds, or undefined if the text is no duration, is longer than 292 years, or has more than 100 characters
+ * @returns nanoseconds
+ * @throws DurationError, also for more than 292 years or 100 characters
  */
+export function parseDuration(text: string): bigint {
+  if (text === '') return 0n;
+  if (text.length > LENGTH_MAX) throw invalid(`${text.slice(0, LENGTH_MAX)}...`);
+  const nanoseconds = nanosecondsOf(text);
+  if (nanoseconds > NANOSECONDS_MAX || nanoseconds < -NANOSECONDS_MAX) throw invalid(text);
+  return nanoseconds;
+}
+
+/** As `parseDuration`. @returns whole seconds, without the fraction, or undefined if the text is no duration */
 export function parseDurationSeconds(text: string): number | undefined {
-  if (text === '') return 0;
-  if (text.length > LENGTH_MAX) return undefined;
-  const [, sign = '', rest = ''] = /^([+-]?)(.+)$/s.exec(text) ?? [];
-  const nanoseconds = /^\d+d?$/.test(rest) ? wholeNumber(rest) : goDuration(rest);
-  if (nanoseconds === undefined || nanoseconds > NANOSECONDS_MAX) return undefined;
-  const seconds = Number(nanoseconds / NANOSECONDS_PER_SECOND);
-  return sign === '-' && seconds !== 0 ? -seconds : seconds;
+  const nanoseconds = tryParseDuration(text);
+  return nanoseconds === undefined ? undefined : Number(nanoseconds / NANOSECONDS_PER_SECOND);
 }
 
-/** A duration in Go's form alone ("-1h30m", "250ms", "0"). @returns nanoseconds, or undefined if the text is none */
+/** Parses Go's form alone ("-1h30m", "250ms", "0"). @returns nanoseconds, or undefined for any other text */
 export function parseGoDuration(text: string): bigint | undefined {
-  if (text.length > LENGTH_MAX) return undefined;
-  const rest = text.replace(/^[+-]/, '');
-  const nanoseconds = rest === '0' ? 0n : goDuration(rest);
-  if (nanoseconds === undefined || nanoseconds > NANOSECONDS_MAX) return undefined;
-  return text.startsWith('-') ? -nanoseconds : nanoseconds;
+  const isGoForm = /[smh]$|^[+-]?0$/.test(text);
+  return isGoForm ? tryParseDuration(text) : undefined;
 }
 
-/** Seconds, or days if a "d" follows. */
-function wholeNumber(text: string): bigint | undefined {
-  const unit = text.endsWith('d') ? 'd' : 's';
-  return part(text.replace('d', ''), '', unit);
-}
-
-function goDuration(text: string): bigint | undefined {
-  if (!/^(?:(?:\d+(?:\.\d*)?|\.\d+)(?:ns|us|µs|μs|ms|s|m|h))+$/.test(text)) return undefined;
-  let sum = 0n;
-  for (const [, whole = '', fraction = '', unit = ''] of text.matchAll(/(\d*)(?:\.(\d*))?(ns|us|µs|μs|ms|s|m|h)/g)) {
-    const nanoseconds = part(whole, fraction, unit);
-    if (nanoseconds === undefined) return undefined;
-    sum += nanoseconds;
+function tryParseDuration(text: string): bigint | undefined {
+  try {
+    return parseDuration(text);
+  } catch (error) {
+    if (error instanceof DurationError) return undefined;
+    throw error;
   }
-  return sum;
 }
 
-/** @returns nanoseconds, or undefined where so many digits cannot be in range */
-function part(whole: string, fraction: string, unit: string): bigint | undefined {
-  const digits = whole.replace(/^0+/, '');
-  if (digits.length > DIGITS_MAX) return undefined;
-  const unitNanoseconds = UNIT_NANOSECONDS[unit] ?? 0n;
-  const counted = fraction.slice(0, DIGITS_MAX);
-  const small = (BigInt(`0${counted}`) * unitNanoseconds) / 10n ** BigInt(counted.length);
-  return BigInt(`0${digits}`) * unitNanoseconds + small;
+const invalid = (text: string): DurationError => new DurationError(`time: invalid duration ${JSON.stringify(text)}`);
+
+function nanosecondsOf(text: string): bigint {
+  if (INTEGER.test(text)) return BigInt(text) * NANOSECONDS_PER_SECOND;
+  if (!text.endsWith('d')) return text.startsWith('-') ? -sumOfParts(text) : sumOfParts(text);
+  const days = text.slice(0, -1);
+  if (!INTEGER.test(days)) throw new DurationError(`strconv.ParseInt: parsing ${JSON.stringify(days)}: invalid syntax`);
+  return BigInt(days) * NANOSECONDS_PER_DAY;
+}
+
+/** Adds up the parts of Go's form, such as "1h" and "30m". The sign is ignored. */
+function sumOfParts(text: string): bigint {
+  let rest = text.replace(/^[+-]/, '');
+  let sum = 0n;
+  do {
+    const [part = '', whole = '', fraction = '', unit = ''] = /^(\d*)(?:\.(\d*))?([^\d.]*)/.exec(rest) ?? [];
+    if (whole === '' && fraction === '') throw invalid(text);
+    if (unit === '') throw new DurationError(`time: missing unit in duration ${JSON.stringify(text)}`);
+    const scale = UNIT_NANOSECONDS.get(unit);
+    if (scale === undefined)
+      throw new DurationError(`time: unknown unit ${JSON.stringify(unit)} in duration ${JSON.stringify(text)}`);
+    const decimals = fraction.slice(0, FRACTION_DIGITS_MAX);
+    sum += (BigInt(whole + decimals) * scale) / 10n ** BigInt(decimals.length);
+    rest = rest.slice(part.length);
+  } while (rest !== '');
+  return sum;
 }
 
 /** Writes whole seconds as Go prints durations: 5400 → "1h30m0s", 0 → "0s". */

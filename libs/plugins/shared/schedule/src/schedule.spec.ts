@@ -19,6 +19,10 @@ describe('schedules', () => {
     // either day is enough where both are restricted
     ['0 0 13 * fri', '2026-12-11T00:00:00.000Z'],
     ['0 0 */2 * fri', '2026-12-05T00:00:00.000Z'],
+    // Cron libraries reject these, or give other times.
+    ['0 0 */1 * tue', '2026-12-08T00:00:00.000Z'],
+    ['0 0 * * 1/2', '2026-12-07T00:00:00.000Z'],
+    ['0,*/20 11 * * *', '2026-12-04T11:00:00.000Z'],
   ])('%j comes next at %s', (text, at) => {
     expect(next(text)).toBe(at);
   });

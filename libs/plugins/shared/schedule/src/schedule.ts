@@ -45,6 +45,9 @@ interface Allowed {
  * Reads the five fields of cron, `minute hour day month weekday`: numbers, names of months and days, `*`, `?`, lists,
  * ranges and steps. Where both days are restricted, one of them is enough (crontab(5)). Times are in UTC.
  *
+ * Schedules are stored, and `cron-parser` would change their meaning: it rejects lists whose parts overlap, takes a
+ * step of 1 for a restriction of the day, and includes Sunday in the weekdays `1/2`.
+ *
  * @example
  *     parseSchedule('0 3 * * SAT').after(clock.nowMs());
  *

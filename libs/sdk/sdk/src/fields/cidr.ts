@@ -1,5 +1,5 @@
-import { SocketAddress, isIP } from 'node:net';
-import { onceForEach } from '@coffer/kernel';
+import { isIP } from 'node:net';
+import { ipValue, onceForEach } from '@coffer/kernel';
 
 export interface Cidr {
   readonly address: string;
@@ -36,8 +36,8 @@ const MAPPED_IPV4 = 0xffffn;
 
 /** IPv4 that is mapped into IPv6 (`::ffff:10.0.0.1`, `::ffff:a00:1`; RFC 4291, 2.5.5.2) counts as IPv4. */
 function blockOf({ family, prefixLength, address }: Cidr): Block {
-  if (family === 'ipv4') return { family, value: ipv4Value(address), free: BigInt(32 - prefixLength) };
-  const value = ipv6Value(address);
+  const value = ipValue(address);
+  if (family === 'ipv4') return { family, value, free: BigInt(32 - prefixLength) };
   const free = BigInt(128 - prefixLength);
   const isMapped = free <= 32n && value >> 32n === MAPPED_IPV4;
   return isMapped ? { family: 'ipv4', value: value & 0xffff_ffffn, free } : { family, value, free };
@@ -75,25 +75,6 @@ export function sameCidr(text: string): string {
   const { family, value, free } = blockOf(cidr);
   return `${family} ${((value >> free) << free).toString(16)}/${String(free)}`;
 }
-
-const ipv4Value = (address: string): bigint =>
-  address.split('.').reduce((value, part) => value * 256n + BigInt(part), 0n);
-
-function ipv6Value(address: string): bigint {
-  // Without a zone, in small letters, and with the longest run of zeros left out.
-  const plain = new SocketAddress({ address: address.replace(/%.*$/, ''), family: 'ipv6' }).address;
-  const [head = '', tail] = plain
-    .replace(/[\d.]+$/, (end) => (end.includes('.') ? inGroups(ipv4Value(end)) : end))
-    .split('::');
-  const [before, after] = [head, tail ?? ''].map((part) => (part === '' ? [] : part.split(':')));
-  const zeros = Array<string>(8 - (before?.length ?? 0) - (after?.length ?? 0)).fill('0');
-  return [...(before ?? []), ...zeros, ...(after ?? [])].reduce(
-    (value, group) => value * 65536n + BigInt(`0x${group}`),
-    0n,
-  );
-}
-
-const inGroups = (ipv4: bigint): string => `${(ipv4 >> 16n).toString(16)}:${(ipv4 & 0xffffn).toString(16)}`;
 
 /**
  * Whether an address lies in one of the blocks: one of IPv4 in those of IPv4 alone, also where it is mapped into IPv6.
