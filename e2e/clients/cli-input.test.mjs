@@ -132,10 +132,10 @@ it('a folder in -mount is not ignored silently', () => {
   assert.match(run('kv get -mount=kv/team b').stderr, /"team" in -mount is ignored/);
 });
 
-it("the manual's script finds keys with a backslash", async () => {
+it("the changelog's script finds keys with a backslash", async () => {
   await post('sys/mounts/secret', { type: 'kv-v2' });
   await post('secret/data/team/app ', { data: { db: { 'cl\\': '1' }, intact: 'a\\b' } });
-  const [, script] = /### Damaged JSON keys[^]*?```sh\n([^]*?)```/.exec(textOf('operations/older-releases.md'));
+  const [, script] = /### Damaged JSON keys[^]*?```sh\n([^]*?)```/.exec(textOf('../CHANGELOG.md'));
   assert.equal(await shell(script, cluster.folder, { VAULT_ADDR: url, VAULT_TOKEN: token }), 'team/app : cl\\');
 });
 
