@@ -253,8 +253,22 @@ describe('a failed read', () => {
     expect(await whileFailing(pattern, status, line)).toMatchObject({ ...failure(2, 'injected'), out: '' });
   });
 
+  it('stops "project connect" before any change if secrets are hidden, until the caller is a viewer', async () => {
+    const rules = ['identity/*', 'sys/*', 'auth/*'].map(
+      (path) => `path "${path}" { capabilities = ["create", "read", "update", "list", "sudo"] }`,
+    );
+    await server.write('sys/policies/acl/connector', { policy: rules.join('\n') });
+    const connector = await person('connector', ['connector']);
+    const line = connect.replace('-dry-run ', '');
+    const before = await must('project show shop');
+    expect(await coffer(line, connector)).toMatchObject({ ...failure(2, 'viewer of shop'), out: '' });
+    expect(await must('project show shop')).toBe(before);
+    await must('project add -role=viewer shop entity/connector');
+    expect(await must(connect, connector)).toContain('secret/data/shop/prod/db');
+    await must('project remove shop entity/connector');
+  });
+
   it.each([
-    [connect, /subkeys\/shop\/prod\/db/, 403, /may not look at secret\/shop\/prod\/db/],
     ['project add -role=viewer shop entity/reader', /access\/who/, 503, /Could not check who can change.*injected/],
     ['project remove -role=viewer shop entity/reader', /access\/of/, 429, /Could not check whether.*injected/],
   ])('is named by "%s": %s', async (line, pattern, status, warning) => {

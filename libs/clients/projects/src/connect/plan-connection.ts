@@ -101,14 +101,18 @@ async function instructions(
     return { warnings, snippet: workflowJob(project, connection, { address, namespace, isCoffer }) };
   const path = `${project.name}/${connection.environment}`;
   const { secrets, hidden } = await secretsAt(send, project.mount, path);
+  if (hidden.length > 0)
+    throw new ProjectError(
+      'denied',
+      `The pod's template must name every secret, but your token may not look at ${project.mount}${String(hidden[0])}. ` +
+        `Nothing was changed. Become a viewer of ${project.name}, who sees no values, and run this again.`,
+    );
   const unusable = secrets.find((each) => /[?\p{C}\p{Zl}\p{Zp}]/u.test(each));
   if (unusable) throw invalid('env', unusable, 'cannot be read by a template: rename that secret');
   if (secrets.length === 0) {
     secrets.push(`${project.mount}data/${path}`);
-    warnings.push(`You can see no secret in ${project.mount}${path}. The pod starts only if that secret exists.`);
+    warnings.push(`There is no secret in ${project.mount}${path}. The pod starts only if that secret exists.`);
   }
-  for (const key of hidden)
-    warnings.push(`You may not look at ${project.mount}${key}, so the template may lack secrets from there.`);
   return { warnings, snippet: podTemplate(connection, secrets, publicAddress, namespace) };
 }
 
