@@ -45,6 +45,7 @@ describe('checking and installing a plugin', { skip: skipWithoutGo }, () => {
     const { data } = await cluster.must('GET', 'sys/plugins/check/secret/wrong');
     assert.equal(data.status, 'failed');
     assert.match(byNode(data, 'error')['node-3'], /checksums did not match/);
+    assert.equal(byNode(data, 'problem')['node-3'], 'file');
     const other = await cluster.must('POST', 'sys/plugins/check/auth/wrong', proposal());
     assert.equal(other.data.nodes[0].error, 'its type is secret, not auth');
   });

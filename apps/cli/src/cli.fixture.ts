@@ -71,8 +71,8 @@ export interface Received {
   readonly body: Readonly<Record<string, unknown>>;
 }
 
-/** The body of a response with the status 200, or a status and a body. */
-export type Scripted = object | readonly [status: number, body?: object | boolean];
+/** The body of a response with the status 200, or a status, a body and further headers. */
+export type Scripted = object | readonly [status: number, body?: object | boolean, headers?: object];
 
 export interface ScriptedServer {
   readonly url: string;
@@ -97,8 +97,12 @@ export async function scriptedServer(): Promise<ScriptedServer> {
       scripted.received.push(received);
       const found = scripted.routes[route] ?? [404, { errors: [] }];
       const result = typeof found === 'function' ? (found(received) as Scripted) : found;
-      const [status, content] = (Array.isArray(result) ? result : [200, result]) as [number, unknown?];
-      response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(content));
+      const [status, content, headers] = (Array.isArray(result) ? result : [200, result]) as [
+        number,
+        unknown?,
+        object?,
+      ];
+      response.writeHead(status, { 'content-type': 'application/json', ...headers }).end(JSON.stringify(content));
     });
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');

@@ -31,9 +31,9 @@ export function failure(what: string, error: unknown, code = 2): unknown {
     : error;
 }
 
-/** Whether the server says that nothing is there. The 404 of a proxy or of an unknown route does not. */
+/** Whether the server has the route, and nothing is there. `isMissing` also holds for an unknown route or namespace. */
 export const isNotFound = (error: unknown): error is ApiError & { readonly body: ApiResponse } =>
-  error instanceof ApiError && error.status === 404 && error.body !== undefined && error.errors.length === 0;
+  error instanceof ApiError && error.isMissing && error.body !== undefined && error.errors.length === 0;
 
 /** @returns undefined if the server says that nothing is there @throws all other errors */
 export async function unlessNotFound<T>(work: Promise<T>): Promise<T | undefined> {

@@ -97,8 +97,8 @@ async function read(
   } catch (error) {
     if (!(error instanceof ApiError) || ![400, 403, 404, 405].includes(error.status)) throw error;
     return {
-      data: error.status === 404 ? error.body?.data : undefined,
-      isUnreadable: error.status !== 404 || !error.body,
+      data: error.isMissing ? error.body?.data : undefined,
+      isUnreadable: !error.isMissing,
     };
   }
 }

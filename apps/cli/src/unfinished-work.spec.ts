@@ -36,6 +36,28 @@ describe.each(['table', 'json'])('operator rekey -format=%s', (format) => {
   });
 });
 
+describe('a rekey by "write"', () => {
+  const shares = { complete: true, nonce: 'n', keys_base64: ['new-share'], backup: false };
+  const line = 'write sys/rotate/root/update nonce=n key=old-share';
+
+  it.each([
+    [{}, 0, /^$/],
+    [{ 'x-coffer-codes': 'backup-not-stored' }, 2, /backup was not stored/],
+    [{ 'x-coffer-codes': 'shares-uncertain,backup-not-stored' }, 2, /unknown which shares/],
+    [{ 'x-coffer-warning': 'Failed to store the backup of the encrypted shares.' }, 2, /backup was not stored/],
+  ])('prints the new shares, and with the headers %j exits with %d', async (headers, code, err) => {
+    server.routes['PUT sys/rotate/root/update'] = [200, { data: shares }, headers];
+    const out = expect.stringContaining('new-share') as string;
+    expect(await coffer(line)).toEqual({ code, out, err: expect.stringMatching(err) });
+  });
+
+  it('prints the shares of a response without an envelope', async () => {
+    server.routes['PUT sys/rekey/update'] = [200, shares, { 'x-coffer-codes': 'backup-not-stored' }];
+    const printed = await coffer('write sys/rekey/update nonce=n key=old-share');
+    expect(printed).toMatchObject({ code: 2, out: expect.stringContaining('new-share') });
+  });
+});
+
 it.each(['table', 'json'])(
   'pki expiring -format=%s prints its result, and fails for a denied mount',
   async (format) => {
@@ -72,7 +94,7 @@ it.each([
 
 it('says what was changed, but not "Success!", if the withdrawn access may remain', async () => {
   const primary = createServer((_, response) => {
-    response.writeHead(204, { 'x-coffer-access-may-remain': 'true' }).end();
+    response.writeHead(204, { 'x-coffer-codes': 'access-may-remain' }).end();
   }).listen(0, '127.0.0.1');
   await once(primary, 'listening');
   const env = { VAULT_ADDR: `http://127.0.0.1:${String((primary.address() as AddressInfo).port)}` };

@@ -1,11 +1,21 @@
-import type { ApiResponse, ClientSettings } from '@coffer/api-client';
+import type { ApiResponse, ClientSettings, ResponseCode } from '@coffer/api-client';
 import type { FlagValues } from './flags.ts';
 import { howToCollect, isMutedWhenHeld } from './held-requests.ts';
 import type { Printer } from './output/printer.ts';
 
 export const ACCESS_MAY_REMAIN = 'it is not confirmed that the withdrawn access has ended. The warning says why.';
 
+export const SHARES_UNCERTAIN = 'It is unknown which shares are in force. Keep both the old and the new ones.';
+export const BACKUP_NOT_STORED = 'The backup was not stored. Keep the new shares: this output is their only copy.';
+
 const WRAPPED = 'The command needs a response that was wrapped. Run it without -wrap-ttl and VAULT_WRAP_TTL.';
+
+/** The warnings that fail a command after it has printed its result, the gravest first. */
+const FAILING_WARNINGS: readonly (readonly [code: ResponseCode, message: string])[] = [
+  ['shares-uncertain', SHARES_UNCERTAIN],
+  ['backup-not-stored', BACKUP_NOT_STORED],
+  ['access-may-remain', `The change was made, but ${ACCESS_MAY_REMAIN}`],
+];
 
 /** Their exit code is that of a service or of another program, and their requests are often not their own. */
 const LONG_RUNNING: readonly string[] = ['agent', 'proxy', 'mcp', 'run'];
@@ -29,7 +39,7 @@ export class UnfinishedWork {
   readonly #program: string;
   readonly #print: Printer;
   #awaitsApproval = false;
-  #mayAccessRemain = false;
+  readonly #warningCodes = new Set<ResponseCode>();
   #wrapped: { readonly response: ApiResponse; readonly isRead: boolean } | undefined;
 
   constructor(command: string, program: string, print: Printer) {
@@ -39,10 +49,7 @@ export class UnfinishedWork {
   }
 
   /** The callbacks for a client with these settings. */
-  observers({
-    namespace,
-    wrapTtl,
-  }: ClientSettings): Pick<ClientSettings, 'onHeld' | 'onWrapped' | 'onAccessMayRemain'> {
+  observers({ namespace, wrapTtl }: ClientSettings): Pick<ClientSettings, 'onHeld' | 'onWrapped' | 'onWarningCodes'> {
     return {
       onHeld: (held) => {
         this.#print.held(held.accessor, howToCollect(this.#program, held, namespace));
@@ -56,10 +63,10 @@ export class UnfinishedWork {
         this.#print.mute();
         this.#wrapped ??= { response, isRead: method === 'GET' || method === 'LIST' };
       },
-      onAccessMayRemain: () => {
+      onWarningCodes: (codes) => {
         if (isAboutSites(this.#command) || LONG_RUNNING.includes(this.#command)) return;
-        this.#mayAccessRemain = true;
-        this.#print.withholdSuccess();
+        for (const code of codes) this.#warningCodes.add(code);
+        if (this.#warnedFailure() !== undefined) this.#print.withholdSuccess();
       },
     };
   }
@@ -76,8 +83,12 @@ export class UnfinishedWork {
       if (code !== 0 || this.#wrapped.isRead) return this.#fail(WRAPPED);
       if (shown !== 0) return shown;
     }
-    if (code !== 0 || !this.#mayAccessRemain) return code;
-    return this.#fail(`The change was made, but ${ACCESS_MAY_REMAIN}`);
+    const failure = this.#warnedFailure();
+    return code === 0 && failure !== undefined ? this.#fail(failure) : code;
+  }
+
+  #warnedFailure(): string | undefined {
+    return FAILING_WARNINGS.find(([code]) => this.#warningCodes.has(code))?.[1];
   }
 
   #fail(reason: string): number {

@@ -2,7 +2,7 @@ import { ApiError, findMount } from '@coffer/api-client';
 import type { ApiClient, ApiRequest } from '@coffer/api-client';
 import { PatientClient } from '@coffer/import';
 import type { Values } from '@coffer/secret-files';
-import { CommandError } from '../command-error.ts';
+import { CommandError, isNotFound } from '../command-error.ts';
 import type { Tags } from './mapping-rules.ts';
 import type { Destination } from './read-config.ts';
 
@@ -85,7 +85,7 @@ export class KvTarget {
       const mounts = await send(this.#inNamespace(namespace), { method: 'GET', path: 'sys/mounts' });
       if (!mounts?.[this.path.slice(namespace.length)]) return true;
     } catch (error) {
-      if (error instanceof ApiError && error.status === 404 && namespace !== '') return false;
+      if (error instanceof ApiError && error.isMissing && namespace !== '') return false;
       if (!(error instanceof ApiError && error.status === 403)) throw error;
     }
     throw new CommandError(`permission denied: the token cannot use ${this.path}, or that mount does not exist`);
@@ -94,8 +94,8 @@ export class KvTarget {
   async read(name: string): Promise<StoredSecret> {
     const path = `${this.#mount}data/${name}`;
     const data = await send(this.#client, { method: 'GET', path }).catch((error: unknown) => {
-      if (!(error instanceof ApiError) || error.status !== 404 || error.errors.length > 0) throw error;
-      return error.body?.data;
+      if (!isNotFound(error)) throw error;
+      return error.body.data;
     });
     if (!data?.metadata) return ABSENT;
     const { version, custom_metadata: metadata } = data.metadata as { version: number; custom_metadata: Tags | null };

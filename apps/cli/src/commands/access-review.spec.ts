@@ -49,7 +49,7 @@ describe('access who', () => {
   });
 
   it.each([
-    [404, '1 error occurred:\n\t* unsupported path\n\n', 'needs Coffer 0.6.0'],
+    [404, '1 error occurred:\n\t* unsupported path\n\n', 'needs a Coffer server'],
     [404, 'namespace not found', 'namespace not found'],
     [403, 'permission denied', '"read" and "sudo" on sys/access/who'],
   ])('explains %i %j', async (status, error, message) => {

@@ -24,8 +24,8 @@ export function wantsCsv(flags: CommandContext['flags']): boolean {
 
 function explained(error: unknown, path: string): unknown {
   const status = error instanceof ApiError ? error.status : undefined;
-  if (error instanceof ApiError && status === 404 && error.errors.some((text) => text.includes('unsupported path')))
-    return new CommandError(`${FAILURE}: the server has no ${path}. The command needs Coffer 0.6.0 or later.`);
+  if (error instanceof ApiError && error.has('unsupported-path'))
+    return new CommandError(`${FAILURE}: the server has no ${path}. The command needs a Coffer server.`);
   return failure(status === 403 ? `${FAILURE} (it needs "read" and "sudo" on ${path})` : FAILURE, error);
 }
 

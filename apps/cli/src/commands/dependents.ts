@@ -42,12 +42,12 @@ export async function dryRun({ client, print }: CommandContext, request: Preview
   return 0;
 }
 
-/** For a preview that also works on older servers, and without the right to send the request. */
+/** For a preview that also works on Vault, and without the right to send the request. */
 export async function optionalDependentLines(client: ApiClient, request: Previewed): Promise<readonly string[]> {
   try {
     return dependentLines(await reportOf(client, request));
   } catch (error) {
-    if (!(error instanceof ApiError) || ![403, 404].includes(error.status)) throw error;
+    if (!(error instanceof ApiError && (error.status === 403 || error.isMissing))) throw error;
     return ['Synced copies, leases and pending requests are unknown: the token or the server cannot show them.'];
   }
 }

@@ -35,8 +35,7 @@ export async function orMissing(work: Promise<ApiResponse | undefined>): Promise
     return await work;
   } catch (error) {
     if (error instanceof ApiError && error.isMissing) {
-      if (error.errors.includes('namespace not found'))
-        throw new CommandError('No value found: the namespace does not exist');
+      if (error.has('namespace-not-found')) throw new CommandError('No value found: the namespace does not exist');
       const { body = {} } = error;
       return (body.data && Object.keys(body.data).length > 0) || (body.warnings && body.warnings.length > 0)
         ? body

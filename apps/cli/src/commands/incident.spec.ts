@@ -28,7 +28,8 @@ describe('incident respond for an enabled entity', () => {
 
   it('says that revoked access may work on another site', async () => {
     const warning = 'the former primary "a" has not confirmed this change: it may honor withdrawn access until …';
-    const response = { data: { ...REPORT, nodes: [], contained: true }, warnings: ['unrelated', warning] };
+    const details = [{ type: 'access-may-remain', warning }];
+    const response = { data: { ...REPORT, nodes: [], contained: true }, warnings: ['unrelated', warning], details };
     const printed: unknown[] = [];
     const record = (shown: unknown): void => void printed.push(shown);
     expect(await respond(() => Promise.resolve(response), { value: record, line: record })).toBe(2);

@@ -1,5 +1,6 @@
-import { ApiError } from '@coffer/api-client';
+import { ApiError, DETAILS_HEADERS, codesOfWarnings } from '@coffer/api-client';
 import type { ApiRequest, ApiResponse } from '@coffer/api-client';
+import type { WarningDetail } from '@coffer/api-types';
 import type { Command, CommandContext } from '../command.ts';
 import { CommandError, withErrorPrefix } from '../command-error.ts';
 import { UsageError } from '../flags.ts';
@@ -15,8 +16,6 @@ import type { KeyInfo } from '@coffer/api-types';
 export const TIMEOUT_MS_MIN = 300_000;
 const PAGE = 1000;
 const CSV_NEEDS_REVIEW = /^(needs_review,|report,.*,incomplete,)/m;
-
-const isAboutOtherSite = (warning: string): boolean => warning.includes('may honor withdrawn access');
 
 const SUBJECT_FLAGS: readonly FlagSpec[] = [
   { name: 'accessor', kind: 'bool', help: 'The argument is a token accessor.' },
@@ -53,6 +52,7 @@ const requestOf = (action: 'report' | 'respond', body: object): ApiRequest => ({
   method: 'POST',
   path: `sys/incidents/${action}`,
   body,
+  headers: DETAILS_HEADERS,
   timeoutMsMin: TIMEOUT_MS_MIN,
 });
 
@@ -60,7 +60,10 @@ const requestOf = (action: 'report' | 'respond', body: object): ApiRequest => ({
 function unconfirmed(error: unknown): ApiResponse {
   if (!(error instanceof ApiError) || !error.body?.data) throw error;
   const report = error.body.data as IncidentReport;
-  return { data: { ...report, contained: false, unconfirmed: true, warnings: [...error.errors, ...report.warnings] } };
+  const warnings = [...error.errors, ...report.warnings];
+  // The warnings about other sites are among the errors then, and have no details.
+  const details = error.errors.flatMap((warning) => codesOfWarnings([warning]).map((type) => ({ type, warning })));
+  return { data: { ...report, contained: false, unconfirmed: true, warnings }, details };
 }
 
 /** @throws CommandError */
@@ -76,7 +79,8 @@ async function send(
   // A failure has them among its errors and data.
   if (report.unconfirmed) print.warn(report.warnings);
   // The server adds these after the report is made, when it has waited for the other sites.
-  const elsewhere = (response.warnings ?? report.warnings).filter(isAboutOtherSite);
+  const details = (response.details ?? []) as readonly WarningDetail[];
+  const elsewhere = details.filter(({ type }) => type === 'access-may-remain').map(({ warning }) => warning);
   return elsewhere.length > 0 ? { ...report, complete: false, contained: false, other_sites: elsewhere } : report;
 }
 

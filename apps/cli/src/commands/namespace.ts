@@ -122,7 +122,7 @@ const namespacePatch: Command = {
     const body = { custom_metadata: { ...flags.map('custom-metadata'), ...Object.fromEntries(removed) } };
     const request = { method: 'PATCH', path: pathOf(args[0]), body } as const;
     const answer = await client.send(request).catch((error: unknown) => {
-      if (error instanceof ApiError && error.status === 404) throw new CommandError('Namespace not found');
+      if (error instanceof ApiError && error.isMissing) throw new CommandError('Namespace not found');
       if (error instanceof ApiError) throw new CommandError(`Error patching namespace: ${error.message}`);
       throw error;
     });

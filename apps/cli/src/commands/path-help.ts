@@ -17,7 +17,7 @@ const pathHelp: Command = {
     const answer = await withErrorPrefix(
       'Error retrieving help',
       client.send({ method: 'GET', path, query: { help: '1' } }).catch((error: unknown) => {
-        if (error instanceof ApiError && error.errors.includes('Vault is sealed'))
+        if (error instanceof ApiError && error.has('sealed'))
           throw new CommandError(
             'Error: Vault is sealed.\n\nThe "path-help" command needs the mount table, which a sealed server\ncannot read. Unseal it first; see "operator unseal".',
           );

@@ -1,4 +1,4 @@
-import type { ApiRequest } from '@coffer/api-client';
+import type { ApiRequest, ResponseCode } from '@coffer/api-client';
 import type { CommandContext } from '../command.ts';
 import { CommandError, withErrorPrefix } from '../command-error.ts';
 import type { FlagSpec } from '../flags.ts';
@@ -16,8 +16,8 @@ export async function sendRevocation(
   failed: string,
   request: ApiRequest,
 ): Promise<void> {
-  const outcome = { mayRemain: false };
-  const onAccessMayRemain = (): void => void (outcome.mayRemain = true);
-  await withErrorPrefix(failed, client.send({ ...request, onAccessMayRemain }));
-  if (outcome.mayRemain && waitsForResult(flags)) throw new CommandError(`${failed}: ${ACCESS_MAY_REMAIN}`);
+  const codes: ResponseCode[] = [];
+  await withErrorPrefix(failed, client.send({ ...request, onWarningCodes: (received) => codes.push(...received) }));
+  if (codes.includes('access-may-remain') && waitsForResult(flags))
+    throw new CommandError(`${failed}: ${ACCESS_MAY_REMAIN}`);
 }

@@ -52,8 +52,7 @@ export async function leaderOf({ probe }: CommandContext): Promise<ApiResponse> 
   try {
     return (await probe.send({ method: 'GET', path: 'sys/leader' })) ?? {};
   } catch (error) {
-    if (error instanceof ApiError && error.errors.some((text) => text.includes('Vault is sealed')))
-      return { ha_enabled: true };
+    if (error instanceof ApiError && error.has('sealed')) return { ha_enabled: true };
     throw failure('Error checking leader status', error, 1);
   }
 }

@@ -24,7 +24,7 @@ async function tokenOf(client: ApiClient, accessor: string): Promise<Token | und
     });
     return (answer?.data ?? undefined) as Token | undefined;
   } catch (error) {
-    if (error instanceof ApiError && error.errors.some((text) => text.includes('invalid accessor'))) return undefined;
+    if (error instanceof ApiError && error.has('invalid-accessor')) return undefined;
     throw error;
   }
 }
@@ -50,7 +50,7 @@ async function entityIdsOf(owner: string, { client, print }: CommandContext): Pr
     const entity = await client.send({ method: 'GET', path: `identity/entity/id/${owner}`, headers: NEVER_HELD });
     if (entity?.data) return [owner, entity.data.merged_entity_ids ?? []].flat();
   } catch (error) {
-    if (!(error instanceof ApiError) || ![403, 404].includes(error.status)) throw error;
+    if (!(error instanceof ApiError && (error.status === 403 || error.isMissing))) throw error;
   }
   print.warn(['The entity could not be read: tokens of entities merged with it are not listed']);
   return [owner];

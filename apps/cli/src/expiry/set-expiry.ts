@@ -24,7 +24,8 @@ export function dateToStore(argument: string, nowMs: number): string | null {
   throw new UsageError(`Invalid DATE "${argument}": expected ${EXPIRY_FORMATS}, a duration such as 90d, or "never"`);
 }
 
-const hasStatus = (error: unknown, status: number): boolean => error instanceof ApiError && error.status === status;
+const isDenied = (error: unknown): boolean => error instanceof ApiError && error.status === 403;
+const isMissing = (error: unknown): boolean => error instanceof ApiError && error.isMissing;
 
 /** `kv set-expiry`. It needs `patch` on the metadata, or `read` and `update`. @returns the exit code */
 export async function setExpiry(context: CommandContext): Promise<number> {
@@ -36,8 +37,8 @@ export async function setExpiry(context: CommandContext): Promise<number> {
   const path = kvApiPath(at, 'metadata');
 
   const current = await probe.send({ method: 'GET', path }).catch((error: unknown) => {
-    if (hasStatus(error, 403)) return undefined;
-    throw hasStatus(error, 404) ? noValue(path) : failure(`Error reading ${path}`, error);
+    if (isDenied(error)) return undefined;
+    throw isMissing(error) ? noValue(path) : failure(`Error reading ${path}`, error);
   });
   const write = (method: 'PATCH' | 'PUT', custom: unknown) =>
     client.send({
@@ -47,9 +48,8 @@ export async function setExpiry(context: CommandContext): Promise<number> {
     });
   const change = { [EXPIRY_KEY]: date };
   const written = write('PATCH', change).catch((error: unknown) => {
-    if (hasStatus(error, 403) && current?.data)
-      return write('PUT', mergePatch(current.data.custom_metadata ?? {}, change));
-    throw hasStatus(error, 404) ? noValue(path) : error;
+    if (isDenied(error) && current?.data) return write('PUT', mergePatch(current.data.custom_metadata ?? {}, change));
+    throw isMissing(error) ? noValue(path) : error;
   });
   const answer = await withErrorPrefix(`Error writing data to ${path}`, written);
   // A write that waits for approval has not happened yet.

@@ -7,16 +7,14 @@ export const addressSetting = (flags: FlagValues, env: Environment): string | un
     name.startsWith('-') ? flags.text(name.slice(1)) : env[name],
   );
 
+export type AddressProblem = 'no-server' | 'no-tls' | 'https-required';
+
 /** @param setting is undefined for the default address */
-export function addressHint(failure: string, address: string, setting: string | undefined): string | undefined {
+export function addressHint(problem: AddressProblem, address: string, setting: string | undefined): string {
   const unset = setting === undefined ? `VAULT_ADDR is not set, and defaults to ${address}. ` : '';
   const set = (scheme: string): string => `set ${setting ?? 'VAULT_ADDR'} to ${address.replace(/^\w+/, scheme)}`;
-  if (failure.includes('proxyconnect')) return undefined;
-  if (failure.endsWith('server gave HTTP response to HTTPS client'))
+  if (problem === 'no-tls')
     return `${unset}The server does not use TLS.\nIf you expect that, as of a dev server, ${set('http')}`;
-  if (failure.startsWith('Client sent an HTTP request to an HTTPS server'))
-    return `The server uses TLS: ${set('https')}`;
-  if (/(connection refused|getaddrinfo \w+ [\w.-]+)$/.test(failure))
-    return `${unset}No server was found there. Start it, or set ${setting ?? 'VAULT_ADDR'} to its address.`;
-  return undefined;
+  if (problem === 'https-required') return `The server uses TLS: ${set('https')}`;
+  return `${unset}No server was found there. Start it, or set ${setting ?? 'VAULT_ADDR'} to its address.`;
 }

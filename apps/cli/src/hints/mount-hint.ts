@@ -1,3 +1,4 @@
+import { unroutedPathIn } from '@coffer/api-client';
 import type { ApiResponse } from '@coffer/api-client';
 import type { ErrorDetail } from '@coffer/api-types';
 import { shellWord, visibleLine, withoutSlashes } from '@coffer/kernel';
@@ -28,7 +29,7 @@ function unmountedPath(
   { errors, details }: ApiResponse,
   sent: string,
 ): { namespace: string; path: string } | undefined {
-  const route = /^no handler for route "(.+?)\/?"\. route entry not found/.exec(String(errors))?.[1];
+  const route = unroutedPathIn(errors);
   if (route !== undefined && sent.endsWith(route)) return { namespace: sent.slice(0, -route.length), path: route };
   return Array.isArray(details) ? (details as ErrorDetail[]).find((one) => one.type === 'not-mounted') : undefined;
 }

@@ -1,3 +1,4 @@
+import { ConnectionError } from '@coffer/api-client';
 import type { RawAnswer } from '@coffer/api-client';
 import { parseFlags } from '../flags.ts';
 import { HTTP_FLAGS } from '../http-flags.ts';
@@ -5,7 +6,8 @@ import { addressSetting } from './address-hint.ts';
 import { RequestHints } from './request-hints.ts';
 
 const answer = (status: number, text = ''): RawAnswer => ({ status, headers: {}, body: Buffer.from(text) });
-const REFUSED = new Error('dial tcp: connect: connection refused');
+const failedWith = (cause: object): Error => new ConnectionError('', { cause: Object.assign(new Error(), cause) });
+const REFUSED = failedWith({ code: 'ECONNREFUSED' });
 
 async function hintAfter(address: string, setting: string | undefined, ...outcomes: (RawAnswer | Error)[]) {
   const hints = new RequestHints(() => undefined);
@@ -20,7 +22,7 @@ async function hintAfter(address: string, setting: string | undefined, ...outcom
 
 describe('hints after a failed request', () => {
   it('say that VAULT_ADDR is not set', async () => {
-    const plain = new Error('http: server gave HTTP response to HTTPS client');
+    const plain = failedWith({ code: 'ERR_SSL_WRONG_VERSION_NUMBER' });
     expect(await hintAfter('https://a', undefined, plain)).toMatch(/^VAULT_ADDR is not set.*to http:\/\/a$/s);
     expect(await hintAfter('https://a', undefined, REFUSED)).toMatch(/^VAULT_ADDR is not set.*Start it/);
   });
@@ -41,7 +43,9 @@ describe('hints after a failed request', () => {
   });
 
   it('blame the address neither for a proxy, nor after a later success', async () => {
-    expect(await hintAfter('http://a', undefined, new Error('proxyconnect tcp: connection refused'))).toBeUndefined();
+    expect(
+      await hintAfter('http://a', undefined, failedWith({ code: 'ECONNREFUSED', syscall: 'proxyconnect' })),
+    ).toBeUndefined();
     expect(await hintAfter('http://a', undefined, REFUSED, answer(200))).toBeUndefined();
   });
 });

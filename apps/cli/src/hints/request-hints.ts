@@ -1,7 +1,8 @@
-import { ApiClient } from '@coffer/api-client';
+import { ApiClient, ConnectionError, codesOf, connectionProblemOf } from '@coffer/api-client';
 import type { ApiRequest, ClientSettings, RawAnswer } from '@coffer/api-client';
-import { jsonObjectIn, messageOf, visibleLine } from '@coffer/kernel';
+import { jsonObjectIn, visibleLine } from '@coffer/kernel';
 import { addressHint } from './address-hint.ts';
+import type { AddressProblem } from './address-hint.ts';
 import { mountHint } from './mount-hint.ts';
 
 const MOUNT_LOOKUP = 'sys/internal/ui/mounts/';
@@ -24,20 +25,24 @@ export class RequestHints {
     return (settings, request, response) => {
       let isPending = true;
       const timer = setTimeout(() => void this.#reportWait(settings, request, () => isPending), SLOW_MS).unref();
-      const settle = (failure: string): void => {
+      const settle = (problem: AddressProblem | undefined, errorBody = ''): void => {
         isPending = false;
         clearTimeout(timer);
-        this.#hint = (program) =>
-          settings.address === address
-            ? (addressHint(failure, address, setting) ??
-              mountHint(jsonObjectIn(failure), request.path, settings.namespace ?? '', program))
-            : undefined;
+        this.#hint = (program) => {
+          if (settings.address !== address) return undefined;
+          if (problem) return addressHint(problem, address, setting);
+          return mountHint(jsonObjectIn(errorBody), request.path, settings.namespace ?? '', program);
+        };
       };
-      const received = ({ status, body }: RawAnswer): void => {
+      const received = (answer: RawAnswer): void => {
         this.#awaited.delete(settings.address);
-        settle(status >= 400 ? body.toString() : '');
+        if (answer.status < 400) settle(undefined);
+        else if (codesOf(answer).includes('https-required')) settle('https-required');
+        else settle(undefined, answer.body.toString());
       };
-      response.then(received, (error: unknown) => settle(messageOf(error)));
+      const failed = (error: unknown): void =>
+        settle(error instanceof ConnectionError ? connectionProblemOf(error) : undefined);
+      response.then(received, failed);
     };
   }
 

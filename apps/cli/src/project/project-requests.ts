@@ -26,8 +26,9 @@ export const senderOf =
       const response = await client.send({ ...sent, wrapTtl: '', onEtag: (value) => (etag = value) });
       return { status: 200, data: response?.data ?? undefined, etag, isHeld: Boolean(response?.wrap_info) };
     } catch (error) {
-      if (!(error instanceof ApiError)) throw error;
-      return { status: error.status, errors: error.errors, etag };
+      // The library would take a proxy's 404 for a missing object.
+      if (!(error instanceof ApiError) || (error.status === 404 && !error.isMissing)) throw error;
+      return { status: error.status, errors: error.errors, etag, isChanged: error.has('cas-mismatch') };
     }
   };
 

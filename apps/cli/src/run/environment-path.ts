@@ -18,12 +18,13 @@ export class NoSecret extends CommandError {
   }
 }
 
-export const isInvalidToken = (error: ApiError): boolean =>
-  error.status === 403 && error.errors.some((text) => text.includes('invalid token'));
+export const isInvalidToken = (error: ApiError): boolean => error.status === 403 && error.has('invalid-token');
 
 /** With a valid token or an MFA code, the caller would get the secret, so others must not take its place. */
 const isDenied = (error: unknown): error is ApiError =>
-  error instanceof ApiError && error.status === 403 && !isInvalidToken(error) && !/\bMFA\b/i.test(error.errors.join());
+  error instanceof ApiError &&
+  error.status === 403 &&
+  !error.has('invalid-token', 'mfa-required', 'mfa-failed', 'mfa-unavailable');
 
 /** As `failure`, with `NoSecret` for a denial. */
 export const readFailure = (what: string, error: unknown): unknown =>

@@ -101,22 +101,23 @@ async function isActive(node: TrialNode): Promise<boolean> {
   return (await node.request<Responses['GET sys/leader']>({ method: 'GET', path: 'sys/leader' })).body.is_self === true;
 }
 
+interface Health {
+  readonly status: number;
+  readonly body: Partial<Responses['GET sys/health']>;
+}
+
+const healthOf = (node: TrialNode): Promise<Health> =>
+  node.request<Responses['GET sys/health']>({ method: 'GET', path: 'sys/health' });
+
+const isOfSecondary = ({ status, body }: Health): boolean =>
+  status === DR_SECONDARY || body.replication_performance_mode === 'secondary';
+
 /** Waits until one node is active, and the others are its standbys and serve requests. @returns the active node */
 async function ready(trial: Trial, token: string): Promise<TrialNode> {
   const { nodes } = trial;
   const { active, isSecondary } = await waitFor('an active node and two standbys', trial, async () => {
-    const states = await Promise.all(
-      nodes.map(async (node) => ({
-        node,
-        ...(await node.request<Responses['GET sys/health']>({
-          method: 'GET',
-          path: 'sys/health',
-        })),
-      })),
-    );
-    if (
-      states.every(({ status, body }) => status === DR_SECONDARY || body.replication_performance_mode === 'secondary')
-    ) {
+    const states = await Promise.all(nodes.map(async (node) => ({ node, ...(await healthOf(node)) })));
+    if (states.every(isOfSecondary)) {
       for (const node of nodes) if (await isActive(node)) return { active: node, isSecondary: true };
       return undefined;
     }
@@ -133,7 +134,7 @@ async function ready(trial: Trial, token: string): Promise<TrialNode> {
       const { status, errors } = await node.request({ method: 'GET', path: 'auth/token/lookup-self', token });
       if (status === 403 && node === active) trial.warn(`The root token in init.json is no longer valid (${errors}).`);
       // A former primary may find out only now that it was replaced.
-      return status === 200 || status === 403 || /(DR|performance) secondary/.test(errors);
+      return status === 200 || status === 403 || isOfSecondary(await healthOf(node));
     });
   }
   return active;
@@ -142,7 +143,10 @@ async function ready(trial: Trial, token: string): Promise<TrialNode> {
 async function mountSecret(active: TrialNode, token: string): Promise<void> {
   const body = { type: 'kv', options: { version: '2' }, description: 'key/value secret storage' };
   const { status, errors } = await active.request({ method: 'POST', path: 'sys/mounts/secret', token, body });
-  if (status !== 204 && !errors.includes('already in use')) throw new StartError(`mounting secret/ failed: ${errors}`);
+  if (status === 204) return;
+  // The client may have repeated a request that had succeeded.
+  const mounted = await active.request({ method: 'GET', path: 'sys/mounts/secret', token });
+  if (mounted.status !== 200) throw new StartError(`mounting secret/ failed: ${errors}`);
 }
 
 /** Starts the nodes, initializes a new cluster, and unseals it. @throws StartError */

@@ -99,7 +99,7 @@ async function lastBackup(active: ApiClient, token: string): Promise<Finding | u
     if (Number(errors ?? 0) > 0) return { type, status: 'False', reason: 'BackupFailed', message: String(error) };
     return url ? { type, status: 'True', reason: 'OnSchedule', message: 'the last backup was verified' } : WAITING;
   } catch (error) {
-    if (error instanceof ApiError && error.status === 404) return undefined;
+    if (error instanceof ApiError && error.isMissing) return undefined;
     throw error;
   }
 }

@@ -66,7 +66,7 @@ class World {
   }
 
   #answer({ method, path, body }: ApiRequest): ApiResponse | undefined {
-    const refuse = (status: number) => new ApiError({ method, url: path, status }, ['no'], undefined);
+    const refuse = (status: number) => new ApiError({ method, url: path, status }, ['no'], { errors: ['no'] });
     const sent = body as Record<string, unknown> | undefined;
     if (path.endsWith('status/operator') && !this.schedule) throw refuse(404);
     if (path.endsWith('raft/demote')) this.votes.set(String(sent?.server_id), false);

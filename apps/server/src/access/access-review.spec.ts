@@ -280,9 +280,10 @@ describe('sys/access/who', () => {
       REVIEW + rule('auth/approle/role/closed', 'deny') + rule('sys/policies/acl/reader', 'deny'),
     );
     const { client_token: token } = await write('auth/token/create', { policies: 'auditor' });
-    const { rows, unknown } = await who(DATA, token);
+    const { rows, unknown, rows_omitted: areRowsOmitted } = await who(DATA, token);
     expect(rows).toMatchObject([{ name: 'approle/open', grants: [{ rule: '(hidden)' }] }]);
     expect(unknown.join()).toContain('Your policies hide');
+    expect([areRowsOmitted, (await who()).rows_omitted]).toEqual([true, false]);
     expect(JSON.stringify(await report('of', { name: 'approle/open' }, token))).not.toContain('kv/data');
   });
 });

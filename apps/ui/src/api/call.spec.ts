@@ -21,3 +21,16 @@ it('shows the header warnings of each write', async () => {
   fetched.mockRestore();
   expect(siteWarnings.get()).toEqual(['a|b', 'ä', 'later']);
 });
+
+it.each([
+  ['GET', '{"errors":[]}', 404],
+  ['GET', '{"data":{"metadata":{}}}', 404],
+  ['PATCH', '', 404],
+  ['GET', '', 502],
+  ['GET', '<html>404 Not Found</html>', 502],
+  ['PATCH', '{"message":"no Route matched"}', 502],
+] as const)("tells Coffer's 404 from a proxy's: %s with %j is %d", async (method, body, status) => {
+  const fetched = jest.spyOn(globalThis, 'fetch').mockResolvedValueOnce(new Response(body, { status: 404 }));
+  await expect(call(method, 'secret/data/a', { session: 'none' })).rejects.toMatchObject({ status });
+  fetched.mockRestore();
+});

@@ -145,7 +145,11 @@ async function sendOnce(
   if (half !== null) keepHalf(half);
   if (method !== 'GET') showWarnings(headerWarnings(response.headers.get('x-coffer-warning')));
   if (response.ok) return response;
-  const failure = failureOf(response.status, await overNetwork(response.text(), signal), response.statusText);
+  const text = await overNetwork(response.text(), signal);
+  // Screens take the status 404 for a missing object, about which a proxy knows nothing.
+  if (response.status === 404 && !isFromServer(method, text))
+    throw new ApiError(502, 'A proxy in front of the server responded with 404. Check its routes');
+  const failure = failureOf(response.status, text, response.statusText);
   failure.etag = etagOf(response);
   throw failure;
 }
@@ -177,6 +181,12 @@ interface ErrorBody {
   readonly data?: unknown;
   readonly errors?: readonly string[];
   readonly details?: readonly ErrorDetail[];
+}
+
+/** Whether an error's body has the API's form. As in Vault, a PATCH of something missing gets no body. */
+function isFromServer(method: Method, text: string): boolean {
+  const body = errorBodyOf(text);
+  return body ? Array.isArray(body.errors) || body.data !== undefined : method === 'PATCH' && text === '';
 }
 
 /** Null for a body that is not JSON, such as a proxy's error page. */

@@ -13,7 +13,7 @@ import {
   settingsName,
 } from '@coffer/projects';
 import type { Project, ProjectRequest, SendRequest } from '@coffer/projects';
-import { ApiError, Cancelled } from '../api/api-error.ts';
+import { ApiError, Cancelled, detailOf } from '../api/api-error.ts';
 import { callText } from '../api/call.ts';
 import { namespace, signInNamespace } from '../api/namespace.ts';
 import { ifMatch } from '../api/preconditions.ts';
@@ -56,7 +56,9 @@ const sender =
     } catch (error) {
       // The UI has its own handling of closed dialogs, retries and unknown outcomes.
       if (!(error instanceof ApiError) || error instanceof Cancelled || error.isPassing || error.isUnknown) throw error;
-      return { status: error.status, etag: error.etag, errors: error.status === 404 ? [] : [error.message] };
+      const errors = error.status === 404 ? [] : [error.message];
+      const isChanged = detailOf(error, 'cas-mismatch') !== undefined;
+      return { status: error.status, etag: error.etag, errors, isChanged };
     }
   };
 

@@ -1,3 +1,6 @@
+import { codesOfErrors } from './response-codes.ts';
+import type { ResponseCode } from './response-codes.ts';
+
 /** The request that was refused. */
 export interface RefusedRequest {
   readonly method: string;
@@ -8,6 +11,8 @@ export interface RefusedRequest {
   readonly location?: string | undefined;
   /** What the server can explain that it was refused: `sys/internal/explain`. */
   readonly denied?: DeniedOperation | undefined;
+  /** By default, those that the errors stand for. */
+  readonly codes?: readonly ResponseCode[];
 }
 
 /** What a policy refused. */
@@ -25,7 +30,9 @@ export class ApiError extends Error {
   readonly method: string;
   readonly url: string;
   readonly status: number;
+  /** For people. Decide by `status` and `has`. */
   readonly errors: readonly string[];
+  readonly codes: readonly ResponseCode[];
   /** The whole answer, where it carries more than errors (`data` of a deleted version, warnings). */
   readonly body: ApiResponse | undefined;
   readonly denied: DeniedOperation | undefined;
@@ -38,14 +45,27 @@ export class ApiError extends Error {
     this.url = request.url;
     this.status = request.status;
     this.errors = typeof errors === 'string' ? (errors === '' ? [] : [errors]) : errors;
+    this.codes = request.codes ?? codesOfErrors(this.errors);
     this.body = body;
     this.denied = request.denied;
     this.location = request.location;
   }
 
-  /** Whether the server has no such object or route. A proxy's 404 has no JSON, and says nothing about them. */
+  /** Whether the server gave any of these codes. */
+  has(...codes: readonly ResponseCode[]): boolean {
+    return codes.some((code) => this.codes.includes(code));
+  }
+
+  /** Whether the response has the API's form. That of a proxy or ingress has no body, a page, or other JSON. */
+  get isFromServer(): boolean {
+    if (this.body) return Array.isArray(this.body.errors) || 'data' in this.body;
+    // As in Vault, a PATCH of something missing gets no body.
+    return this.method === 'PATCH' && this.status === 404 && this.errors.length === 0;
+  }
+
+  /** Whether the server has no such object or route. A proxy's 404 says nothing about them. */
   get isMissing(): boolean {
-    return this.status === 404 && this.body !== undefined;
+    return this.status === 404 && this.isFromServer;
   }
 }
 

@@ -1,12 +1,14 @@
 import { unescape } from 'node:querystring';
 import type { IncomingMessage } from 'node:http';
 import { posix } from 'node:path';
-import { FairRoom, WARNING_HEADER, backoffMs, jsonObjectIn, parseWarningHeader, systemClock } from '@coffer/kernel';
+import { FairRoom, backoffMs, jsonObjectIn, systemClock } from '@coffer/kernel';
 import { retryAfterMs } from '@coffer/outbound';
 import type { ProxySettings } from '@coffer/outbound';
 import { ApiError, ConnectionError } from './api-error.ts';
 import type { ApiResponse, DeniedOperation } from './api-error.ts';
 import type { Receiver } from './receive-messages.ts';
+import { codesOf, warningsOf } from './response-codes.ts';
+import type { ResponseCode } from './response-codes.ts';
 import { isRetriable, transmit } from './transmit.ts';
 
 /** How a client reaches its server. */
@@ -52,8 +54,8 @@ export interface ClientSettings {
   readonly onHeld?: ((held: HeldResponse) => void) | undefined;
   /** Called when a request that asked for a wrapping token gets one, also if it is held. */
   readonly onWrapped?: ((response: ApiResponse, request: ApiRequest) => void) | undefined;
-  /** Called when a response says that withdrawn access may still work, on another site or in an external system. */
-  readonly onAccessMayRemain?: (() => void) | undefined;
+  /** Gets the codes of the warnings of each successful response. */
+  readonly onWarningCodes?: ((codes: readonly ResponseCode[]) => void) | undefined;
   /** Called for each attempt as it is sent, with the settings of the client that sends it. */
   readonly onRequest?:
     ((settings: ClientSettings, request: ApiRequest, response: Promise<RawAnswer>) => void) | undefined;
@@ -81,7 +83,7 @@ export interface ApiRequest {
   /** The caller puts the warnings into a report, so `onWarnings` does not get them. */
   readonly reportsWarnings?: boolean;
   /** Instead of the setting. */
-  readonly onAccessMayRemain?: () => void;
+  readonly onWarningCodes?: (codes: readonly ResponseCode[]) => void;
   /** Gets the `X-Coffer-ETag` of the response, whatever its status. */
   readonly onEtag?: (etag: string) => void;
   /** A file whose bytes are the body; the time limit is then one of silence. */
@@ -249,6 +251,7 @@ export class ApiClient {
         url: this.url(request),
         status: answer.status,
         location: answer.headers.location,
+        codes: codesOf(answer),
         namespace: this.settings.namespace,
         denied: deniedOperation(request, this.settings.namespace ?? '', answer.headers['x-coffer-explain']),
       },
@@ -277,7 +280,7 @@ export class ApiClient {
 
   /** Passes what a response says beside its result to the callbacks of the settings and of the request. */
   #report(request: ApiRequest, answer: RawAnswer): void {
-    const { onWarnings, onHeld, onWrapped, onAccessMayRemain, wrapTtl } = this.settings;
+    const { onWarnings, onHeld, onWrapped, onWarningCodes, wrapTtl } = this.settings;
     const { headers, body } = answer;
     const warnings = onWarnings && !request.reportsWarnings ? warningsOf(answer) : [];
     if (warnings.length > 0) onWarnings?.(warnings);
@@ -286,18 +289,10 @@ export class ApiClient {
     const response: ApiResponse | undefined = isHeld || mayBeWrapped ? jsonObjectIn(body.toString('utf8')) : undefined;
     if (response?.wrap_info && isHeld) onHeld?.({ accessor: response.wrap_info.accessor, request });
     if (response?.wrap_info && mayBeWrapped) onWrapped(response, request);
-    if (headers['x-coffer-access-may-remain'] !== undefined) (request.onAccessMayRemain ?? onAccessMayRemain)?.();
+    if (answer.status < 300) (request.onWarningCodes ?? onWarningCodes)?.(codesOf(answer));
     const etag = headers['x-coffer-etag'];
     if (typeof etag === 'string') request.onEtag?.(etag);
   }
-}
-
-/** A response that must keep its status 204 has its warning in a header. */
-export function warningsOf({ headers, body }: RawAnswer): readonly string[] {
-  const text = body.toString('utf8');
-  // Most bodies have none, and are not parsed twice.
-  const inBody = /"warnings"\s*:\s*\[/.test(text) ? jsonObjectIn(text)?.warnings : undefined;
-  return [parseWarningHeader(headers[WARNING_HEADER]), inBody].flat().filter((warning) => typeof warning === 'string');
 }
 
 const OPERATIONS = {

@@ -1,2 +1,2 @@
-/** Asks for error details and client names. Vault and older releases ignore it. */
+/** Asks for error details and client names. Vault ignores it. */
 export const DETAILS_HEADERS = { 'X-Coffer-Details': 'true' } as const;

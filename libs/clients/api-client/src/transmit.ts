@@ -276,25 +276,40 @@ export function connectionText(method: string, url: string, error: unknown): str
   return `${verb} "${url}": ${reasonOf(error)}`;
 }
 
+/** Node tries all addresses of a name; the first failure tells as much as all. */
+function firstOf(error: Failure): Failure {
+  const [one] = error.errors ?? [];
+  return isFailure(one) ? one : error;
+}
+
+/** Under `EPROTO`, OpenSSL's reason is only in the text. */
+const isPlainHttp = ({ code, message = '' }: Failure): boolean =>
+  code === 'ERR_SSL_WRONG_VERSION_NUMBER' ||
+  code === 'ERR_SSL_PACKET_LENGTH_TOO_LONG' ||
+  (code === 'EPROTO' && /wrong version number|packet length too long/.test(message));
+
+/** @returns what is wrong with the server's address; undefined for other failures, and for those of a proxy */
+export function connectionProblemOf({ cause }: ConnectionError): 'no-server' | 'no-tls' | undefined {
+  if (!isFailure(cause)) return undefined;
+  const first = firstOf(cause);
+  if (first.syscall === 'proxyconnect') return undefined;
+  if (isPlainHttp(first)) return 'no-tls';
+  return first.code === 'ECONNREFUSED' || first.syscall === 'getaddrinfo' ? 'no-server' : undefined;
+}
+
 function reasonOf(error: unknown): string {
   if (!isFailure(error)) return String(error);
-  // Node tries all addresses of a name; the first failure tells as much as all.
-  const [one = error] = error.errors ?? [];
-  const first = isFailure(one) ? one : error;
+  const first = firstOf(error);
   const { code, address, port, message } = first;
   if (first.syscall === 'proxyconnect') return `proxyconnect tcp: ${message ?? ''}`;
   if (isUntrustedCertificate(code))
     return 'tls: failed to verify certificate: x509: certificate signed by unknown authority (give its CA in VAULT_CACERT or -ca-cert)';
+  if (isPlainHttp(first)) return 'http: server gave HTTP response to HTTPS client';
   switch (code) {
     case 'ECONNREFUSED':
       return `dial tcp ${address ?? ''}${port === undefined ? '' : `:${String(port)}`}: connect: connection refused`;
     case 'EPROTO':
-      return /wrong version number|packet length too long/.test(message ?? '')
-        ? 'http: server gave HTTP response to HTTPS client'
-        : `tls: ${message ?? code}`;
-    case 'ERR_SSL_WRONG_VERSION_NUMBER':
-    case 'ERR_SSL_PACKET_LENGTH_TOO_LONG':
-      return 'http: server gave HTTP response to HTTPS client';
+      return `tls: ${message ?? code}`;
     case 'ERR_STREAM_PREMATURE_CLOSE':
     case 'ECONNRESET':
       return 'the connection was closed before the response was complete';

@@ -1,6 +1,9 @@
 /** What an error means. Clients ignore types that they do not know. */
 export type ErrorDetail =
   | { readonly type: 'outcome-unknown' }
+  | { readonly type: 'sealed' | 'no-active-node' | 'deadline-exceeded' | 'rate-limited' }
+  | { readonly type: 'unsupported-path' | 'unsupported-operation' | 'namespace-not-found' | 'issuer-not-found' }
+  | { readonly type: 'invalid-token' | 'invalid-accessor' | 'mfa-unavailable' }
   | { readonly type: 'wrong-password' }
   | { readonly type: 'cas-mismatch' }
   | { readonly type: 'approval-required'; readonly approvers: string }
@@ -12,6 +15,12 @@ export type ErrorDetail =
 
 /** What one of a response's `warnings` means. */
 export interface WarningDetail {
-  readonly type: 'access-may-remain' | 'path-length-zero' | 'root-omits-urls';
+  readonly type:
+    | 'access-may-remain'
+    | 'backup-not-stored'
+    | 'shares-uncertain'
+    | 'records-undecryptable'
+    | 'path-length-zero'
+    | 'root-omits-urls';
   readonly warning: string;
 }

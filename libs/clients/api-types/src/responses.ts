@@ -1454,6 +1454,7 @@ type SysReadAccessWhoResult = Envelope & {
       readonly how: string;
     }[];
     readonly unknown: readonly string[];
+    readonly rows_omitted: boolean;
     readonly synced_copies: readonly {
       readonly destination: string;
       readonly external_names: readonly string[];
@@ -2049,6 +2050,7 @@ type SysReadPluginsCheckByTypeByNameResult = Envelope & {
       readonly node_id: string;
       readonly status: 'ok' | 'failed' | 'unknown';
       readonly error: string;
+      readonly problem?: 'directory' | 'file';
       readonly missing_env: readonly string[];
     }[];
   };

@@ -126,7 +126,7 @@ describe('writes', () => {
     const send: SendRequest = ({ body, ifMatch }) => {
       if (!body) return Promise.resolve({ status: 200, etag: `v${ids.join()}`, data: { member_entity_ids: ids } });
       if (ifMatch && ifMatch !== `v${ids.join()}`)
-        return Promise.resolve({ status: 400, errors: ['the object has changed since it was read'] });
+        return Promise.resolve({ status: 400, errors: ['changed'], isChanged: true });
       ids = body.member_entity_ids as string[];
       return Promise.resolve({ status: 204 });
     };

@@ -17,7 +17,8 @@ interface Report {
   /** Set if it covers the secrets below the one that was named. */
   readonly folder?: string;
   readonly rows: readonly AccessRow[];
-  readonly unknown: readonly string[];
+  /** A server that does not send it may have omitted rows. */
+  readonly rows_omitted?: boolean;
 }
 
 interface Protection extends Record<'warnings' | 'unknown', readonly string[]> {
@@ -51,7 +52,7 @@ export async function checkProtection(
       path: 'sys/access/who',
       query,
     });
-    if (!report?.folder || report.unknown.some((text) => /within the folder|Your policies hide/.test(text)))
+    if (!report?.folder || report.rows_omitted !== false)
       unknown.push(`who can change ${path} without approval${failure}`);
     const rows = report?.rows ?? [];
     for (const { name, grants } of rows) if (grants.some(({ group }) => group)) groupMembers.add(name);

@@ -16,11 +16,13 @@ export interface ProjectResponse<Data = unknown> {
   readonly errors?: readonly string[];
   /** The header `X-Coffer-ETag`, which a 404 has too. */
   readonly etag?: string | undefined;
+  /** The error has the code `cas-mismatch`: a conditional write lost to another write. */
+  readonly isChanged?: boolean;
   /** The request waits for approval, and has not run. */
   readonly isHeld?: boolean;
 }
 
-/** Sends a request with the caller's token and `X-Coffer-Details: true`. It resolves for every HTTP status. */
+/** Sends a request with the caller's token and `X-Coffer-Details: true`. It resolves for every status of Coffer. */
 export type SendRequest = (request: ProjectRequest) => Promise<ProjectResponse>;
 
 /** Its message is meant for the user. `changed` means that a conditional write lost to another write. */
@@ -34,10 +36,10 @@ export class ProjectError extends Error {
   }
 }
 
-function kindOf(status: number, reason: string): ProjectError['kind'] {
+function kindOf({ status, isChanged }: ProjectResponse): ProjectError['kind'] {
   if (status === 403) return 'denied';
   if (status === 404 || status === 405) return 'unsupported';
-  return reason.includes('has changed since it was read') ? 'changed' : 'failed';
+  return isChanged ? 'changed' : 'failed';
 }
 
 /** A read or list of something missing has no `data`. @throws ProjectError for any other failure */
@@ -49,7 +51,7 @@ export async function request<Data>(send: SendRequest, sent: ProjectRequest): Pr
   if (status < 300) return response;
   if (status === 404 && errors.length === 0 && ['GET', 'LIST'].includes(sent.method)) return { status, etag };
   const reason = errors.join('; ').replaceAll(/\s+/g, ' ').trim() || `status ${String(status)}`;
-  throw new ProjectError(kindOf(status, reason), `${what}: ${reason}`);
+  throw new ProjectError(kindOf(response), `${what}: ${reason}`);
 }
 
 export const read = <Data>(send: SendRequest, path: string): Promise<ProjectResponse<Data>> =>

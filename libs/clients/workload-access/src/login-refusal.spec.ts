@@ -27,7 +27,7 @@ it.each([
   [500, 'failed to verify the service account', 'unavailable', 'token review failed: check auth/kubernetes/config'],
   [404, 'no handler for route', 'mistake', 'no auth method is enabled at auth/kubernetes'],
 ])('%i %j is a matter of %s: %s', (status, said, kind, expected) => {
-  const refusal = loginRefusal(new ApiError({ method: 'POST', url: 'x', status }, [said], undefined), LOGIN);
+  const refusal = loginRefusal(new ApiError({ method: 'POST', url: 'x', status }, [said], { errors: [said] }), LOGIN);
   expect(refusal.kind).toBe(kind);
   expect(refusal.message).toContain(expected);
   expect(refusal.message).toContain('service account shop/web');

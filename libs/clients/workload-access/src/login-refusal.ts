@@ -10,7 +10,7 @@ const SAID_LENGTH_MAX = 1000;
  * Says which of role, audience and reviewer kept somebody out, and what mends it. Servers tell by the text of their
  * answer; a bare "permission denied" comes after all that the token itself says was right.
  */
-export function loginRefusal({ status, errors }: ApiError, login: WorkloadLogin): AccessFailure {
+export function loginRefusal({ status, errors, isMissing }: ApiError, login: WorkloadLogin): AccessFailure {
   const { workload, role, mountPath, audience, server } = login;
   const said = errors.join('; ').slice(0, SAID_LENGTH_MAX);
   const at = `auth/${mountPath}`;
@@ -30,7 +30,8 @@ export function loginRefusal({ status, errors }: ApiError, login: WorkloadLogin)
   }
   if (/not authorized/.test(said))
     return refuse('denied', `not authorized: ${at}/role/${role} does not allow this service account`);
-  if (status === 404) return refuse('mistake', `no auth method is enabled at ${at}`);
+  if (isMissing) return refuse('mistake', `no auth method is enabled at ${at}`);
+  if (status === 404) return refuse('unavailable', 'a proxy has no route to the server');
   if (status >= 500) return refuse('unavailable', `token review failed: check ${at}/config and the server log`);
   if (status === 403)
     return refuse(

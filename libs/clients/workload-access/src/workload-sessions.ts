@@ -121,10 +121,15 @@ function mistakeOf(error: unknown, { server }: WorkloadLogin): AccessFailure | u
   return undefined;
 }
 
-function refusalOf({ status, errors, body }: ApiError, path: string, { role }: WorkloadLogin): AccessFailure {
+function refusalOf(
+  { status, errors, body, isMissing }: ApiError,
+  path: string,
+  { role }: WorkloadLogin,
+): AccessFailure {
   const said = [...errors, ...(body?.warnings ?? [])].join('; ');
   const why = `${String(status)}${said === '' ? '' : `: ${said}`}`;
-  if (status === 404) return new AccessFailure('missing', `no secret exists at ${path} (${why})`);
+  if (isMissing) return new AccessFailure('missing', `no secret exists at ${path} (${why})`);
+  if (status === 404) return new AccessFailure('unavailable', `${path}: a proxy has no route to the server (${why})`);
   if (status === 403) return new AccessFailure('denied', `role "${role}" may not read ${path} (${why})`);
   return new AccessFailure(status < 500 ? 'mistake' : 'unavailable', `${path}: ${why}`);
 }

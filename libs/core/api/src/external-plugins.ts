@@ -77,12 +77,16 @@ export interface MountType<E = unknown> extends EngineType<E> {
 // eslint-disable-next-line tidy/engine-name -- a type of plugin in the catalog's API, not the engine
 type CatalogKind = 'secret' | 'auth' | 'database';
 
+export type PluginFileProblem = 'directory' | 'file';
+
 export interface NodePluginCheck {
   readonly nodeId: string;
   /** A node that could not be asked is `unknown`. */
   readonly status: 'ok' | 'failed' | 'unknown';
   /** Empty if the plugin started. */
   readonly error: string;
+  /** With `failed`: what kept its process from being started. */
+  readonly problem?: PluginFileProblem;
   /** With `failed`: its process started, and only the setup without a mount failed. */
   readonly hasStarted?: boolean;
   /** Names of the node's proxy, CA and cloud variables that the registration lacks. */

@@ -34,6 +34,7 @@ async function withThoseAbove(
 /** @throws RequestError `no-route` where it is gone: its rules must not be passed over */
 export async function parentOf(namespaces: Namespaces, { path }: NamespaceRef): Promise<NamespaceRef> {
   const { namespace } = await namespaces.resolve(path.slice(0, path.lastIndexOf('/', path.length - 2) + 1), '');
-  if (isNowhere(namespace)) throw new RequestError('no-route', 'namespace not found');
+  if (isNowhere(namespace))
+    throw new RequestError('no-route', 'namespace not found', { detail: { type: 'namespace-not-found' } });
   return namespace;
 }

@@ -45,7 +45,8 @@ const UNLOCKING = 'sys/namespaces/api-lock/unlock';
 /** A namespace that is being deleted still serves these, so that an operator can give up what blocks its removal. */
 const WHILE_ENDING = ['sys/leases/', 'sys/mounts/'];
 
-const notFound = (): RequestError => new RequestError('no-route', 'namespace not found');
+const NOT_FOUND = { detail: { type: 'namespace-not-found' } } as const;
+const notFound = (): RequestError => new RequestError('no-route', 'namespace not found', NOT_FOUND);
 const hashOf = (key: string): string => createHash('sha256').update(key).digest('hex');
 
 /**
@@ -157,10 +158,14 @@ export class NamespaceService implements NamespaceTree {
   refuseClosed({ namespace, path }: Located, ignoreLocksBelow?: NamespaceRef): MaybePromise<void> {
     // Clients of OpenBao match the first message, and clients of Vault the second.
     if (isNowhere(namespace))
-      throw new RequestError('no-route', [
-        'namespace not found',
-        `no handler for route "${namespacePathOf(namespace.path)}${path}". route entry not found.`,
-      ]);
+      throw new RequestError(
+        'no-route',
+        [
+          'namespace not found',
+          `no handler for route "${namespacePathOf(namespace.path)}${path}". route entry not found.`,
+        ],
+        NOT_FOUND,
+      );
     return this.#refuseClosed(ROOT_NAMESPACE, namespace, path, ignoreLocksBelow);
   }
 

@@ -29,6 +29,17 @@ describe('work after the commit', () => {
     expect(order.filter((step) => step.startsWith('wrapped'))).toEqual([`wrapped ${JSON.stringify(late)}`]);
   });
 
+  it.each([undefined, 60])(
+    'has the codes of its warnings in a header, with the wrap TTL %s',
+    async (wrapTtlSeconds) => {
+      const { ask, state } = world();
+      const late = { data: { keys: ['k'] }, warnings: ['no backup'], details: [{ type: 'backup-not-stored' }] };
+      state.handler = () => ({ afterCommit: () => Promise.resolve(late) });
+      const { headers } = await ask({ operation: 'update', ...(wrapTtlSeconds && { wrapTtlSeconds }) });
+      expect(headers).toMatchObject({ 'x-coffer-codes': 'backup-not-stored' });
+    },
+  );
+
   it('is given in clear where wrapping fails only if it must not be lost, and says so', async () => {
     const { ask, state, services } = world();
     state.handler = () => ({ afterCommit: () => Promise.resolve({ data: { keys: ['k'] } }) });

@@ -25,6 +25,17 @@ const WORTH_A_RETRY: ReadonlySet<ErrorCode> = new Set<ErrorCode>(['standby', 'ov
 /** Vault Agent and Vault Proxy log in again when they read the second phrase. Audit entries have the first alone. */
 const INVALID_TOKEN: readonly string[] = [errorsInAList(['permission denied', 'invalid token'])];
 
+/** The types of the details of errors whose text says as much. */
+const DETAIL_TYPES: Partial<Record<ErrorCode, string>> = {
+  'in-doubt': 'outcome-unknown',
+  'invalid-token': 'invalid-token',
+  'unsupported-path': 'unsupported-path',
+  'unsupported-operation': 'unsupported-operation',
+  sealed: 'sealed',
+  standby: 'no-active-node',
+  'gateway-timeout': 'deadline-exceeded',
+};
+
 /** Puts an outcome into Vault's envelope. */
 export function render(request: Asked, outcome: Outcome & { readonly kind: 'failed' }): Rendered;
 export function render(request: Asked, outcome: Outcome): MaybePromise<Rendered>;
@@ -40,22 +51,23 @@ export function render(request: Asked, outcome: Outcome): MaybePromise<Rendered>
         return { status: error.status, headers: JSON_HEADERS, body: undefined };
       }
       const errors = error.code === 'invalid-token' ? INVALID_TOKEN : error.clientTexts;
+      const details = detailsOf(error);
       const body = {
         errors,
         ...(error.data === undefined ? {} : { data: error.data }),
-        ...(wantsDetails(request) && { details: detailsOf(error) }),
+        ...(wantsDetails(request) && { details }),
       };
       const retryAfterSeconds = error.retryAfterSeconds ?? (WORTH_A_RETRY.has(error.code) ? 1 : undefined);
       const headers =
         retryAfterSeconds === undefined ? JSON_HEADERS : { ...JSON_HEADERS, 'retry-after': String(retryAfterSeconds) };
-      return { status: error.status, headers, body: `${JSON.stringify(body)}\n` };
+      return withCodes({ status: error.status, headers, body: `${JSON.stringify(body)}\n` }, details);
     }
     case 'answered': {
       const { etag } = outcome;
       let rendered = renderAnswer(request, outcome);
       if (etag !== undefined) rendered = withHeader(rendered, 'x-coffer-etag', etag);
-      if (mayAccessRemain(outcome)) rendered = withHeader(rendered, 'x-coffer-access-may-remain', 'true');
-      return rendered;
+      if (!outcome.details && !outcome.response?.details) return rendered;
+      return whenReady(rendered, (ready) => withCodes(ready, warningDetailsOf(outcome)));
     }
   }
 }
@@ -63,16 +75,23 @@ export function render(request: Asked, outcome: Outcome): MaybePromise<Rendered>
 const withHeader = (rendered: MaybePromise<Rendered>, name: string, value: string): MaybePromise<Rendered> =>
   whenReady(rendered, (ready) => ({ ...ready, headers: { ...ready.headers, [name]: value } }));
 
-/** This detail also goes into a header, since most revocations have no body. */
-function mayAccessRemain({ warnings, details, response }: Answered): boolean {
-  if (warnings.length === 0) return false;
-  return [...(details ?? []), ...(response?.details ?? [])].some(({ type }) => type === 'access-may-remain');
+/** The types of the details go into a header, which leaves Vault's body as it is and reaches responses without one. */
+function withCodes(rendered: Rendered, details: readonly Detail[]): Rendered {
+  if (details.length === 0) return rendered;
+  const codes = new Set(details.map(({ type }) => type));
+  return { ...rendered, headers: { ...rendered.headers, 'x-coffer-codes': [...codes].join(',') } };
 }
+
+const warningDetailsOf = ({ response, details = [] }: Answered): readonly Detail[] => [
+  ...(response?.details ?? []),
+  ...details,
+];
 
 /** Never the code itself: errors that must look alike, such as a lockout and a wrong password, differ in it. */
 function detailsOf({ code, message, detail }: RequestError): readonly Detail[] {
   if (detail) return [detail];
-  if (code === 'in-doubt') return [{ type: 'outcome-unknown' }];
+  const type = DETAIL_TYPES[code];
+  if (type !== undefined) return [{ type }];
   return code === 'invalid-credentials' && message === ERRORS[code].text ? [{ type: 'wrong-password' }] : [];
 }
 
@@ -169,8 +188,7 @@ export function envelope(request: Asked, outcome: Outcome & { readonly kind: 'an
     auth: demand ? describeDemand(demand) : auth ? describeAuth(auth) : null,
     mount_type: outcome.mountType,
   };
-  if (warnings.length > 0 && wantsDetails(request))
-    Object.assign(members, { details: [...(response?.details ?? []), ...(outcome.details ?? [])] });
+  if (warnings.length > 0 && wantsDetails(request)) Object.assign(members, { details: warningDetailsOf(outcome) });
   // The envelope's members come first, and win over data of the same name.
   return response?.alsoAtTopLevel ? Object.assign({ ...members, ...response.data }, members) : members;
 }

@@ -45,6 +45,7 @@ async function check(
       node_id: node.nodeId,
       status: node.status,
       error: node.error,
+      ...(node.problem && { problem: node.problem }),
       missing_env: node.missingEnv,
     })),
   };

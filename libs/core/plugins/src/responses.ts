@@ -57,6 +57,9 @@ export const checkResponse = returns.data({
     node_id: schema.string('ID of the node, or its cluster address if only that is known.'),
     status: schema.enum('Whether the plugin started; `unknown` if the node could not be asked.', CHECK_STATUSES),
     error: schema.string('The cause, unless the status is `ok`.'),
+    problem: schema
+      .enum('Set if the plugin directory, or the file in it, is at fault.', ['directory', 'file'])
+      .optional(),
     missing_env: schema.strings("Names of the node's proxy, CA and cloud variables that `env` lacks."),
   }),
 });

@@ -272,7 +272,8 @@ export class QuotaService implements Quotas {
     const text = `request path "${request.namespace.path}${request.path}": rate limit quota exceeded: "${name}"`;
     const note = (): void => this.#deps.meter?.count('quota.rate_limit.violation', { name });
     const recorded = auditsEach || this.#auditSamples.opens(name);
-    return { ...told, refusal: new RequestError('quota-exceeded', text), recorded, told: note };
+    const refusal = new RequestError('quota-exceeded', text, { detail: { type: 'rate-limited' } });
+    return { ...told, refusal, recorded, told: note };
   }
 
   // ---- leases

@@ -106,8 +106,8 @@ export function badRequest(clientText: string): RequestError {
  * A client's mistake to which Vault says 500, with the text in the form in which it lists one error of a handler:
  * clients look for it. Everything else that is at fault is a `badRequest`.
  */
-export function failedWith(clientText: string): RequestError {
-  return new RequestError('mistake', errorsInAList([clientText]));
+export function failedWith(clientText: string, detail?: Detail): RequestError {
+  return new RequestError('mistake', errorsInAList([clientText]), { detail });
 }
 
 /** Several reasons as one text, in the form in which Vault's clients know it. */

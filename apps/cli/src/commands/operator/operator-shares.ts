@@ -8,6 +8,7 @@ import type { FlagSpec } from '../../flags.ts';
 import { goValue } from '../../output/go-value.ts';
 import { table, titledTable } from '../../output/table.ts';
 import { pgpKeys } from '../../pgp-keys.ts';
+import { BACKUP_NOT_STORED, SHARES_UNCERTAIN } from '../../unfinished-work.ts';
 import { asHolder, attemptFlags, fieldsOf, nonceFlag, nonceQuery, shareFor } from './key-attempt.ts';
 import type { Fields } from './key-attempt.ts';
 
@@ -312,10 +313,8 @@ async function giveShare(context: CommandContext, base: string, status: Fields, 
 /** Prints the new shares before it reports any failure, since nobody can get them again. @throws CommandError */
 async function finishRekey(context: CommandContext, base: string, status: Fields, answer: Fields): Promise<number> {
   const code = context.print.value(answer) ? 0 : await printNewShares(context, base, status, answer);
-  if (answer.outcome_unknown === true)
-    throw new CommandError('It is unknown which shares are in force. Keep both the old and the new ones.');
-  if (status.backup === true && answer.backup !== true)
-    throw new CommandError('The backup was not stored. Keep the new shares: this output is their only copy.');
+  if (answer.outcome_unknown === true) throw new CommandError(SHARES_UNCERTAIN);
+  if (status.backup === true && answer.backup !== true) throw new CommandError(BACKUP_NOT_STORED);
   return code;
 }
 

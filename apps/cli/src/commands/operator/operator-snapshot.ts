@@ -3,7 +3,7 @@ import { accessSync, constants, createReadStream, createWriteStream, existsSync,
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { ApiError, ConnectionError } from '@coffer/api-client';
+import { ApiError, ConnectionError, codesOf } from '@coffer/api-client';
 import type { ApiClient, ApiResponse } from '@coffer/api-client';
 import { jsonObjectIn, specialFileAt, syncPath, visibleLine } from '@coffer/kernel';
 import type * as files from '@coffer/server/snapshot-files';
@@ -63,7 +63,7 @@ const save: Command = {
     const partial = `${special ? join(tmpdir(), 'snapshot') : file}.${randomUUID()}.partial`;
     openable(dirname(partial), constants.W_OK, 'Error opening the output file');
     try {
-      const { headers } = await withErrorPrefix(
+      const response = await withErrorPrefix(
         'Error taking the snapshot',
         client.transfer({
           method: 'GET',
@@ -79,7 +79,7 @@ const save: Command = {
         await pipeline(createReadStream(partial), output);
         return 0;
       }
-      if (String(headers['x-coffer-warning']).includes('do not decrypt') && existsSync(file))
+      if (codesOf(response).includes('records-undecryptable') && existsSync(file))
         throw new CommandError(
           `Error taking the snapshot: it is damaged, so ${file} was not replaced. Use a new file name.`,
           2,

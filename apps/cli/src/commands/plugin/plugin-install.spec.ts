@@ -16,8 +16,8 @@ const checked = (more = {}) => ({
     ...more,
   },
 });
-const failing = (status: string) =>
-  checked({ status, nodes: [NODE, { ...NODE, node_id: 'n2', status, error: 'checksums did not match' }] });
+const failing = (status: string, problem?: string) =>
+  checked({ status, nodes: [NODE, { ...NODE, node_id: 'n2', status, problem, error: 'checksums did not match' }] });
 const install = (flags = '') => coffer(['plugin', 'install', '-name=demo', ...flags.split(' ').filter(Boolean), FILE]);
 const DIFFERENT = checked({ registered: true, changed_fields: ['sha256'] });
 
@@ -35,7 +35,8 @@ it('registers what it has checked, with the type and version that the plugin rep
 
 it.each([
   ['another checksum', `-sha256=${'0'.repeat(64)}`, checked(), 2, 'does not match -sha256'],
-  ['a node that fails', '-force', failing('failed'), 2, 'n2: checksums did not match. Copy the file'],
+  ['a node that fails', '-force', failing('failed', 'file'), 2, 'n2: checksums did not match. Copy the file'],
+  ['a node that names no problem', '-force', failing('failed'), 2, "Check that this node's plugin_directory"],
   ['a node that is unknown', '-force', failing('unknown'), 2, 'Start, unseal or upgrade'],
   ['a held check', '', HELD, 2, ''],
   ['another registration', '', DIFFERENT, 2, 'differs in: sha256'],

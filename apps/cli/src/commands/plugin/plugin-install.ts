@@ -21,12 +21,11 @@ async function checksumOf(file: string, expected: string | undefined): Promise<s
   return sha256;
 }
 
-function remedyOf({ status, error }: Check['nodes'][number], command: string): string {
+function remedyOf({ status, problem }: Check['nodes'][number], command: string): string {
   if (status === 'unknown') return 'Start, unseal or upgrade this node.';
-  if (error.startsWith('plugin_directory')) return "Correct this node's plugin_directory, and restart it.";
-  if (/does not exist|checksums did not match|not an executable/.test(error))
-    return `Copy the file to this node's plugin_directory as "${command}", with mode 0755.`;
-  return "Check that it is a plugin for this node's platform, and check -type, -args and -env.";
+  if (problem === 'directory') return "Correct this node's plugin_directory, and restart it.";
+  if (problem === 'file') return `Copy the file to this node's plugin_directory as "${command}", with mode 0755.`;
+  return "Check that this node's plugin_directory has a plugin for its platform, and check -type, -args and -env.";
 }
 
 /** @throws CommandError unless the plugin has started on every node */
@@ -34,10 +33,7 @@ async function check({ client }: CommandContext, plugin: string, body: { command
   const sent = client.send({ method: 'POST', path: `sys/plugins/check/${plugin}`, body });
   const response = await sent.catch((error: unknown) => {
     const isMissing = error instanceof ApiError && error.isMissing;
-    throw failure(
-      `Error checking the plugin${isMissing ? ' (this needs Coffer 0.6 and the root namespace)' : ''}`,
-      error,
-    );
+    throw failure(`Error checking the plugin${isMissing ? ' (this needs Coffer, and the root namespace)' : ''}`, error);
   });
   const result = response?.data as Check | null | undefined;
   if (!result) throw new CommandError('The plugin was not registered: the response to its check was wrapped.');

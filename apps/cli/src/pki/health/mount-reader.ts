@@ -86,7 +86,7 @@ export class MountReader {
         const message = `The check needs to ${isList ? 'list' : 'read'} this, and the token may not.`;
         throw new Unreadable({ status: 'insufficient_permissions', endpoint, message });
       }
-      if (error.errors.some((text) => /unsupported (path|operation)/.test(text))) {
+      if (error.has('unsupported-path', 'unsupported-operation')) {
         const message = 'This check needs an endpoint that the server does not have. The server version is too old.';
         throw new Unreadable({ status: 'invalid_version', endpoint, message });
       }

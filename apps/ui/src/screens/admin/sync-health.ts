@@ -45,19 +45,18 @@ export function healthOf(status: Status | undefined, conditions: readonly Condit
 export const lastSyncOf = (copies: readonly Copy[]): number =>
   copies.reduce((last, copy) => Math.max(last, copy.sync_status === 'SYNCED' ? Date.parse(copy.updated_at) : 0), 0);
 
-const PAUSED = 'the destination is paused until';
-
-/** Groups the errors of a pause, and those that differ only in the name of the copy. */
+/** Groups the errors that differ only in a time, such as the end of a pause, or in the name of the copy. */
 export function causesOf(copies: readonly Copy[]): readonly (readonly Copy[])[] {
-  const causeOf = ({ last_error: error, external_name: name }: Copy): string =>
-    error.includes(PAUSED)
-      ? PAUSED
-      : error
-          .replace(/^"[^"]*"/, '')
-          .split(/[\s/:"]/)
-          .filter((word) => word && word !== name)
-          .join();
   const failed = copies.filter((copy) => copy.last_error !== '');
+  const withoutTimes = (copy: Copy): string => copy.last_error.replaceAll(/\d[\d:.T-]*Z/g, '');
+  const byText = Map.groupBy(failed, withoutTimes);
+  const causeOf = (copy: Copy): string => {
+    const error = withoutTimes(copy);
+    // All copies share the error of a pause, which may name one of them.
+    if (byText.get(error)?.length !== 1) return error;
+    const words = error.replace(/^"[^"]*"/, '').split(/[\s/:"]/);
+    return words.filter((word) => word && word !== copy.external_name).join();
+  };
   return [...Map.groupBy(failed, causeOf).values()];
 }
 

@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto';
 import { buffer } from 'node:stream/consumers';
-import { ApiClient } from '@coffer/api-client';
+import { ApiClient, codesOf } from '@coffer/api-client';
+import type { ResponseCode } from '@coffer/api-client';
 import { fromBytesText } from '@coffer/go-template';
 import { SerialQueue, canonicalMountType } from '@coffer/kernel';
 import type { StaticCacheConfig } from '../config/agent-config.ts';
@@ -44,8 +45,7 @@ const UNCACHED_HEADERS = [
 const CHANGED_AT = ['data', 'metadata', 'delete', 'undelete', 'destroy'];
 /** These change secrets that their path does not name. */
 const BULK_WRITE = /\/sys\/(secrets\/(copy|move|recover)|storage\/raft\/snapshot(-force)?)$/;
-/** How Coffer and Vault say that they are sealed or have no leader. */
-const UNAVAILABLE = /^(Vault is sealed|no active node|local node not active|deadline exceeded)/;
+const OUTAGE_CODES: readonly ResponseCode[] = ['sealed', 'no-active-node', 'deadline-exceeded'];
 
 /** The proxy's cache of KV secrets. Events of the server keep it up to date; without them nothing is cached. */
 export class StaticCache {
@@ -268,13 +268,19 @@ async function every(
   while (await pause(clock, periodMs, signal)) await work();
 }
 
-const isTokenInvalid = ({ status, body }: CachedAnswer | ServerAnswer): boolean =>
-  status === 403 && Buffer.isBuffer(body) && body.includes('invalid token');
+/** A body that is passed on as a stream has not been read. */
+const codesIn = ({ status, headers, body }: CachedAnswer | ServerAnswer): readonly ResponseCode[] =>
+  codesOf({ status, headers, body: Buffer.isBuffer(body) ? body : Buffer.alloc(0) });
+
+const isTokenInvalid = (answer: CachedAnswer | ServerAnswer): boolean =>
+  answer.status === 403 && codesIn(answer).includes('invalid-token');
 
 /** The server is sealed or has no leader, or a load balancer responds in its place. Any other error is a refusal. */
-function isOutage({ status, body }: CachedAnswer | ServerAnswer): boolean {
-  const errors = status >= 500 && Buffer.isBuffer(body) ? parsedAnswer(body)?.errors : undefined;
-  return Array.isArray(errors) ? errors.some((text) => UNAVAILABLE.test(String(text))) : status >= 502;
+function isOutage(answer: CachedAnswer | ServerAnswer): boolean {
+  const { status, body } = answer;
+  if (status < 500) return false;
+  const isFromServer = Buffer.isBuffer(body) && Array.isArray(parsedAnswer(body)?.errors);
+  return isFromServer ? codesIn(answer).some((code) => OUTAGE_CODES.includes(code)) : status >= 502;
 }
 
 const slashed = (path: string): string =>

@@ -63,7 +63,8 @@ describe('reads and lists of a template', () => {
   });
 
   it.each([
-    [404, { message: 'no route' }, 'not a list'],
+    [404, { message: 'no route' }, 'Code: 404'],
+    [200, { message: 'welcome' }, 'not a list'],
     [404, { errors: ['no handler for route "kv/a"'] }, 'no handler for route'],
     [200, { data: null, wrap_info: { token: 'pending' } }, 'needs approval'],
     [403, { errors: ['permission denied'] }, 'permission denied'],

@@ -83,7 +83,7 @@ function firstExisting(
         return { answer, isFound: true };
       } catch (error) {
         const skipped = candidate === left.at(-1) ? [404] : [400, 403, 404, 405];
-        if (!(error instanceof ApiError) || !skipped.includes(error.status)) throw error;
+        if (!(error instanceof ApiError) || !error.isFromServer || !skipped.includes(error.status)) throw error;
         answer = error.body;
         // A secret whose version is deleted still exists.
         if (answer && isVersion(answer)) {
@@ -130,7 +130,7 @@ export function listQuery(text: string): Query {
     ask: async (client) => {
       const { answer } = await get(client);
       const keys = answer?.data?.keys ?? [];
-      // An empty folder is a 404 without errors. That of a missing mount or a load balancer must not empty a file.
+      // An empty folder is a 404 without errors. That of a missing mount must not empty a file.
       if (Array.isArray(answer?.errors) && answer.errors.length > 0)
         throw new MissingSecret(`${place()} cannot be listed: ${answer.errors.join('; ')}`);
       if (!answer || !(Array.isArray(answer.errors) || 'data' in answer) || !Array.isArray(keys))

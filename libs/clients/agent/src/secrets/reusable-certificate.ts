@@ -63,7 +63,7 @@ async function publishedChains(
     }
     return chains;
   } catch (error) {
-    if (error instanceof ApiError && [403, 404, 405].includes(error.status)) return undefined;
+    if (error instanceof ApiError && error.isFromServer && [403, 404, 405].includes(error.status)) return undefined;
     throw error;
   }
 }

@@ -1,21 +1,22 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { ApiClient, ApiError, ConnectionError } from '@coffer/api-client';
+import { ApiClient, ApiError, ConnectionError, codesOf } from '@coffer/api-client';
 import type { ApiRequest, ApiResponse, ClientSettings, RawAnswer } from '@coffer/api-client';
-import { systemClock } from '@coffer/kernel';
+import { jsonObjectIn, systemClock } from '@coffer/kernel';
 import { Throttle } from './throttle.ts';
 
 const ATTEMPTS_MAX = 300;
 
 /** By the server's quota, or by a proxy. Waiting does not help against other quotas. */
-const isRateLimited = ({ status, body }: RawAnswer): boolean =>
-  status === 429 && (body.includes('rate limit') || !body.includes('"errors"'));
+const isRateLimited = (response: RawAnswer): boolean =>
+  response.status === 429 &&
+  (codesOf(response).includes('rate-limited') || jsonObjectIn(response.body.toString())?.errors === undefined);
 
 /** As in Vault, an unknown token accessor is a 403. */
 export const ABSENT_STATUSES: readonly number[] = [400, 403, 404, 405];
 
-/** Coffer's errors are JSON. A proxy's must not pass for an object that is absent, or was deleted. */
+/** A proxy's error must not pass for an object that is absent, or was deleted. */
 export function refuseForeign(error: unknown): void {
-  if (!(error instanceof ApiError) || error.body || !ABSENT_STATUSES.includes(error.status)) return;
+  if (!(error instanceof ApiError) || error.isFromServer || !ABSENT_STATUSES.includes(error.status)) return;
   throw new ConnectionError(
     `the response ${String(error.status)} to ${error.method} ${error.url} did not come from Coffer: check the proxy ` +
       'in front of it, and run the import again',

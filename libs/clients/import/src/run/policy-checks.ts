@@ -17,7 +17,7 @@ export async function policyConflict(client: ApiClient, step: Step): Promise<str
     const isThere = (typeof step.seen === 'object' ? step.seen.isThere?.(data) : undefined) ?? true;
     return isThere && data.policy !== textOf(step) ? 'Coffer already has a different policy of this name' : undefined;
   } catch (error) {
-    if (error instanceof ApiError && [400, 404].includes(error.status)) return undefined;
+    if (error instanceof ApiError && (error.status === 400 || error.isMissing)) return undefined;
     throw error;
   }
 }

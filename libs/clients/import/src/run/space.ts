@@ -66,7 +66,7 @@ async function hasNamespace(parent: ApiClient, name: string): Promise<boolean> {
     await parent.send({ method: 'GET', path: `sys/namespaces/${name}` });
     return true;
   } catch (error) {
-    if (error instanceof ApiError && error.status === 404) return false;
+    if (error instanceof ApiError && error.isMissing) return false;
     throw error;
   }
 }

@@ -245,7 +245,7 @@ export class TakeOver {
     try {
       await this.#writer.send(namespace, call);
     } catch (error) {
-      if (!isRejection(error) || error.status !== 404) throw error;
+      if (!isRejection(error) || !error.isMissing) throw error;
     }
   }
 

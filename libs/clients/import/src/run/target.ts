@@ -12,8 +12,8 @@ export const ABSENT = 'absent';
 export const PRESENT = 'present';
 
 /** As in Vault, an unknown PKI issuer or key is a 500. */
-const meansAbsent = ({ status, errors }: ApiError): boolean =>
-  ABSENT_STATUSES.includes(status) || errors.some((text) => text.includes('unable to find PKI'));
+const meansAbsent = (error: ApiError): boolean =>
+  ABSENT_STATUSES.includes(error.status) || error.has('issuer-not-found');
 
 /** Fields that release 0.3 did not return, so the states that it recorded lack them. */
 const ADDED_FIELDS: readonly (readonly [path: RegExp, fields: readonly string[]])[] = [

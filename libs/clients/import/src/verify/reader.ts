@@ -100,7 +100,8 @@ export class Reader {
     } catch (error) {
       if (!(error instanceof ApiError)) throw this.#fatal(error);
       if (error.status < 400) throw new Unreadable(this.#redirects());
-      if (error.status === 404 && !error.body) throw new Unreadable(`the 404 response of ${this.#name} is not JSON`);
+      if (error.status === 404 && !error.isMissing)
+        throw new Unreadable(`a proxy sent the 404 response of ${this.#name}`);
       if (absent.includes(error.status) || (!request.query?.list && ABSENT.test(error.errors.join()))) return undefined;
       const hint = error.status === 403 ? ' (permission denied)' : '';
       throw new Unreadable(`${this.#name} responded with status ${String(error.status)}${hint}`);

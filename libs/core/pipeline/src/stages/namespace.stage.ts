@@ -18,5 +18,5 @@ export async function requireNamespaceExists(
   transaction: Transaction,
 ): Promise<void> {
   if (namespace.id !== ROOT_NAMESPACE.id && !(await services.namespaces.isThere(transaction, namespace)))
-    throw new RequestError('no-route', 'namespace not found');
+    throw new RequestError('no-route', 'namespace not found', { detail: { type: 'namespace-not-found' } });
 }

@@ -27,9 +27,12 @@ export async function stepUp(
     throw new RequestError(
       'permission-denied',
       'permission denied: a secondary cannot validate MFA for its own paths: use a token whose rule requires none',
+      { detail: { type: 'mfa-unavailable' } },
     );
   if (!isActive)
-    throw new RequestError('permission-denied', 'permission denied: only the active node can validate MFA');
+    throw new RequestError('permission-denied', 'permission denied: only the active node can validate MFA', {
+      detail: { type: 'mfa-unavailable' },
+    });
   await validateMfa(run, required);
   // A push notification can take minutes, in which access may have been revoked. Approval comes later.
   const { authorizer } = run.services;

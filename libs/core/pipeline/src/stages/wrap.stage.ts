@@ -65,7 +65,11 @@ export async function wrapLate(
   if (!response || run.request.wrapTtlSeconds === undefined || !isWrappable(run, response))
     return answer(run, response, warnings);
   try {
-    return await run.services.transactor.run((transaction) => wrapIfAsked(run, transaction, response, warnings));
+    const wrapped = await run.services.transactor.run((transaction) =>
+      wrapIfAsked(run, transaction, response, warnings),
+    );
+    // The warnings are wrapped, but their codes tell the caller whether the work is done.
+    return response.details ? { ...wrapped, details: response.details } : wrapped;
   } catch (error) {
     if (!run.path.answerDespiteAuditFailure) throw error;
     return answer(run, response, [...warnings, NOT_WRAPPED]);

@@ -2,6 +2,7 @@ import type { NodePluginCheck } from '@coffer/core-api';
 import { messageOf } from '@coffer/kernel';
 import { StorageError } from '@coffer/storage';
 import type { PluginKind, Registration } from '../catalog.ts';
+import { PluginFileError } from './plugin-file.ts';
 import { SetupError } from './probe.ts';
 import type { Reported } from './probe.ts';
 
@@ -44,6 +45,7 @@ export async function checkOnThisNode({ kind, env }: Candidate, probing: Promise
       status: 'failed',
       error: messageOf(error),
       missingEnv,
+      ...(error instanceof PluginFileError && { problem: error.code }),
       ...(error instanceof SetupError && { hasStarted: true }),
     };
   }

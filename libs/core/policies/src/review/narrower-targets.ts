@@ -36,15 +36,13 @@ export async function narrowerTargets(
           const part = partBelow(pattern, home.path + rule.path);
           if (!part || !report.shows(home, `sys/policies/acl/${name}`)) continue;
           if (isTemplated(rule)) {
-            report.unknown.add('Templated rules within the folder are not covered. Ask for those paths.');
+            report.omitRows('Templated rules within the folder are not covered. Ask for those paths.');
             continue;
           }
           const path = pattern.slice(namespace.path.length, -1) + part;
           found.set(path, { ...targetAt(report.deps.router, { namespace, path }), capabilities });
           if (found.size < TARGETS_MAX) continue;
-          report.unknown.add(
-            `Only ${String(TARGETS_MAX)} paths within the folder are covered. Ask for its subfolders.`,
-          );
+          report.omitRows(`Only ${String(TARGETS_MAX)} paths within the folder are covered. Ask for its subfolders.`);
           return [...found.values()];
         }
     }

@@ -29,6 +29,8 @@ export class ReportBuilder {
   readonly simulation: Simulation;
   readonly caller: CoreRequestContext;
   readonly unknown = new Set<string>();
+  /** Whether rows may be missing, because the caller may not see them or a folder was not covered whole. */
+  mayLackRows = false;
   readonly #capability: string | undefined;
   readonly #rows: Row[] = [];
   readonly #escalations: Report['escalations'][number][] = [];
@@ -58,10 +60,15 @@ export class ReportBuilder {
     return new ClientAccess(this.simulation, this.deps.mfa(), client, principal);
   }
 
+  omitRows(reason: string): void {
+    this.mayLackRows = true;
+    this.unknown.add(reason);
+  }
+
   shows(namespace: NamespaceRef, path: string): boolean {
     const isShown = this.#shown.get(namespace.path + path) ?? mayShow(this.caller, namespace, path);
     this.#shown.set(namespace.path + path, isShown);
-    if (!isShown) this.unknown.add('Your policies hide some clients, groups, rules or copies from this report.');
+    if (!isShown) this.omitRows('Your policies hide some clients, groups, rules or copies from this report.');
     return isShown;
   }
 

@@ -83,6 +83,7 @@ export const WHO_REPORT = {
     .optional(),
   paths: schema.strings('All API paths that were decided, such as those that destroy the secret.'),
   ...REPORT,
+  rows_omitted: schema.bool('Whether your policies hide rows, or rules within the folder are not covered.'),
   synced_copies: schema.array('Copies of the secret in external stores.', SYNCED_COPY),
 };
 

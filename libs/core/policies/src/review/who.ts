@@ -95,5 +95,6 @@ export async function who(report: ReportBuilder, path: string): Promise<WhoRepor
   const below = asked.find(({ isFolderOfSecret }) => isFolderOfSecret);
   const folder = below && { folder: report.relative(below).replace(/\*$/, '') };
   const data = { path: report.relative(targets[0]), ...folder, paths, ...report.finish(), synced_copies: copies };
-  return reads ? withLastReads(data, reads) : data;
+  const whole = { ...data, rows_omitted: report.mayLackRows };
+  return reads ? withLastReads(whole, reads) : whole;
 }

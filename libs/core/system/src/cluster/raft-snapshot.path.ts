@@ -74,7 +74,6 @@ const forceFields = {
   ),
 };
 
-/** The CLI looks for "do not decrypt", and then replaces no file. */
 const UNDECRYPTABLE =
   'Some records of this cluster do not decrypt, and the snapshot has them too. Keep your earlier snapshots. ' +
   '(condition: records-undecryptable)';
@@ -135,9 +134,12 @@ export function raftSnapshotPaths(
         summary: 'Save a snapshot',
         runs: 'active',
         handler: (_: unknown, _fields, context): Response => {
-          if (isDamaged()) context.warn(UNDECRYPTABLE);
+          // The CLI replaces no file with a snapshot that has this detail.
+          const details = isDamaged() ? [{ type: 'records-undecryptable', warning: UNDECRYPTABLE }] : [];
+          for (const { warning } of details) context.warn(warning);
           return {
             afterCommit: async () => ({
+              details,
               raw: {
                 status: 200,
                 contentType: 'application/gzip',

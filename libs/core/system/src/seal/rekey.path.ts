@@ -1,7 +1,7 @@
 import { badRequest, definePath, field, returns, samePaths } from '@coffer/sdk';
 import { coreContext } from '@coffer/core-authorizer';
 import type { MaybePromise } from '@coffer/kernel';
-import type { PathDeclaration, PathTraits, RequestContext, Response, StorageView } from '@coffer/sdk';
+import type { Detail, PathDeclaration, PathTraits, RequestContext, Response, StorageView } from '@coffer/sdk';
 import { beginningData, participantOf } from './attempt-owner.ts';
 import { storedSharesField, withShare } from './seal.path.ts';
 import type { Rekey, RekeyResult, RekeyStatus, VerifyStatus } from './rekey.ts';
@@ -135,6 +135,7 @@ function storeBackup(view: StorageView, key: string, result: RekeyResult): void 
 
 const UNKNOWN_OUTCOME =
   'Leadership was lost during the rekey: keep both the new and the old shares until you know which set unseals.';
+const BACKUP_FAILED = 'Failed to store the backup of the encrypted shares.';
 
 /** The shares are in force and must be handed out, even if the copy could not be kept. */
 async function backedUp(store: () => Promise<void>): Promise<boolean> {
@@ -149,13 +150,15 @@ async function backedUp(store: () => Promise<void>): Promise<boolean> {
 /** The answer with new shares; keeps their copy where that was asked for. */
 async function handOut(result: RekeyResult, deps: Target, shape: Shape, context: RequestContext): Promise<Response> {
   const { transact } = coreContext(context).mount.context;
-  const warnings = result.outcomeUnknown ? [UNKNOWN_OUTCOME] : [];
+  const details: (Detail & { readonly warning: string })[] = [];
+  if (result.outcomeUnknown) details.push({ type: 'shares-uncertain', warning: UNKNOWN_OUTCOME });
   let { backup } = result;
   if (backup && result.pgpFingerprints.length > 0) {
     backup = await backedUp(() => transact((view) => storeBackup(view, deps.backupKey, result)));
-    if (!backup) warnings.push('Failed to store the backup of the encrypted shares.');
+    if (!backup) details.push({ type: 'backup-not-stored', warning: BACKUP_FAILED });
   }
-  return { ...answer(shape, shape.result({ ...result, backup })), warnings };
+  const warnings = details.map(({ warning }) => warning);
+  return { ...answer(shape, shape.result({ ...result, backup })), warnings, details };
 }
 
 /** Of paths whose answer may hold new shares. */

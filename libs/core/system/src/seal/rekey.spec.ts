@@ -168,6 +168,7 @@ describe('sys/rotate/root', () => {
     seal.failure = new StorageError('in-doubt', 'the leader is gone');
     const answer = await call('update', 'rotate/root/update', { nonce, key: seal.share(1) });
     expect(answer?.data).toMatchObject({ complete: true, outcome_unknown: true });
+    expect(answer?.details).toMatchObject([{ type: 'shares-uncertain' }]);
     expect(answer?.data?.keys).toHaveLength(3);
     expect(answer?.warnings?.join()).toContain('keep both the new and the old shares');
   });
@@ -347,12 +348,12 @@ it('hands out the new shares with backup=false if their backup cannot be stored'
   const give = jest.spyOn(Rekey.prototype, 'give').mockResolvedValue(result);
   const { call, seal } = world();
   const finish = (more: object): Promise<unknown> =>
-    outcome(call('update', 'rekey/update', { nonce: 'n', key: seal.share(0) }, more));
+    call('update', 'rekey/update', { nonce: 'n', key: seal.share(0) }, more);
   const failing = { mount: { context: { transact: () => Promise.reject(new Error('the disk is full')) } } };
   const responses = [await finish({}), await finish(failing)];
   give.mockRestore();
   expect(responses).toMatchObject([
-    { keys: ['0a'], backup: true },
-    { keys: ['0a'], backup: false },
+    { data: { keys: ['0a'], backup: true }, details: [] },
+    { data: { keys: ['0a'], backup: false }, details: [{ type: 'backup-not-stored' }] },
   ]);
 });

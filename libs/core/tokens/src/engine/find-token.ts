@@ -1,6 +1,6 @@
 import { Secret } from '@coffer/kernel';
 import type { RequestContext } from '@coffer/sdk';
-import { badRequest } from '@coffer/sdk';
+import { RequestError, badRequest } from '@coffer/sdk';
 import { coreContext } from '@coffer/core-authorizer';
 import type { TokenEntry } from '@coffer/core-api';
 import type { TokenService } from '../token-service.ts';
@@ -31,7 +31,8 @@ export async function findByAccessor(
 ): Promise<TokenEntry> {
   if (accessor === '') throw badRequest('missing accessor');
   const entry = await tokens.byAccessor(accessor);
-  if (!entry || !isOfNamespace(entry, context)) throw badRequest('invalid accessor');
+  if (!entry || !isOfNamespace(entry, context))
+    throw new RequestError('bad-request', 'invalid accessor', { detail: { type: 'invalid-accessor' } });
   return entry;
 }
 

@@ -104,7 +104,7 @@ export async function findIssuer(view: ReadableView, reference: string): Promise
 export async function readIssuer({ view }: RequestContext, reference: string): Promise<FoundIssuer> {
   const found = await lookUpIssuer(view, reference);
   if (found) return found;
-  throw failedWith(notFound(reference));
+  throw failedWith(notFound(reference), { type: 'issuer-not-found' });
 }
 
 const notFound = (reference: string): string =>
