@@ -191,7 +191,7 @@ describe('the writer makes the bytes that the library makes', () => {
   });
 });
 
-describe('what the generators encode again', () => {
+describe('what a CSR brings', () => {
   const UUID_OID = '2.25.329800735698586629295641978511506172918';
   const pair = (oid: string, valueHex: string): Buffer => der.sequence(der.objectId(oid), Buffer.from(valueHex, 'hex'));
   const commonName = (valueHex: string): Buffer => der.sequence(der.set(pair('2.5.4.3', valueHex)));
@@ -217,8 +217,35 @@ describe('what the generators encode again', () => {
     expect(hex(readRequest(request).subjectDer)).toBe(hex(name));
   });
 
-  it('rejects a name that it would change', async () => {
-    await expect(written(EC, { subject: commonName('0c01ff') })).rejects.toThrow('subject name cannot be copied');
+  it.each([
+    ['invalid UTF-8', commonName('0c01ff')],
+    ['half a character', commonName('1e0154')],
+    ['a padded length', commonName('0c810161')],
+    ['a text in pieces', commonName('2c030c0161')],
+    ['two values', commonName('0c01610c0162')],
+    ['a padded OID', Buffer.from('300d310b30090604558004030c0161', 'hex')],
+    ['bytes after its end', Buffer.concat([NAME, der.nothing()])],
+  ])('rejects a name with %s', async (_, subject) => {
+    await expect(written(EC, { subject })).rejects.toThrow('subject name cannot be copied');
+  });
+
+  it('rejects a public key with a padded length', async () => {
+    const publicKey = Buffer.concat([Buffer.of(0x30, 0x81), halfOf(p256).subarray(1)]);
+    await expect(written(EC, { publicKey })).rejects.toThrow('malformed public key');
+  });
+
+  it.each([
+    ['010100', false],
+    ['010101', true],
+  ])('writes the critical flag %s as DER', async (flagHex, isCritical) => {
+    const sent = der.sequence(der.objectId('1.2.3'), Buffer.from(flagHex, 'hex'), der.octets(der.nothing()));
+    const certificate = await written(EC, { extensions: [sent] });
+    expect(hex(certificate)).toContain(hex(extensions.extension('1.2.3', isCritical, der.nothing())));
+  });
+
+  it.each(['', '0500', '040005000500', '05000400'])('rejects an extension that ends with "%s"', async (restHex) => {
+    const sent = der.sequence(der.objectId('1.2.3'), Buffer.from(restHex, 'hex'));
+    await expect(written(EC, { extensions: [sent] })).rejects.toThrow('malformed extension');
   });
 
   it.each([UUID_OID, '1.2.9007199254740993', '2.999.1'])('keeps the extension OID %s', async (oid) => {
@@ -230,15 +257,10 @@ describe('what the generators encode again', () => {
     expect(hex(extensions.extendedKeyUsage([oid]))).toContain(hex(der.objectId(oid)));
   });
 
-  it('keeps an extension OID in a CSR, or rejects it', async () => {
-    const requestWith = (oid: string): Promise<Buffer> =>
-      writeRequest(
-        { subject: NAME, publicKey: halfOf(p256), extensions: [extensions.extension(oid, false, der.nothing())] },
-        EC,
-        offLoop,
-      );
-    expect([...readRequest(await requestWith(UUID_OID)).extensions.keys()]).toEqual([UUID_OID]);
-    await expect(requestWith('1.2.9007199254740993')).rejects.toThrow('cannot be written into a CSR');
+  it.each([UUID_OID, '1.2.9007199254740993'])('keeps the extension OID %s in a CSR', async (oid) => {
+    const wanted = [extensions.extension(oid, false, der.nothing())];
+    const request = await writeRequest({ subject: NAME, publicKey: halfOf(p256), extensions: wanted }, EC, offLoop);
+    expect([...readRequest(request).extensions.keys()]).toEqual([oid]);
   });
 
   it('rejects too many extensions, and an oversized OID', async () => {

@@ -1,10 +1,11 @@
 import { hash } from 'node:crypto';
 import { derElements } from '../der.ts';
 import { der } from '@coffer/kernel';
-import * as x509 from '../library.ts';
 import { asciiText } from './ascii-text.ts';
 
-const { explicit, implicit, objectId, sequence } = der;
+const { explicit, implicit, objectId, octets, sequence } = der;
+
+const ACCESS_METHODS = { ocsp: '1.3.6.1.5.5.7.48.1', issuers: '1.3.6.1.5.5.7.48.2' } as const;
 
 /** In the order of their bits (RFC 5280, section 4.2.1.3). */
 export const KEY_USAGES = [
@@ -19,47 +20,59 @@ export const KEY_USAGES = [
   'DecipherOnly',
 ] as const;
 
-const derOf = ({ rawData }: x509.Extension): Buffer => Buffer.from(rawData);
 const hexOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
+
+/** DER omits a boolean that has its default, false. */
+const flag = (isSet: boolean): readonly Buffer[] => (isSet ? [der.boolean(true)] : []);
 
 /** One extension as DER. */
 export const extension = (oid: string, isCritical: boolean, value: Uint8Array): Buffer =>
-  derOf(new x509.Extension(oid, isCritical, new Uint8Array(value)));
+  sequence(objectId(oid), ...flag(isCritical), octets(value));
 
 export function keyUsage(names: readonly string[]): Buffer {
-  const flags = KEY_USAGES.reduce((sum, name, bit) => (names.includes(name) ? sum | (1 << bit) : sum), 0);
-  return derOf(new x509.KeyUsagesExtension(flags, true));
+  const bits = KEY_USAGES.flatMap((name, bit) => (names.includes(name) ? [bit] : []));
+  return extension('2.5.29.15', true, der.namedBits(bits));
 }
 
 export const extendedKeyUsage = (oids: readonly string[], isCritical = false): Buffer =>
-  derOf(new x509.ExtendedKeyUsageExtension([...oids], isCritical));
+  extension('2.5.29.37', isCritical, sequence(...oids.map(objectId)));
 
 /** @param pathLength undefined for any */
-export const basicConstraints = (isCa: boolean, pathLength?: number): Buffer =>
-  derOf(new x509.BasicConstraintsExtension(isCa, pathLength, true));
-
-/** The usual name of a key: the hash of its bits (section 4.2.1.2, method 1). @param publicKey SubjectPublicKeyInfo */
-export function keyIdOf(publicKey: Uint8Array): Buffer {
-  const [, keyBits] = derElements(derElements(publicKey)[0]?.content ?? publicKey);
-  return Buffer.from(hash('sha1', keyBits?.content.subarray(1) ?? '', 'hex'), 'hex');
+export function basicConstraints(isCa: boolean, pathLength?: number): Buffer {
+  const limit = pathLength === undefined ? [] : [der.integer(pathLength)];
+  return extension('2.5.29.19', true, sequence(...flag(isCa), ...limit));
 }
 
-export const subjectKeyId = (id: Uint8Array): Buffer => derOf(new x509.SubjectKeyIdentifierExtension(hexOf(id)));
-export const authorityKeyId = (id: Uint8Array): Buffer => derOf(new x509.AuthorityKeyIdentifierExtension(hexOf(id)));
+/** Returns the key in a SubjectPublicKeyInfo, without its algorithm. */
+export function keyBitsOf(publicKey: Uint8Array): Uint8Array {
+  const [, keyBits] = derElements(derElements(publicKey)[0]?.content ?? publicKey);
+  return keyBits?.content.subarray(1) ?? new Uint8Array();
+}
+
+/** The usual name of a key: the hash of its bits (section 4.2.1.2, method 1). @param publicKey SubjectPublicKeyInfo */
+export const keyIdOf = (publicKey: Uint8Array): Buffer => Buffer.from(hash('sha1', keyBitsOf(publicKey), 'hex'), 'hex');
+
+export const subjectKeyId = (id: Uint8Array): Buffer => extension('2.5.29.14', false, octets(id));
+export const authorityKeyId = (id: Uint8Array): Buffer => extension('2.5.29.35', false, sequence(implicit(0, id)));
 
 /** Critical where the subject is empty: then these are all its names. */
 export const otherNames = (names: Uint8Array, isCritical: boolean): Buffer => extension('2.5.29.17', isCritical, names);
 
-/** @throws RequestError */
-const asciiUrls = (urls: readonly string[]): string[] => urls.map((url) => asciiText(url).toString('latin1'));
+/** Returns a URL as a `GeneralName`. @throws RequestError unless it is ASCII */
+const uriName = (url: string): Buffer => implicit(6, asciiText(url));
 
-export const infoAccess = (ocspServers: readonly string[], issuers: readonly string[]): Buffer =>
-  derOf(new x509.AuthorityInfoAccessExtension({ ocsp: asciiUrls(ocspServers), caIssuers: asciiUrls(issuers) }));
+export function infoAccess(ocspServers: readonly string[], issuers: readonly string[]): Buffer {
+  const descriptions = [
+    ...ocspServers.map((url) => sequence(objectId(ACCESS_METHODS.ocsp), uriName(url))),
+    ...issuers.map((url) => sequence(objectId(ACCESS_METHODS.issuers), uriName(url))),
+  ];
+  return extension('1.3.6.1.5.5.7.1.1', false, sequence(...descriptions));
+}
 
 /** @param isDelta for Freshest CRL, which has the syntax of CRL Distribution Points (section 4.2.1.15) */
 export function crlDistributionPoints(addresses: readonly string[], isDelta = false): Buffer {
-  const points = new x509.CRLDistributionPointsExtension(asciiUrls(addresses));
-  return isDelta ? extension('2.5.29.46', false, new Uint8Array(points.value)) : derOf(points);
+  const points = addresses.map((url) => sequence(explicit(0, explicit(0, uriName(url)))));
+  return extension(isDelta ? '2.5.29.46' : '2.5.29.31', false, sequence(...points));
 }
 
 /** A repeated OID is written once, with all its qualifiers: Go cannot parse a certificate that repeats one. */

@@ -1,7 +1,5 @@
 import type { KeyObject } from 'node:crypto';
-import { RsaSaPssParams, id_RSASSA_PSS, id_mgf1 } from '@peculiar/asn1-rsa';
-import { AsnConvert } from '@peculiar/asn1-schema';
-import { AlgorithmIdentifier } from '@peculiar/asn1-x509';
+import { id_RSASSA_PSS, id_mgf1 } from '@peculiar/asn1-rsa';
 import { der } from '@coffer/kernel';
 import { WHOLE_SIGNERS, isWholeSigner } from '../whole-signers.ts';
 import type { WholeSigner } from '../whole-signers.ts';
@@ -48,25 +46,19 @@ const HASHES: Readonly<
 
 const hashOf = ({ hashBits }: AnySigner) => HASHES[hashBits] ?? { hash: 'sha256', rsa: '', ec: '', oid: '' };
 
-/** The signature algorithm of a signer. */
-export function algorithmIdentifierOf(signer: AnySigner): AlgorithmIdentifier {
-  if (isWholeSigner(signer.type)) return new AlgorithmIdentifier({ algorithm: WHOLE_SIGNERS[signer.type] });
+/** Returns the `AlgorithmIdentifier` of a signer's signatures as DER. */
+export function algorithmOf(signer: AnySigner): Buffer {
+  const { explicit, integer, nothing, objectId, sequence } = der;
+  if (isWholeSigner(signer.type)) return sequence(objectId(WHOLE_SIGNERS[signer.type]));
   const { rsa, ec, oid } = hashOf(signer);
-  if (signer.type === 'ec') return new AlgorithmIdentifier({ algorithm: ec });
-  if (!signer.isPss) return new AlgorithmIdentifier({ algorithm: rsa, parameters: null });
-  // RFC 4055, section 3.1.
-  const hashAlgorithm = new AlgorithmIdentifier({ algorithm: oid, parameters: null });
-  const parameters = new RsaSaPssParams({
-    hashAlgorithm,
-    maskGenAlgorithm: new AlgorithmIdentifier({ algorithm: id_mgf1, parameters: AsnConvert.serialize(hashAlgorithm) }),
-    saltLength: signer.hashBits / 8,
-  });
-  return new AlgorithmIdentifier({ algorithm: id_RSASSA_PSS, parameters: AsnConvert.serialize(parameters) });
+  if (signer.type === 'ec') return sequence(objectId(ec));
+  if (!signer.isPss) return sequence(objectId(rsa), nothing());
+  // The parameters are those of RFC 4055, section 3.1.
+  const hash = sequence(objectId(oid), nothing());
+  const mask = sequence(objectId(id_mgf1), hash);
+  const saltBytes = integer(signer.hashBits / 8);
+  return sequence(objectId(id_RSASSA_PSS), sequence(explicit(0, hash), explicit(1, mask), explicit(2, saltBytes)));
 }
-
-/** The same as DER. */
-export const algorithmOf = (signer: AnySigner): Buffer =>
-  Buffer.from(AsnConvert.serialize(algorithmIdentifierOf(signer)));
 
 const digestOf = (signer: AnySigner): string | null => (isWholeSigner(signer.type) ? null : hashOf(signer).hash);
 
@@ -74,10 +66,15 @@ const digestOf = (signer: AnySigner): string | null => (isWholeSigner(signer.typ
 export const signatureOf = (signer: AnySigner, content: Uint8Array, offLoop: OffLoop): Promise<Uint8Array> =>
   'sign' in signer ? signer.sign(content) : offLoop(signingDer, signer.secret, digestOf(signer), signer.isPss, content);
 
-export const signatureOfSync = (signer: Signer, content: Uint8Array): Uint8Array =>
-  signDer(signer.secret, digestOf(signer), signer.isPss, content);
+const withSignature = (signer: AnySigner, content: Uint8Array, signature: Uint8Array): Buffer =>
+  der.sequence(content, algorithmOf(signer), der.bits(signature));
 
-/** Content, algorithm and signature: the outer structure of a CRL. */
+/** Returns content, algorithm and signature: the outer structure of a certificate, CSR or CRL. */
 export async function signed(signer: AnySigner, content: Uint8Array, offLoop: OffLoop): Promise<Buffer> {
-  return der.sequence(content, algorithmOf(signer), der.bits(await signatureOf(signer, content, offLoop)));
+  return withSignature(signer, content, await signatureOf(signer, content, offLoop));
+}
+
+/** Does the same as `signed`, on the calling thread. */
+export function signedSync(signer: Signer, content: Uint8Array): Buffer {
+  return withSignature(signer, content, signDer(signer.secret, digestOf(signer), signer.isPss, content));
 }

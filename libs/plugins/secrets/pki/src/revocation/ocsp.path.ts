@@ -1,13 +1,13 @@
-import { createHash } from 'node:crypto';
-import { parseDurationSeconds } from '@coffer/kernel';
+import { hash as digest } from 'node:crypto';
+import { onceForEach, parseDurationSeconds } from '@coffer/kernel';
 import { RequestError, definePath, field } from '@coffer/sdk';
 import type { ReadableView, RequestContext, ResponseWith } from '@coffer/sdk';
-import { X509Error, algorithmOf, der, derElements, extensions, signatureOf } from '@coffer/x509';
+import { X509Error, der, derElements, extensions, signed } from '@coffer/x509';
 import { authorityOf, authorityWithId, idsOfAuthority } from '../issuers/authority.ts';
 import { certificates, findRevocation } from '../inventory/certificate-store.ts';
 import { ocspSigner } from './list-algorithm.ts';
 import { crlConfigOf } from './crl.ts';
-import { allIssuers, issuers } from '../issuers/issuers.ts';
+import { issuers, issuersForChains } from '../issuers/issuers.ts';
 import type { FoundIssuer } from '../issuers/issuers.ts';
 import { keys } from '../issuers/keys.ts';
 import { serialKeyOfDer } from '../pki.ts';
@@ -60,14 +60,20 @@ function questionOf(bytes: Uint8Array): Question {
   return { id: id.whole, hash, nameHash: name.content, keyHash: key.content, serial: serial.content };
 }
 
+/** Returns the hashes by which requests name an issuer, for each hash algorithm. */
+const issuerHashes = onceForEach(({ subjectName, publicKey }: FoundIssuer['certificate']) => {
+  const name = Buffer.from(subjectName, 'hex');
+  const key = extensions.keyBitsOf(publicKey.export({ format: 'der', type: 'spki' }));
+  const hashesBy = (algorithm: string) => ({
+    name: digest(algorithm, name, 'buffer'),
+    key: digest(algorithm, key, 'buffer'),
+  });
+  return new Map(Object.values(HASHES).map((algorithm) => [algorithm, hashesBy(algorithm)]));
+});
+
 function isAbout({ hash, nameHash, keyHash }: Question, { certificate }: FoundIssuer): boolean {
-  const digest = (bytes: Uint8Array): Buffer => createHash(hash).update(bytes).digest();
-  const publicKey = certificate.publicKey.export({ format: 'der', type: 'spki' });
-  const [, bits] = derElements(derElements(publicKey)[0]?.content ?? publicKey);
-  return (
-    digest(Buffer.from(certificate.subjectName, 'hex')).equals(nameHash) &&
-    digest(bits?.content.subarray(1) ?? new Uint8Array()).equals(keyHash)
-  );
+  const own = issuerHashes(certificate).get(hash);
+  return own !== undefined && own.name.equals(nameHash) && own.key.equals(keyHash);
 }
 
 const GOOD = der.implicit(0, new Uint8Array());
@@ -101,7 +107,7 @@ async function respond(
     if (error instanceof X509Error) return refusal(MALFORMED);
     throw error;
   }
-  const issuer = (await allIssuers(view)).find(
+  const issuer = (await issuersForChains(view)).find(
     (one) => one.issuer.keyId !== '' && one.issuer.usages.includes('ocsp-signing') && isAbout(question, one),
   );
   const key = issuer && (await keys.get(view, issuer.issuer.keyId));
@@ -118,7 +124,7 @@ async function respond(
   const data = der.sequence(der.explicit(2, der.octets(keyId)), der.generalizedTime(nowMs), der.sequence(single));
   const signer = ocspSigner(pki.mount, issuer.issuer, key);
   const sign = async (): Promise<Uint8Array> => {
-    const basic = der.sequence(data, algorithmOf(signer), der.bits(await signatureOf(signer, data, offLoop)));
+    const basic = await signed(signer, data, offLoop);
     const whole = der.sequence(der.objectId('1.3.6.1.5.5.7.48.1.1'), der.octets(basic));
     return der.sequence(der.enumerated(0), der.explicit(0, whole));
   };
