@@ -1,6 +1,6 @@
 /**
- * `write.mjs [CHECKOUT]` records the last release of releases.json: its public surface and its snapshot. The checkout,
- * by default this one, must be a build of that release.
+ * `write.mjs [CHECKOUT]` records the last release of releases.json: its public surface and its frozen data. The
+ * checkout, by default this one, must be a build of that release.
  */
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
@@ -17,6 +17,6 @@ const program = join(checkout, 'apps/cli/bin/coffer');
 const declared = declaredSurface(checkout);
 const responses = responseSurface(await replayRequestsOf(latestRelease, { command: [program, 'server'] }), declared);
 writeFileSync(surfaceFile, `# ${latestRelease.commit}\n${printSurface(declared)}${printSurface(responses)}`);
-execFileSync(process.execPath, [join(root, 'e2e/storage/releases/write.mjs'), program, latestRelease.id], {
+execFileSync(process.execPath, [join(root, 'e2e/storage/releases/write.mjs'), latestRelease.id, program], {
   stdio: 'inherit',
 });

@@ -78,7 +78,7 @@ async function release(version, earlier) {
     writeFileSync(join(root, 'releases.json'), list);
     throw error;
   }
-  commit(`Record release ${version}`, 'Later versions are tested against its public surface and its snapshot.');
+  commit(`Record release ${version}`, 'Later versions are tested against its public surface and its data.');
 }
 
 async function main() {

@@ -1,21 +1,16 @@
-/** The records that data format 6 added: how a release stores each kind, and what it must do after a restore. */
+/** The records that data format 6 added: how a release stores each kind, and what must hold later. */
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { scepChallenge } from '../../lifetime/scep.mjs';
 import { startStore } from '../../sync/mocks/index.mjs';
-
-/** Nothing in a recorded snapshot may expire. */
-export const CENTURY = '876000h';
-const DESTINATION = 'sys/sync/destinations/gh/ci';
+import { CENTURY, MOCK_HOST, sendAs } from './kinds.mjs';
 
 /**
- * @typedef {import('../../harness/cluster.mjs').Cluster} Cluster
- * @typedef {object} Kind
- * @property {(cluster: Cluster) => Promise<object>} store returns what `check` needs, as JSON
- * @property {(cluster: Cluster, kept: any) => Promise<void>} check
+ * @typedef {import('./kinds.mjs').Cluster} Cluster
+ * @typedef {import('./kinds.mjs').Kind} Kind
  */
 
-const sendAs = (cluster, token, method, path, body) => cluster.request(cluster.nodes[0], method, path, { token, body });
+const DESTINATION = 'sys/sync/destinations/gh/ci';
 
 /** @param {Cluster} cluster @param {string} name @param {string} policy */
 async function logIn(cluster, name, policy) {
@@ -84,10 +79,10 @@ const heldWrites = {
   },
 };
 
-/** Sync is paused after a restore, so the mock is not needed again. @type {Kind} */
+/** The copy is current, so the mock is not needed again. @type {Kind} */
 const sync = {
   async store(cluster) {
-    const store = await startStore('gh');
+    const store = await startStore('gh', {}, MOCK_HOST);
     try {
       await cluster.must('POST', DESTINATION, store.fields);
       await cluster.must('POST', `${DESTINATION}/associations/set`, { mount: 'kv-v2', secret_name: 'a' });

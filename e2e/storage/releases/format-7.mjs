@@ -1,17 +1,11 @@
 /** Records of data format 7 that format 8 treats differently: how a release stores each kind, and what must hold later. */
 import assert from 'node:assert/strict';
-import { CENTURY } from './format-6.mjs';
+import { CENTURY, statusOfRead } from './kinds.mjs';
 
 /**
- * @typedef {import('../../harness/cluster.mjs').Cluster} Cluster
- * @typedef {import('./format-6.mjs').Kind} Kind
+ * @typedef {import('./kinds.mjs').Cluster} Cluster
+ * @typedef {import('./kinds.mjs').Kind} Kind
  */
-
-/** @param {Cluster} cluster @param {string} token @returns {Promise<number>} */
-async function statusOfRead(cluster, token) {
-  const { status } = await cluster.request(cluster.nodes[0], 'GET', 'kv-v2/data/a', { token });
-  return status;
-}
 
 /** @param {Cluster} cluster @param {string} name of a new user @param {'service' | 'batch'} type */
 async function tokenOfNewUser(cluster, name, type) {

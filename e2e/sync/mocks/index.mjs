@@ -14,10 +14,11 @@ export const TYPES = Object.keys(MOCKS);
 /**
  * @param {string} type
  * @param {object} [limits] overrides the mock's `LIMITS`, for example `{ secretsMax: Infinity, writesMax: Infinity }`
+ * @param {string} [host] a loopback address
  * @returns {Promise<import('./store-mock.mjs').StoreMock>}
  */
-export async function startStore(type, limits = {}) {
-  const server = createServer({ keepAliveTimeout: 60_000 }).listen(0, '127.0.0.1');
+export async function startStore(type, limits = {}, host = '127.0.0.1') {
+  const server = createServer({ keepAliveTimeout: 60_000 }).listen(0, host);
   await once(server, 'listening');
   const mock = new MOCKS[type](server, { ...MOCKS[type].LIMITS, ...limits });
   server.on('request', async (request, response) => {

@@ -53,11 +53,11 @@ export class StoreMock {
   #cursors = new Map();
 
   constructor(server, limits) {
-    const { port } = server.address();
+    const { address, port } = server.address();
     this.#server = server;
     this.limits = { lagMs: 0, now: Date.now, ...limits };
-    this.url = `http://127.0.0.1:${port}`;
-    this.network = { allowed_ipv4_addresses: ['127.0.0.1/32'], allowed_ports: [port] };
+    this.url = `http://${address}:${port}`;
+    this.network = { allowed_ipv4_addresses: [`${address}/32`], allowed_ports: [port] };
   }
 
   /** @returns undefined if there is none, or the secret is deleted */
