@@ -226,19 +226,14 @@ it('postponed rotations', async (t) => {
 
 it('format hold', async (t) => {
   // Only a root token may write this record, which stands for an upgrade from the previous release.
-  const older = `operation = "update"\npath = "sys/raw/core/cluster/data-format"\ndata = { value = ${JSON.stringify('{"format":6}')} }`;
+  const older = `operation = "update"\npath = "sys/raw/core/cluster/data-format"\ndata = { value = ${JSON.stringify('{"format":7}')} }`;
   const settings = `hold_data_format = true\nraw_storage_endpoint = true\ninitialize "old" {\nrequest "format" {\n${older}\n}\n}\n`;
   const site = await startChartSite(t, { settings });
-  const {
-    cluster,
-    nodes: [node],
-  } = site;
   await returnTo(site, 'format-hold');
-  const useNewFeature = async () =>
-    restore(cluster, node, await save(cluster, node), { query: '?repeat_revocations=true' });
-  assert.match((await useNewFeature()).text, /hold_data_format/);
+  const newFeature = ['POST', 'auth/token/roles/r', { token_ttl: '1h' }];
+  await site.refuses(...newFeature, 400, /hold_data_format/);
   await site.must('POST', 'sys/upgrade/finalize');
-  assert.equal((await useNewFeature()).status, 200);
+  await site.must(...newFeature);
 });
 
 it('disk reserve', async (t) => {

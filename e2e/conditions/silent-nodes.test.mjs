@@ -1,9 +1,8 @@
-/** What the shipped program prints and logs while a node hangs, is sealed, or runs an older release. */
+/** What the shipped program prints and logs while a node hangs or is sealed. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Cluster } from '../harness/cluster.mjs';
 import { eventually } from '../harness/program.mjs';
-import { RELEASE_TIMING, releaseOf, serverCommandOf } from '../releases/releases.mjs';
 import { check } from './condition-test.mjs';
 
 const conditionsAt = (cluster, node, token) => check(cluster, node, token, ['-conditions-only']);
@@ -58,20 +57,4 @@ test('the log has a condition after the start, and its end', async (t) => {
   await cluster.unseal(node);
   await eventually('its end is logged', () => count(/condition cleared.*node-sealed/g));
   assert.equal(count(active), 1);
-});
-
-test('a leader of 0.5.0 is unknown, asked directly or through an upgraded standby', async (t) => {
-  const cluster = await Cluster.start({ command: await serverCommandOf(releaseOf('b65a16bd')), ...RELEASE_TIMING });
-  t.after(() => cluster.stop());
-  const [standby, older] = await cluster.standbys();
-  await cluster.upgrade(standby);
-  await cluster.ready();
-  const { exitCode, conditions } = await conditionsAt(cluster, standby);
-  assert.equal(exitCode, 3);
-  assert.equal(conditions.find(({ node }) => node === older.id).remedy, 'Upgrade the node.');
-  assert.equal((await conditionsAt(cluster, older)).exitCode, 3);
-
-  const token = (await cluster.must('POST', 'auth/token/create', { num_uses: 1 })).auth.client_token;
-  for (const node of cluster.nodes) assert.equal((await cluster.cli(node, ['status'], token)).code, 0);
-  assert.equal((await cluster.must('POST', 'auth/token/lookup', { token })).data.num_uses, 1);
 });

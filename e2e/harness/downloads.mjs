@@ -17,7 +17,7 @@ import { guestImage } from '../guest/guest.mjs';
 import { kubeletPrograms } from '../guest/programs.mjs';
 import { muslRuntime, wineRuntime } from '../platforms/runtimes.mjs';
 import { buildPlugins } from '../plugins/programs.mjs';
-import { programOf, runnableReleases } from '../releases/releases.mjs';
+import { latestRelease, programOf } from '../releases/releases.mjs';
 import { hvacPython } from '../vault/programs.mjs';
 
 const DOWNLOADS = {
@@ -38,9 +38,7 @@ const DOWNLOADS = {
   musl: muslRuntime,
   nomad: nomadPrograms,
   'oauth2-proxy': oauth2ProxyPrograms,
-  async releases() {
-    for (const release of runnableReleases) await programOf(release);
-  },
+  releases: () => programOf(latestRelease),
   'sync-clients': syncClientPackages,
   vault: () => condaPrograms('vault', ['vault=2.0.1', 'terraform=1.15', 'terraform-provider-vault=5.9.0']),
   wine: wineRuntime,

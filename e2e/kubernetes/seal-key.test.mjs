@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { eventually } from '../harness/program.mjs';
-import { extract, releaseOf } from '../releases/releases.mjs';
+import { extract, latestRelease } from '../releases/releases.mjs';
 import { Kubernetes, whyNoKubernetes } from './kubernetes.mjs';
 import { CHART, Release, isReady } from './release.mjs';
 
@@ -34,7 +34,7 @@ describe('the generated seal key', { skip: whyNoKubernetes() }, () => {
   before(async () => {
     cluster = await Kubernetes.start({ secondMs: 200 });
     release = new Release(cluster);
-    extract(releaseOf('d327d131'), cluster.folder, ['helm']);
+    extract(latestRelease, cluster.folder, ['helm']);
     formerChart = join(cluster.folder, 'helm');
     await cluster.must('POST', '/api/v1/namespaces', { body: { metadata: { name: 'vault' } } });
   });
@@ -56,20 +56,6 @@ describe('the generated seal key', { skip: whyNoKubernetes() }, () => {
     assert.deepEqual((await secretOf('vault')).data, data);
     assert.ok(await release.logIn(pod));
   });
-
-  for (const [name, flags] of Object.entries({
-    'client-side': ['--prune', '--prune-allowlist=core/v1/Secret', '-l', 'app.kubernetes.io/instance=client-side'],
-    'server-side': ['--server-side'],
-  }))
-    it(`survives an upgrade and a rollback of a rendered 0.4.0 chart, applied ${name}`, async () => {
-      succeeds(await apply(name, formerChart, NO_PODS, flags));
-      const { data } = await secretOf(name);
-      assert.match((await apply(name, CHART, NO_PODS, flags)).stderr, /field is immutable/);
-      await jobsComplete();
-      for (let round = 0; round < 2; round++) succeeds(await apply(name, CHART, NO_PODS, flags));
-      assert.match((await apply(name, formerChart, NO_PODS, flags)).stderr, /field is immutable|conflict/);
-      assert.deepEqual((await secretOf(name)).data, data);
-    });
 
   it('survives helm upgrade, helm rollback, and a change to rendered manifests', async () => {
     await release.succeeds('install', 'helm', formerChart, ...valuesOf('helm', NO_PODS));

@@ -8,8 +8,6 @@
  * @property {(tenant: Tenant, handle: object, name: string) => Promise<boolean>} works
  * @property {boolean} [isExternal] a user in PostgreSQL
  * @property {boolean} [isRootOnly] only in the root namespace
- * @property {number} [format] the data format that the withdrawal needs
- * @property {boolean} [isNew] the grant needs that format too
  */
 import bcrypt from 'bcrypt';
 import { describeResponse } from './client.mjs';
@@ -114,7 +112,6 @@ export const ACCESS = {
     ...token(tokenWith({ type: 'batch', no_parent: true }), (tenant, { token }) =>
       tenant.once('POST', 'auth/token/revoke', { token, batch: true }),
     ),
-    format: 5,
   },
   'revoke-accessor': token(tokenWith({ period: '24h' }), (tenant, { accessor }) =>
     tenant.once('POST', 'auth/token/revoke-accessor', { accessor }),
@@ -156,8 +153,6 @@ export const ACCESS = {
       );
       return isHeld;
     },
-    format: 6,
-    isNew: true,
   },
   'delete-policy': token(policyToken, deleting('sys/policies/acl')),
   'narrow-policy': token(policyToken, updating('sys/policies/acl', { policy: READER.replace('"read"', '"deny"') })),
@@ -173,7 +168,6 @@ export const ACCESS = {
       },
       updating('sys/policies/rollback/acl', { revision: 1 }),
     ),
-    format: 5,
   },
   'disable-entity': token(readerEntity, updating('identity/entity/name', { disabled: true })),
   'delete-entity': token(readerEntity, deleting('identity/entity/name')),
@@ -190,7 +184,6 @@ export const ACCESS = {
     withdraw: (tenant, _, name) => tenant.write(`${name}/identity/group/name/${name}`, { member_group_ids: [] }),
     works: async (tenant, { token }, name) =>
       (await tenant.request('GET', `${name}/sys/internal/ui/resultant-acl`, undefined, { token })).status === 200,
-    format: 5,
   },
   'disable-auth-method': token(authMountToken, deleting('sys/auth')),
   'delete-namespace': {
@@ -235,8 +228,6 @@ export const ACCESS = {
       // `write` reports any other failure.
       return Boolean((body.data ?? (await tenant.write(`${name}/sign/key`)).data).signature);
     },
-    format: 5,
-    isNew: true,
   },
   'revoke-lease': databaseUser(
     (tenant) => credentials(tenant, 'app'),

@@ -45,20 +45,16 @@ export async function logRotation(world, variant) {
 /** A token reads a secret and creates credentials. The response comes any number of events later. @param {import('./tenant.mjs').Tenant} tenant */
 export async function leakToken(tenant) {
   const name = tenant.world.newName();
-  const format = await tenant.world.storedFormat();
   const leaked = await createToken(tenant, { policies: ['reader', 'creator'] });
   const options = { token: leaked.token };
   ensure(await tokenWorks(tenant, leaked), 'granted access works', 'a new token');
   const handles = {
     'leaked-token': leaked,
     'leaked-child': await createToken(tenant, {}, options),
-    // From format 5 on, a token's creator is stored.
-    'leaked-orphan': { ...(await createToken(tenant, { no_parent: true }, options)), needsLog: format < 5 },
+    'leaked-orphan': await createToken(tenant, { no_parent: true }, options),
   };
-  if (tenant.world.subject.format >= 5) {
-    const { data } = await tenant.write('auth/approle/role/shared/secret-id', {}, options);
-    handles['leaked-secret-id'] = { ...data, needsLog: true };
-  }
+  const { data } = await tenant.write('auth/approle/role/shared/secret-id', {}, options);
+  handles['leaked-secret-id'] = { ...data, needsLog: true };
   for (const [kind, handle] of Object.entries(handles)) tenant.record({ kind, name, value: VALID, handle });
 }
 

@@ -136,7 +136,7 @@ export async function checkState(world) {
 
 /** A performance secondary serves the state that all events have left as production does. @param {World} world */
 export async function checkRegion(world) {
-  if (!world.isConnected || !(await world.supports(5))) return;
+  if (!world.isConnected) return;
   world.region = await world.startSite('region', world.primary.program, undefined, 1);
   await linkRegion(world.primary, world.region, { id: 'region', local_logins: 'auth/approle' });
   await Promise.all(world.tenants(world.region).map(checkTenant));
@@ -144,7 +144,6 @@ export async function checkRegion(world) {
 
 /** Kills and restores may leave gaps in the audit logs, but no event changes a line. @param {World} world */
 export async function checkAuditLogs(world) {
-  if (!(await world.supports(5))) return;
   let result = {};
   do result = (await world.tenant().write('sys/internal/audit/verify', { cursor: result.cursor })).data;
   while (result.cursor);

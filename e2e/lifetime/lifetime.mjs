@@ -54,11 +54,10 @@ async function setUp(world) {
     type: 'file',
     options: { file_path: join(world.auditFolder, 'audit.log') },
   });
-  if (await world.supports(5))
-    await root.once('POST', 'sys/audit/deletions', {
-      type: 'file',
-      options: { file_path: join(world.auditFolder, 'deletions.log'), filter: 'operation == delete' },
-    });
+  await root.once('POST', 'sys/audit/deletions', {
+    type: 'file',
+    options: { file_path: join(world.auditFolder, 'deletions.log'), filter: 'operation == delete' },
+  });
   for (const { namespace } of tenants) await root.once('POST', `sys/namespaces/${namespace}`);
   await Promise.all(world.tenants().map((tenant) => tenant.setUp()));
   await firstWork(world.tenants(), new SeededRandom(world.plan.seed));
@@ -118,7 +117,7 @@ export async function runLifetime(plan, { release, keepsLogs = true, onStep } = 
     }
     await checkAuditLogs(world);
     await checkRegion(world);
-    for (const site of [...world.sites, world.region]) if (site?.program.format >= 6) await checkStorage(site);
+    for (const site of [...world.sites, world.region]) if (site) await checkStorage(site);
   } catch (error) {
     failure = { error, rule: error.rule ?? error.message.split(':')[0], steps, folder: world.folder };
   }

@@ -54,7 +54,6 @@ function names(object, entry) {
 
 /** The operator has dealt with the report, which would otherwise carry over into the next one. */
 export async function discardLostWrites(site) {
-  if (site.program.format < 5) return;
   const response = await new Client(site).request('DELETE', `${REPORT}/all`);
   ensure(
     response.status < 300 || response.status === 404,
@@ -84,8 +83,7 @@ export async function settleLostWrites(world) {
   const valueNow = (entry) => world.ledger.get(entry)?.value ?? (entry.kind === 'revoke-batch-token' && VALID);
   const withdrawals = lost.filter((entry) => entry.value === WITHDRAWN && valueNow(entry) === VALID);
   let isComplete = false;
-  // Earlier releases have neither the objects nor the command.
-  if (lost.length > 0 && world.other.program.format >= 5) {
+  if (lost.length > 0) {
     const report = await new Client(world.other).read(REPORT);
     isComplete = report.complete;
     ensure(

@@ -27,8 +27,8 @@ export const VARIANTS = {
 
 export const EVENTS = Object.keys(VARIANTS);
 
-/** Earlier releases have no repair and no clock hold. */
-export const NEED_FORMAT_6 = ['disk-damage', 'clock-jump'];
+/** These are slow, so they test only this build. */
+const AFTER_UPGRADE = ['disk-damage', 'clock-jump'];
 
 const NEED_BOTH_SITES = ['cut-link', 'switchover', 'aborted-switchover', 'disaster', 'drill'];
 
@@ -37,7 +37,7 @@ export const isSiteLost = (events) => events.lastIndexOf('disaster') > events.la
 
 /** @param {string[]} before @param {string} event */
 export function canFollow(before, event) {
-  if (event === UPGRADE) return ![UPGRADE, ...NEED_FORMAT_6].some((other) => before.includes(other));
+  if (event === UPGRADE) return ![UPGRADE, ...AFTER_UPGRADE].some((other) => before.includes(other));
   return isSiteLost(before) ? !NEED_BOTH_SITES.includes(event) : event !== 'failback';
 }
 

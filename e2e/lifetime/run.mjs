@@ -1,10 +1,10 @@
 /** `npm run test:lifetime`. README.md describes the options. */
 import { parseArgs } from 'node:util';
 import { noMounts } from '../harness/own-logs.mjs';
-import { releaseOf } from '../releases/releases.mjs';
+import { latestRelease, releaseOf } from '../releases/releases.mjs';
 import { POSSIBLE_PAIRS, missingPairs } from './coverage.mjs';
 import { runLifetime } from './lifetime.mjs';
-import { NEED_FORMAT_6, canOccur } from './order.mjs';
+import { canOccur } from './order.mjs';
 import { SEEDS_PER_SET, describeStep, eventsOf, planOf } from './plan.mjs';
 import { shrink } from './shrink.mjs';
 
@@ -17,8 +17,6 @@ const OPTIONS = {
   shrink: { type: 'string', default: '10' },
   list: { type: 'boolean', default: false },
 };
-
-const REPLICATION_FORMAT = 4;
 
 /** @param {string} text such as `1,4-6` @returns {number[]} */
 function numbersOf(option, text) {
@@ -45,15 +43,13 @@ function withSteps(plan, numbers) {
 
 function readOptions() {
   const { values } = parseArgs({ options: OPTIONS });
-  if (values.release && releaseOf(values.release).format < REPLICATION_FORMAT)
-    throw new Error('--release: it has no DR replication');
+  if (values.release && releaseOf(values.release) !== latestRelease)
+    throw new Error(`--release: expected the latest release, ${latestRelease.id}`);
   if (noMounts && !values.list)
     throw new Error('the lifetime test needs Linux and root, to give each node its own audit directory');
   const plans = numbersOf('seed', values.seed ?? (values.events ? '1' : `1-${SEEDS_PER_SET}`))
     .map((seed) => planOf(seed, values.events?.split(',')))
     .map((plan) => (values.steps ? withSteps(plan, numbersOf('steps', values.steps)) : plan));
-  if (values.release && releaseOf(values.release).format < 6)
-    for (const plan of plans) plan.steps = plan.steps.filter(({ event }) => !NEED_FORMAT_6.includes(event));
   return { ...values, plans, jobs: countOf('jobs', values.jobs, 1), shrink: countOf('shrink', values.shrink, 0) };
 }
 

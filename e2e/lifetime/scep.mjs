@@ -45,6 +45,4 @@ export const scepChallenge = {
     ensure(status === '0' || status === '2', 'valid requests succeed', `${name}/scep returned no CertRep`);
     return status === '0';
   },
-  format: 6,
-  isNew: true,
 };

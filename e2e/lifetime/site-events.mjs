@@ -14,7 +14,7 @@ import { restartNode, sealStatus, sealTypeOf, settled, standbysFirst, startAllNo
 import { unlockAll } from './tenant-events.mjs';
 import { ensure } from './violation.mjs';
 import { unlessUnconfirmed, work } from './work.mjs';
-import { SETTINGS, newSealKey } from './world.mjs';
+import { newSealKey } from './world.mjs';
 
 /** @param {World} world @param {string} variant */
 export async function restart(world, variant) {
@@ -56,7 +56,6 @@ export async function rollingUpgrade(world, variant, random) {
     await eventually('the upgrade is finalized', () =>
       world.primary.must('PUT', 'sys/upgrade/finalize').then(() => true),
     );
-  // The previous release cannot discard a report.
   for (const site of world.sites)
     if ((await new Client(site).request('GET', `${DR}/secondary/lost-writes`)).status === 200)
       await discardLostWrites(site);
@@ -64,7 +63,7 @@ export async function rollingUpgrade(world, variant, random) {
 
 /** @param {World} world */
 export async function keyRotation(world) {
-  for (const path of (await world.supports(5)) ? ['sys/rotate', 'sys/rotate/batch-token-key'] : ['sys/rotate'])
+  for (const path of ['sys/rotate', 'sys/rotate/batch-token-key'])
     await unlessUnconfirmed(() => world.tenant().write(path));
 }
 
@@ -91,7 +90,7 @@ export async function rekey(world, variant) {
 }
 
 function configureSeal({ cluster }, settings) {
-  cluster.settings = SETTINGS + settings;
+  cluster.settings = settings;
   for (const node of cluster.nodes) cluster.configure(node);
 }
 
@@ -122,21 +121,13 @@ export async function snapshot(world, variant) {
   world.backup = { archive, ledger: world.ledger.backup() };
 }
 
-/** Earlier releases advise force for a snapshot under other keys, and the operator follows that. */
 async function restoreOn(site, { archive }) {
-  let force = false;
   // The ledger takes a restore for an exact rollback, after which the site does all its work.
   const query = site.program.format < 8 ? '' : '?repeat_revocations=false&take_over=true';
   await eventually(`site ${site.name} restores a snapshot`, async () => {
-    const { status, text } = await upload(site.cluster, await site.leader(), archive, { force, query });
+    const { status, text } = await upload(site.cluster, await site.leader(), archive, { query });
     if (status === 204) return true;
-    if (status === 400 && !force && site.program.format < 5 && /force/.test(text)) force = true;
-    else
-      ensure(
-        status >= 500,
-        'a site restores the backups of its replication set',
-        `site ${site.name}: ${status} ${text}`,
-      );
+    ensure(status >= 500, 'a site restores the backups of its replication set', `site ${site.name}: ${status} ${text}`);
     throw new Error(`${status} ${text}`);
   });
   await settled(site);

@@ -41,7 +41,7 @@ export class SyncedSecrets {
   /** Once both sites support sync, and again if the state goes back to before that. */
   async setUp() {
     const root = this.#world.tenant();
-    if (!this.#world.isConnected || !(await this.#world.supports(6)) || (await isSetUp(root))) return;
+    if (!this.#world.isConnected || (await isSetUp(root))) return;
     await root.once('POST', 'sys/mounts/synced', { type: 'kv-v2' });
     await root.write(DESTINATION, { ...this.#store.fields, secret_name_template: '{{.SecretPath}}_{{.SecretKey}}' });
     await writeAll(root, (this.#value = this.#world.newName()));

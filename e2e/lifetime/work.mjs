@@ -71,9 +71,7 @@ async function withdraw(tenant, entry) {
 /** Data in each namespace, and one grant of each kind for later work to withdraw. @param {Tenant[]} tenants */
 export async function firstWork(tenants, random) {
   for (const tenant of tenants) for (const action of [writeSecret, encryptWithNewKey]) await action(tenant, random);
-  for (const kind of Object.keys(ACCESS))
-    if (!ACCESS[kind].isNew || (await tenants[0].world.supports(ACCESS[kind].format)))
-      await grant(tenants, kind, random);
+  for (const kind of Object.keys(ACCESS)) await grant(tenants, kind, random);
 }
 
 /** The work between two events, in production or in a drill. @param {import('./world.mjs').World} world */
@@ -86,8 +84,7 @@ export async function work(world, random, site = world.primary) {
     Object.keys(ACCESS),
     WITHDRAWALS[isProduction && world.isCut ? 'disconnected' : 'connected'],
   )) {
-    const { isExternal, format } = ACCESS[kind];
-    if ((isExternal && !isProduction) || (format && !(await world.supports(format)))) continue;
+    if (ACCESS[kind].isExternal && !isProduction) continue;
     const [oldest] = ledger.all({ kind, value: VALID });
     const owner = tenants.find(({ namespace }) => namespace === oldest?.namespace);
     if (owner) await withdraw(owner, oldest);

@@ -15,9 +15,6 @@ import { NAMESPACES, Tenant } from './tenant.mjs';
 
 /** @typedef {{command: string[], format: number}} Program */
 
-/** Raw storage shows the data format. */
-export const SETTINGS = 'raw_storage_endpoint = true\n';
-
 export const newSealKey = () => randomBytes(32).toString('hex');
 
 export class World {
@@ -72,7 +69,6 @@ export class World {
       balanced: true,
       sealKey,
       auditFolder,
-      settings: SETTINGS,
       command: this.commandOf(program),
       ...(Number.isFinite(program.format) && RELEASE_TIMING),
     });
@@ -87,16 +83,6 @@ export class World {
   /** Faults of the previous release before its upgrade are not faults of the program under test. */
   runsSubject(site) {
     return site.program === this.subject;
-  }
-
-  async storedFormat() {
-    return JSON.parse((await this.tenant().read('sys/raw/core/cluster/data-format')).value).format;
-  }
-
-  /** A request raises the data format only while both sites are there to agree. @param {number} format */
-  async supports(format) {
-    if (this.sites.some(({ program }) => program.format < format)) return false;
-    return this.isConnected || (await this.storedFormat()) >= format;
   }
 
   get isConnected() {

@@ -4,11 +4,10 @@ import { generateKeyPairSync } from 'node:crypto';
 import { rmSync } from 'node:fs';
 import { after, before, describe, it } from 'node:test';
 import { Cluster } from '../harness/cluster.mjs';
-import { releaseOf, serverCommandOf } from '../releases/releases.mjs';
 import { skipWithout } from '../vault/programs.mjs';
 import { pluginDirectory, sha256Of, skipWithoutGo } from './programs.mjs';
 
-describe('mounts of the gcp plugin that 0.5.0 wrote', { skip: skipWithoutGo || skipWithout() }, () => {
+describe('mounts of the gcp plugin', { skip: skipWithoutGo || skipWithout() }, () => {
   const CATALOG = 'sys/plugins/catalog/secret/gcp';
   const PIN = 'sys/plugins/pins/secret/gcp';
   const BUILT_IN = 'v1.21.0+builtin';
@@ -33,8 +32,8 @@ describe('mounts of the gcp plugin that 0.5.0 wrote', { skip: skipWithoutGo || s
   before(async () => {
     directory = pluginDirectory('gcp');
     sha256 = sha256Of(directory, 'gcp');
-    const settings = `plugin_directory = "${directory}"\nhold_data_format = true\n`;
-    cluster = await Cluster.start({ nodes: 1, settings, command: await serverCommandOf(releaseOf('b65a16bd')) });
+    const settings = `plugin_directory = "${directory}"\n`;
+    cluster = await Cluster.start({ nodes: 1, settings });
     [node] = cluster.nodes;
     await cluster.must('POST', 'sys/namespaces/team', {});
     await register('v0.24.0');
@@ -58,9 +57,9 @@ describe('mounts of the gcp plugin that 0.5.0 wrote', { skip: skipWithoutGo || s
     rmSync(directory, { recursive: true });
   });
 
-  it('keep running it after the upgrade', assertUnchanged);
+  it('keep running it after a restart', assertUnchanged);
 
-  it('are joined by new ones while the format is held, however the plugin is registered', async () => {
+  it('are joined by new ones, however the plugin is registered', async () => {
     await enable('by-pin');
     await cluster.must('DELETE', PIN);
     await enable('by-name');
@@ -69,15 +68,6 @@ describe('mounts of the gcp plugin that 0.5.0 wrote', { skip: skipWithoutGo || s
     await enable('team/by-version');
     for (const mount of ['by-pin', 'by-name', 'by-version', 'team/by-version'])
       assert.ok(await runsPlugin(mount), mount);
-  });
-
-  it('need no format 7, unlike the built-in engines and key pairs', async () => {
-    await assert.rejects(enable('own', { plugin_version: BUILT_IN }), /requires data format 7/);
-    await assert.rejects(enable('own', { type: 'azure' }), /requires data format 7/);
-    await cluster.must('POST', 'sys/mounts/db', { type: 'database' });
-    const role = { credential_type: 'rsa_private_key' };
-    await assert.rejects(cluster.must('POST', 'db/static-roles/a', role), /requires data format 7/);
-    await cluster.must('PUT', 'sys/upgrade/finalize');
   });
 
   it('are not opened by the built-in engine once the plugin is deregistered', async () => {

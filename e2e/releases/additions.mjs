@@ -1,6 +1,5 @@
 /** Compares what the API has gained since a release with the `sinceFormat` declarations in the route table. */
 import { readFileSync } from 'node:fs';
-import { CLOUD_ENGINES_FORMAT, wasExternalType } from '../../libs/base/kernel/src/text/mount-types.ts';
 
 const TABLE = readFileSync(new URL('../../apps/server/src/access/route-table.txt', import.meta.url), 'utf8');
 const MOUNT_PATHS = { secret: 'sys/mounts/*', auth: 'sys/auth/*', audit: 'sys/audit/*' };
@@ -15,14 +14,6 @@ const FORMAT_INDEPENDENT = [
   'sys/storage/raft/restore-leftovers/*', // older releases do not read its records
   'sys/upgrade/finalize', // checks the members itself
 ];
-/** An older node behaves as if this field were set, and it is needed beside such nodes. */
-const isImplied = (route, field) =>
-  (field === 'allow_final_pin_attempt' && route === 'sys/managed-keys/pkcs11/*') ||
-  (field === 'skip_seal_check' && route === 'sys/storage/raft/snapshot-force') ||
-  (field === 'take_over' && route.startsWith('sys/storage/raft/snapshot')) ||
-  (field === 'force' && /^sys\/replication\/(dr\/secondary\/)?re(cover|index)$/.test(route));
-/** It only adds to the response. An older node warns that it ignored the field. */
-const storesNothing = (route, field) => field === 'conditions' && route === 'sys/capabilities-self';
 /** It is only declared so that it can be rejected. An older node ignores it, as it always has. */
 const isRejected = (route, field) => field === 'role_name' && /^auth\/token\/create(-orphan)?$/.test(route);
 
@@ -53,8 +44,6 @@ const featuresAt = (route, releasedFormat) =>
 /** @returns {string[]} the new writes, body fields, field values and mount types that declare no newer format */
 export function ungatedAdditions(released, current, releasedFormat) {
   const isGatedType = (kind, type) =>
-    // The catalog decides whether these are built-in, so their gate is in no route. e2e/plugins/google tests it.
-    (wasExternalType(kind, type) && CLOUD_ENGINES_FORMAT > releasedFormat) ||
     featuresAt(MOUNT_PATHS[kind], releasedFormat).some(({ field, values }) => field === 'type' && values?.test(type));
   return [...current].flatMap(([subject, entries]) => {
     const [kind, name] = subject.split(' ');
@@ -72,7 +61,7 @@ export function ungatedAdditions(released, current, releasedFormat) {
     return added.flatMap((entry) => {
       const [, field, value] = /^(\w+)(?::|=(.*))/.exec(entry) ?? [];
       const isGated = features.some((one) => one.field === field && (one.values?.test(value) ?? true));
-      const isExempt = isImplied(name, field) || storesNothing(name, field) || isRejected(name, field);
+      const isExempt = isRejected(name, field);
       return field === undefined || isGated || isExempt ? [] : [`${subject}: ${field}`];
     });
   });

@@ -52,8 +52,5 @@ export async function programOf(release, { sourceMaps = false } = {}) {
 /** @returns {Promise<string[]>} the `command` of a cluster, a node or a development server that runs the release */
 export const serverCommandOf = async (release) => [await programOf(release), 'server'];
 
-/** The releases whose programs some test runs. Only the latest one's API must keep working; the data of all must open. */
-export const runnableReleases = releases.slice(releases.indexOf(releaseOf('851e0565')));
-
 /** Options for a cluster with released nodes, whose default election timeout of 300 ms is too short for a busy machine. */
 export const RELEASE_TIMING = { storageLines: () => '  performance_multiplier = 5\n' };

@@ -2,15 +2,14 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { eventually } from '../harness/program.mjs';
-import { releaseOf, serverCommandOf } from '../releases/releases.mjs';
 import { DR, Site, caughtUp, invite, link, switchOver } from '../harness/sites.mjs';
 import { restore, save } from '../harness/snapshots.mjs';
 
 /** A secondary serves it, too. */
 const PROBE = 'sys/storage/raft/configuration';
 
-async function linkedSites(sites, options) {
-  await Promise.all([0, 1].map(async () => sites.push(await Site.start(options))));
+async function linkedSites(sites) {
+  await Promise.all([0, 1].map(async () => sites.push(await Site.start())));
   await sites[0].must('PUT', 'sys/policies/acl/probe', { policy: `path "${PROBE}" { capabilities = ["read"] }` });
   await link(...sites, 'b', { token: await eventually('an activation token', () => invite(sites[0], 'b')) });
   return sites;
@@ -107,21 +106,4 @@ describe('the batch tokens of a copy', () => {
     await a.must('POST', `${DR}/secondary/promote`, { force: true });
     assert.deepEqual(await statuses(b, ofProduction, await issue(a)), [200, 403]);
   });
-});
-
-it('shares batch tokens with a site of 59bc3c2b until it is revoked and the key is rotated', async (t) => {
-  const sites = [];
-  t.after(() => Promise.all(sites.map((site) => site.stop())));
-  const [a, b] = await linkedSites(sites, { command: await serverCommandOf(releaseOf('59bc3c2b')) });
-  const [kept, leaked] = [await issue(a), await issue(a)];
-  await a.cluster.upgrade(a.nodes[0]);
-  assert.deepEqual(await statuses(b, await issue(a)), [200]);
-  await a.refuses('POST', 'sys/rotate/batch-token-key', {}, 400, /site b/);
-  await b.must('POST', `${DR}/secondary/disable`);
-  await a.must('POST', `${DR}/primary/revoke-secondary`, { id: 'b' });
-  await eventually('a rotation', () => a.must('POST', 'sys/rotate/batch-token-key'));
-  assert.match(await cli(a, 'token', 'revoke', leaked), /leases/);
-  assert.deepEqual(await statuses(a, kept, leaked, await issue(b)), [200, 403, 403]);
-  assert.match(await cli(a, 'operator', 'batch-token-key', '-rotate', '-retire'), /-\n3 +\S+ +n\/a\n$/);
-  assert.deepEqual(await statuses(a, kept, await issue(a)), [403, 200]);
 });

@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { after, before, it } from 'node:test';
-import { RELEASE_TIMING, releaseOf, serverCommandOf } from '../releases/releases.mjs';
 import { DR, Site, link } from '../harness/sites.mjs';
 
 const PATHS = [`${DR}/status`, 'sys/replication/status', 'sys/storage/raft/bootstrap/address'];
@@ -30,24 +29,6 @@ it('lets members find each other after all addresses have changed', async () => 
   for (const node of a.cluster.nodes) await a.cluster.move(node);
   await restartRedacting(a);
   await a.cluster.ready();
-});
-
-it('lets a member of 0.3.0 find an upgraded one', async (t) => {
-  const mixed = await Site.start({
-    nodes: 2,
-    command: await serverCommandOf(releaseOf('59bc3c2b')),
-    ...RELEASE_TIMING,
-  });
-  t.after(() => mixed.stop());
-  await mixed.cluster.upgrade(mixed.nodes[1]);
-  await mixed.kill();
-  for (const node of mixed.nodes) await mixed.cluster.move(node);
-  await restartRedacting(mixed);
-  await mixed.cluster.ready();
-  const versions = await Promise.all(
-    mixed.nodes.map(async (node) => (await mixed.must('GET', 'sys/seal-status', undefined, { node })).version),
-  );
-  assert.notEqual(versions[0], versions[1]);
 });
 
 it('shows addresses only to callers with a valid token', async () => {

@@ -4,9 +4,10 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { it } from 'node:test';
-import { eventually, serverCommand } from '../harness/program.mjs';
-import { DR, Site, assertEqualCopy, caughtUp, link, metric, snapshotsOf } from '../harness/sites.mjs';
-import { releaseOf, serverCommandOf } from '../releases/releases.mjs';
+import { eventually } from '../harness/program.mjs';
+import { DR, Site, assertEqualCopy, caughtUp, link } from '../harness/sites.mjs';
+import { snapshotOf } from '../storage/releases/frozen-data.mjs';
+import { placeDirectory } from '../storage/releases/open.mjs';
 import { environment, skipWithout, vault } from '../vault/programs.mjs';
 import { flipCompacted, flipInTable } from './bit-flips.mjs';
 
@@ -16,8 +17,6 @@ const SCHEDULES = 'sys/storage/raft/snapshot-auto';
 const cli = ({ cluster, nodes }, ...args) => cluster.cli(nodes[0], ['operator', 'raft', 'snapshot', ...args]);
 const backupsOf = ({ cluster }) => join(cluster.folder, 'backups');
 const filesIn = (folder) => readdirSync(folder).map((name) => [name, readFileSync(join(folder, name), 'base64')]);
-const savedCopies = ({ nodes }) =>
-  readdirSync(nodes[0].folder, { recursive: true }).filter((name) => /before-.*\.snap$/.test(name)).length;
 
 /** A changed schedule takes a snapshot at once. */
 async function schedule(site, interval, hasEnded) {
@@ -27,8 +26,8 @@ async function schedule(site, interval, hasEnded) {
 }
 
 /** A primary with a secret, a scheduled and a manual backup, and its secondary. */
-async function startSites(t, options) {
-  const [a, b] = [await Site.start(options), await Site.start()];
+async function startSites(t) {
+  const [a, b] = [await Site.start(), await Site.start()];
   t.after(() => Promise.all([a.stop(), b.stop()]));
   await a.cluster.mountKv();
   await a.must('POST', 'kv/the-secret', { value: 1 });
@@ -52,43 +51,32 @@ const checkEnds = (site, status) =>
     return (await site.must('GET', 'sys/storage/raft/status')).data.decryption_check?.status === status;
   });
 
-it('reports damage that 0.4.0 left, and keeps the backups and the secondary from it', async (t) => {
-  const [a, b] = await startSites(t, { command: await serverCommandOf(releaseOf('d327d131')) });
-  const [node] = a.nodes;
-  await node.process.end();
-  await flipCompacted(node, 'the-secret');
-  await a.restart();
-  await caughtUp(a, b);
-  assert.equal((await b.must('POST', `${DR}/secondary/merkle-check`)).data.corrupted_merkle_tree, true);
-  await b.refuses('POST', RECOVER, {}, 400, /primary could not be verified/);
-  await b.must('POST', RECOVER, { force: true });
-  await b.until('the snapshot is discarded', (status) => /do not decrypt/.test(JSON.stringify(status)));
+it('reports damage in data without checksums, and keeps it from the backups', async (t) => {
+  const name = 'd327d131';
+  const cluster = await placeDirectory(t, name, '');
+  const [node] = cluster.nodes;
+  await flipCompacted(node, 'metadata/valid');
+  await cluster.restart(node);
+  await cluster.ready();
+  const site = { cluster, nodes: cluster.nodes };
+  await checkEnds(cluster, 'failed');
+  assert.equal((await cluster.must('POST', 'sys/storage/raft/verify')).data.status, 'failed');
+  assert.match(node.process.log, /stored records do not decrypt.*metadata\/valid/);
 
-  await node.process.end();
-  node.command = serverCommand();
-  await a.restart();
-  await checkEnds(a, 'failed');
-  assert.equal((await a.must('POST', 'sys/storage/raft/verify')).data.status, 'failed');
-  assert.equal(await metric(a, 'barrier_undecryptable_records'), 1);
-  assert.match(node.process.log, /stored records do not decrypt.*the-secret/);
-  await assertBackupsStay(a, /do not decrypt/);
-  await b.refuses('POST', RECOVER, { force: true }, 400, /primary is damaged/);
-  assert.deepEqual([snapshotsOf(b), savedCopies(b)], [1, 1]);
+  const [earlier, damaged, keys] = ['earlier.snap', 'damaged.snap', 'keys'].map((file) => join(cluster.folder, file));
+  writeFileSync(earlier, snapshotOf(name));
+  assert.match((await cli(site, 'save', earlier)).stderr, /do not decrypt/);
+  assert.deepEqual(readFileSync(earlier), snapshotOf(name));
+  assert.match((await cli(site, 'save', damaged)).stderr, /Keep your earlier snapshots/);
+  writeFileSync(keys, cluster.keys.join('\n'));
+  const verified = await cli(site, 'verify', '-format=json', `-keys-file=${keys}`, damaged);
+  assert.match(verified.stderr, /The snapshot is damaged/);
+  assert.match(JSON.parse(verified.stdout).failed_keys.join(), /^[^,]*metadata\/valid$/);
 
-  const [damaged, good] = [join(a.cluster.folder, 'damaged.snap'), join(a.cluster.folder, 'good.snap')];
-  assert.match((await cli(a, 'save', damaged)).stderr, /Keep your earlier snapshots/);
-  assert.equal((await cli(a, 'restore', damaged)).code, 0);
-  await checkEnds(a, 'failed');
-  assert.equal((await a.must('POST', 'sys/storage/raft/verify')).data.status, 'failed');
-
-  assert.equal((await cli(b, 'save', good)).code, 0);
   // The damaged data cannot show all that it has revoked.
-  assert.equal((await cli(a, 'restore', good)).code, 3);
-  await checkEnds(a, 'verified');
-  assert.equal((await a.must('GET', 'kv/the-secret')).data.value, 1);
-  await caughtUp(a, b);
-  await assertEqualCopy(b);
-  assert.equal(savedCopies(b), 2);
+  assert.equal((await cli(site, 'restore', earlier)).code, 3);
+  await checkEnds(cluster, 'verified');
+  await cluster.must('GET', 'kv-v2/data/valid');
 });
 
 it(

@@ -8,7 +8,6 @@ import { runPostgresqlWithPasswords } from '../../libs/testing/dist/databases/in
 import { eventually, pause } from '../harness/program.mjs';
 import { DR, Site, caughtUp, link, metric, snapshotsOf } from '../harness/sites.mjs';
 import { save } from '../harness/snapshots.mjs';
-import { releaseOf, serverCommandOf } from '../releases/releases.mjs';
 
 const HOLD = 'sys/storage/raft/restore-hold';
 
@@ -115,23 +114,4 @@ it("holds a primary's own snapshot schedules and copies", async (t) => {
   await caughtUp(a, b);
   assert.equal((await cli(a, 'restore', savedOnHold)).code, 0);
   assert.equal((await a.must('GET', HOLD)).data.held, false);
-});
-
-it('restores nothing on a server that would ignore the hold', async (t) => {
-  const site = await start(t, { command: await serverCommandOf(releaseOf('d327d131')) });
-  const { code, stderr } = await cli(site, 'restore', '-hold', await saveToFile(site));
-  assert.equal(code, 2);
-  assert.match(stderr, /cannot quarantine a restore/);
-  assert.doesNotMatch(site.cluster.logs(1e6), /restoring a snapshot/);
-});
-
-it('restores nothing on a server that would not repeat revocations, and releases its hold as before', async (t) => {
-  const site = await start(t, { command: await serverCommandOf(releaseOf('b65a16bd')) });
-  const file = await saveToFile(site);
-  assert.match((await cli(site, 'restore', '-repeat-revocations', file)).stderr, /0.6.0 or later/);
-  assert.doesNotMatch(site.cluster.logs(1e6), /restoring a snapshot/);
-  const restored = await cli(site, 'restore', '-hold', file);
-  assert.deepEqual([restored.code, /The cluster is on hold/.test(restored.stderr)], [0, true], restored.stderr);
-  const { code, stdout } = await cli(site, 'release-hold');
-  assert.deepEqual([code, stdout], [0, 'Success! Ended the quarantine.\n']);
 });

@@ -8,7 +8,6 @@ import { json } from 'node:stream/consumers';
 import { it } from 'node:test';
 import { isLong } from '../harness/long.mjs';
 import { eventually } from '../harness/program.mjs';
-import { releaseOf, serverCommandOf } from '../releases/releases.mjs';
 import { DR, Site, assertEqualCopy, caughtUp, link } from '../harness/sites.mjs';
 import { restore, save } from '../harness/snapshots.mjs';
 
@@ -83,7 +82,6 @@ if (isLong) {
   PAIRS.push(
     ['Shamir to Shamir on three nodes', {}, { nodes: 3 }],
     ['a static key to two others', { sealKey: KEY_A }, multiseal],
-    ['0.3.0', { sealKey: KEY_A, command: await serverCommandOf(releaseOf('59bc3c2b')) }, {}],
   );
 }
 

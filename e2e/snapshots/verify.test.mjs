@@ -3,11 +3,9 @@ import assert from 'node:assert/strict';
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { it } from 'node:test';
-import { isLong } from '../harness/long.mjs';
 import { Site, staticSeal } from '../harness/sites.mjs';
 import { save } from '../harness/snapshots.mjs';
-import { releaseOf, releases, serverCommandOf, runnableReleases } from '../releases/releases.mjs';
-import { flipInTable } from './bit-flips.mjs';
+import { descriptionOf, frozenNames, snapshotOf } from '../storage/releases/frozen-data.mjs';
 
 const KEY = 'a'.repeat(64);
 
@@ -74,23 +72,10 @@ it('unwraps seal-wrapped values with auto-unseal, in namespaces too', async (t) 
   assertFails(await verify(site, archive, 'seal-config', staticSeal('b'.repeat(64))), /provider "static" failed/);
 });
 
-for (const release of isLong ? releases : runnableReleases)
-  it(`verifies a snapshot of ${release.version} (${release.commit.slice(0, 8)})`, async (t) => {
-    const site = await start(t, { command: await serverCommandOf(release) });
-    assertVerified(await verify(site, await saveOf(site)));
-  });
-
-it('finds a flipped bit of a value and of a key, which 0.4.0 saved from its disk', async (t) => {
-  const site = await start(t, { command: await serverCommandOf(releaseOf('d327d131')) });
-  await site.nodes[0].process.end();
-  await site.restart();
-  assertVerified(await verify(site, await saveOf(site)));
-  flipInTable(site.nodes[0], 'first-secret', 'value');
-  flipInTable(site.nodes[0], 'second-secret', 'key');
-  const result = await verify(site, await saveOf(site));
-  assertFails(result, /The snapshot is damaged/);
-  assert.deepEqual(
-    result.failed_keys.map((key) => key.split('/').at(-1)),
-    ['first-secret', 'second-secreu'],
-  );
+it('verifies the snapshot of every release', async (t) => {
+  const site = await start(t);
+  for (const name of frozenNames()) {
+    const result = await verify(site, snapshotOf(name), 'keys-file', descriptionOf(name).keys.join('\n'));
+    assert.deepEqual([result.code, result.status], [0, 'verified'], `${name}: ${result.stderr}`);
+  }
 });

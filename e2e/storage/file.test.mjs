@@ -9,31 +9,24 @@ import { it } from 'node:test';
 import { cleanEnvironment, must } from '../harness/cluster.mjs';
 import { coffer, eventually, freePort } from '../harness/program.mjs';
 
-for (const [compatibility, expected] of [
-  ['none', 'file'],
-  ['0.3', 'raft'],
-])
-  it(`reports the storage type ${expected} with compatibility ${compatibility}`, async (t) => {
-    const cwd = mkdtempSync(join(tmpdir(), 'coffer-file-'));
-    const [address, clusterAddress] = [await freePort(), await freePort()].map((port) => `127.0.0.1:${port}`);
-    const listener = { tcp: { address, cluster_address: clusterAddress, tls_disable: true } };
-    writeFileSync(
-      join(cwd, 'server.json'),
-      JSON.stringify({ compatibility, listener, storage: { file: { path: 'data' } } }),
-    );
-    const server = spawn(coffer, ['server', '-config=server.json'], {
-      cwd,
-      env: cleanEnvironment(),
-      stdio: ['ignore', 'ignore', 'inherit'],
-    });
-    const closed = once(server, 'close');
-    t.after(async () => {
-      server.kill();
-      await closed;
-      rmSync(cwd, { recursive: true });
-    });
-    const status = await eventually('the server listens', () =>
-      must({ url: `http://${address}` }, 'GET', 'sys/seal-status'),
-    );
-    assert.equal(status.storage_type, expected);
+it('reports the storage type file', async (t) => {
+  const cwd = mkdtempSync(join(tmpdir(), 'coffer-file-'));
+  const [address, clusterAddress] = [await freePort(), await freePort()].map((port) => `127.0.0.1:${port}`);
+  const listener = { tcp: { address, cluster_address: clusterAddress, tls_disable: true } };
+  writeFileSync(join(cwd, 'server.json'), JSON.stringify({ listener, storage: { file: { path: 'data' } } }));
+  const server = spawn(coffer, ['server', '-config=server.json'], {
+    cwd,
+    env: cleanEnvironment(),
+    stdio: ['ignore', 'ignore', 'inherit'],
   });
+  const closed = once(server, 'close');
+  t.after(async () => {
+    server.kill();
+    await closed;
+    rmSync(cwd, { recursive: true });
+  });
+  const status = await eventually('the server listens', () =>
+    must({ url: `http://${address}` }, 'GET', 'sys/seal-status'),
+  );
+  assert.equal(status.storage_type, 'file');
+});

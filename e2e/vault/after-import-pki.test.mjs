@@ -1,4 +1,4 @@
-/** Takes CAs that Vault, OpenSSL and 0.4.0 made through their next steps. OpenSSL, Go and Java judge the results. */
+/** Takes CAs that Vault and OpenSSL made through their next steps. OpenSSL, Go and Java judge the results. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
@@ -6,9 +6,8 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { promisify } from 'node:util';
 import { coffer as program } from '../harness/program.mjs';
-import { programOf, releaseOf } from '../releases/releases.mjs';
 import { assertVerdicts } from './after-import-pki/consumers.mjs';
-import { ORIGINS, STEPS, assertOcsp, casesOf, createHierarchy, crlOf, revoke } from './after-import-pki/hierarchy.mjs';
+import { ORIGINS, STEPS, assertOcsp, casesOf, createHierarchy, crlOf } from './after-import-pki/hierarchy.mjs';
 import { REQUESTS, decodedObjects } from './after-import-pki/signed-objects.mjs';
 import { startServer } from './import-engines/server.mjs';
 import { environment, skipWithout, vault as vaultProgram } from './programs.mjs';
@@ -29,50 +28,26 @@ async function assertLife(server, hierarchy, steps = Object.keys(STEPS)) {
 /** Vault drops the revocations of a retired issuer from its CRL. */
 const STEPS_IN_VAULT = Object.keys(STEPS).filter((name) => !name.startsWith('retire'));
 
-describe('PKI after an import or an upgrade', { skip: skipWithout(vaultProgram) }, () => {
-  let vault, imported, upgraded;
-  const [ofVault, ofRelease, renewedByRelease] = [{}, {}, {}];
+describe('PKI after an import', { skip: skipWithout(vaultProgram) }, () => {
+  let vault, imported;
+  const ofVault = {};
 
   before(async () => {
-    const release = await programOf(releaseOf('d327d131'));
     vault = await startServer({ command: [vaultProgram, 'server'] });
     imported = await startServer();
-    upgraded = await startServer({ command: [release, 'server'] });
     for (const origin of Object.keys(ORIGINS)) ofVault[origin] = await createHierarchy(vault, origin);
     const [keys, snapshot] = ['keys', 'vault.snap'].map((name) => join(vault.cluster.folder, name));
     writeFileSync(keys, vault.cluster.keys.join('\n'));
     await cli(vaultProgram, vault, 'operator', 'raft', 'snapshot', 'save', snapshot);
     await cli(program, imported, 'operator', 'import', '-yes', '-cut-over', `-keys-file=${keys}`, snapshot);
-    await cli(release, upgraded, 'operator', 'import', '-yes', `-keys-file=${keys}`, snapshot);
-
-    for (const origin of Object.keys(ORIGINS))
-      ofRelease[origin] = await createHierarchy(upgraded, origin, `release-${origin}`);
-    Object.assign(renewedByRelease, structuredClone({ kept: ofVault.generated, deleted: ofVault['named-by-signer'] }));
-    for (const ca of Object.values(renewedByRelease)) await STEPS['renew the intermediate'](upgraded, ca);
-    const { int, firstId } = renewedByRelease.deleted;
-    await upgraded.cluster.must('DELETE', `${int}/issuer/${firstId}`);
-    await upgraded.cluster.upgrade(upgraded.cluster.nodes[0]);
-    await upgraded.cluster.ready();
   });
-  after(() => Promise.all([vault, imported, upgraded].map((server) => server?.cluster.stop())));
+  after(() => Promise.all([vault, imported].map((server) => server?.cluster.stop())));
 
   for (const origin of Object.keys(ORIGINS)) {
     // Vault renews OpenSSL's CAs under other names.
     if (origin !== 'openssl') it(`${origin} CAs in Vault`, () => assertLife(vault, ofVault[origin], STEPS_IN_VAULT));
     it(`${origin} CAs after the import`, () => assertLife(imported, ofVault[origin]));
-    it(`${origin} CAs of 0.4.0 after the upgrade`, () => assertLife(upgraded, ofRelease[origin]));
   }
-
-  for (const first of ['kept', 'deleted'])
-    it(`restores the CRL of Vault's CA that 0.4.0 renewed, with the first issuer ${first}`, async () => {
-      const ca = renewedByRelease[first];
-      // The two CA certificates keep their encodings, so Go accepts each only for the leaves that it issued.
-      const old = { ...ca, leaves: { ...ca.leaves }, paths: { original: ca.paths.original } };
-      delete old.leaves.new;
-      const cases = await casesOf(upgraded, old, 'upgrade');
-      await revoke(upgraded, ca, 'third');
-      await assertVerdicts(upgraded, [...cases, ...(await casesOf(upgraded, old, 'revoke'))]);
-    });
 
   it('issues a certificate that Go parses when a role repeats a policy', async () => {
     const { int, paths } = await createHierarchy(imported, 'generated', 'policies');

@@ -1,4 +1,4 @@
-/** Which Azure or Google identity each feature of the bundled program uses, compared with release 0.5.0. */
+/** Which Azure or Google identity each feature of the bundled program uses. */
 import assert from 'node:assert/strict';
 import { execFile, execFileSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -10,7 +10,6 @@ import { json } from 'node:stream/consumers';
 import { after, before, describe, it } from 'node:test';
 import { Cluster, call } from '../harness/cluster.mjs';
 import { coffer, eventually } from '../harness/program.mjs';
-import { programOf, releaseOf } from '../releases/releases.mjs';
 import { startClouds } from './cloud-logins/clouds.mjs';
 import { recordIdentities } from './cloud-logins/identities.mjs';
 import { environment, skipWithout } from './programs.mjs';
@@ -182,43 +181,34 @@ describe('cloud credentials', { skip: skipWithout() }, () => {
     rmSync(folder, { recursive: true });
   });
 
-  for (const build of ['0.5.0', 'this build'])
-    for (const [index, setup] of SETUPS.entries())
-      it(`${build} with ${setup}, beside every newer source`, async (t) => {
-        const program = build === '0.5.0' ? await programOf(releaseOf('b65a16bd')) : coffer;
-        const env = {
-          ...laptop,
-          ...certificate,
-          ...endpoint,
-          ...(index > 0 && {
-            AZURE_FEDERATED_TOKEN_FILE: file('token', 'file'),
-            GOOGLE_APPLICATION_CREDENTIALS: file('key', keyOf('default')),
-          }),
-          ...(index > 1 && { AZURE_CLIENT_SECRET: 'variable', GOOGLE_CREDENTIALS: keyOf('override') }),
-        };
-        const azure = index > 2 ? { tenant_id, client_id: 'own', client_secret: 'setting' } : {};
-        const google = index > 2 ? { credentials: keyOf('setting') } : {};
-        const cluster = await start(t, program, env);
-        state.seen.clear();
-        await useServer(cluster, azure, google);
-        await useImport(program, env, cluster, azure, google);
-        await useSeal(program, env, 'azurekeyvault', { vault_name: 'seal', key_name: 'k', ...azure });
-        await useSeal(program, env, 'gcpckms', { ...GOOGLE_KEY, endpoint: 'seal.googleapis.com', ...google });
-        const method = ['-method=azure', `client_id=${azure.client_id ?? ''}`];
-        await login(program, env, ...method, 'role=login');
-        await login(program, env, ...method, 'role=login with variables', 'authenticate_from_environment=true');
-        await login(
-          program,
-          env,
-          '-method=gcp',
-          'role=r',
-          'service_account=a',
-          `credentials=${google.credentials ?? ''}`,
-        );
-        const expected = Object.entries(IDENTITIES).map(([host, identities]) => [host, identities[index]]);
-        await eventually('every feature has called its cloud', () => state.seen.size >= expected.length);
-        assert.deepEqual(Object.fromEntries(state.seen), Object.fromEntries(expected));
-      });
+  for (const [index, setup] of SETUPS.entries())
+    it(`with ${setup}, beside every newer source`, async (t) => {
+      const env = {
+        ...laptop,
+        ...certificate,
+        ...endpoint,
+        ...(index > 0 && {
+          AZURE_FEDERATED_TOKEN_FILE: file('token', 'file'),
+          GOOGLE_APPLICATION_CREDENTIALS: file('key', keyOf('default')),
+        }),
+        ...(index > 1 && { AZURE_CLIENT_SECRET: 'variable', GOOGLE_CREDENTIALS: keyOf('override') }),
+      };
+      const azure = index > 2 ? { tenant_id, client_id: 'own', client_secret: 'setting' } : {};
+      const google = index > 2 ? { credentials: keyOf('setting') } : {};
+      const cluster = await start(t, coffer, env);
+      state.seen.clear();
+      await useServer(cluster, azure, google);
+      await useImport(coffer, env, cluster, azure, google);
+      await useSeal(coffer, env, 'azurekeyvault', { vault_name: 'seal', key_name: 'k', ...azure });
+      await useSeal(coffer, env, 'gcpckms', { ...GOOGLE_KEY, endpoint: 'seal.googleapis.com', ...google });
+      const method = ['-method=azure', `client_id=${azure.client_id ?? ''}`];
+      await login(coffer, env, ...method, 'role=login');
+      await login(coffer, env, ...method, 'role=login with variables', 'authenticate_from_environment=true');
+      await login(coffer, env, '-method=gcp', 'role=r', 'service_account=a', `credentials=${google.credentials ?? ''}`);
+      const expected = Object.entries(IDENTITIES).map(([host, identities]) => [host, identities[index]]);
+      await eventually('every feature has called its cloud', () => state.seen.size >= expected.length);
+      assert.deepEqual(Object.fromEntries(state.seen), Object.fromEntries(expected));
+    });
 
   describe('without a machine identity', () => {
     before(() => void (state.metadataStatus = 400));

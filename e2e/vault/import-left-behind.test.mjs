@@ -8,7 +8,6 @@ import { after, before, describe, it } from 'node:test';
 import { call, must } from '../harness/cluster.mjs';
 import { coffer, eventually } from '../harness/program.mjs';
 import { pluginDirectory, register, removeDirectory, skipWithoutGo } from '../plugins/programs.mjs';
-import { programOf, releaseOf } from '../releases/releases.mjs';
 import { snapshot, startNode, startRelay } from './import-catch-up/servers.mjs';
 import { environment, skipWithout, vault } from './programs.mjs';
 
@@ -26,9 +25,9 @@ const logIn = ({ url }, name) => ask({ url, token: '' }, 'POST', 'auth/people/lo
 const lookUp = async (server, id) => (await ask(server, 'POST', 'sys/leases/lookup', { lease_id: id })).status;
 
 /** Runs a line in a shell, as an operator who pastes it does. */
-async function sh({ url, token, program = coffer }, line, expected = 0) {
+async function sh({ url, token }, line, expected = 0) {
   const env = environment({ HOME: folder, VAULT_ADDR: url, VAULT_TOKEN: token });
-  const script = `PATH=${dirname(vault)}:$PATH; coffer() { ${program} "$@"; }; ${line}`;
+  const script = `PATH=${dirname(vault)}:$PATH; coffer() { ${coffer} "$@"; }; ${line}`;
   const result = await new Promise((resolve) => {
     execFile('sh', ['-c', script], { env, cwd: folder }, (error, stdout, stderr) =>
       resolve({ status: error?.code ?? 0, stdout, stderr }),
@@ -75,7 +74,6 @@ before(async () => {
   await register(source, directory, 'secret', 'app', 'secrets');
   await register(source, directory, 'database', SNOWFLAKE, 'database');
   for (const type of ['app', 'kv', 'database', 'terraform']) await post(source, `sys/mounts/${type}`, { type });
-  await snapshot(source, 'no-cloud.snap');
   await post(source, 'sys/mounts/gcp', { type: 'gcp' });
   await post(source, 'gcp/config', { ttl: 1234 });
   for (const path of ['app/items/kept', 'app/items/deleted', 'kv/changed', 'kv/deleted'])
@@ -263,23 +261,6 @@ describe('the plugins of an import', { skip }, () => {
   });
 });
 
-it('follows a cut-over that release 0.5.0 has made', { skip }, async () => {
-  const program = await programOf(releaseOf('b65a16bd'));
-  const target = await start(program, 'upgraded');
-  await importTo({ ...target, program }, '-cut-over final.snap');
-  await changeInCoffer(target);
-  await target.upgrade();
-  assert.match((await sh(target, 'coffer operator import status')).stdout, /It is unknown what stayed behind/);
-  await register(target, directory, 'secret', 'app', 'secrets');
-  await register(target, directory, 'database', SNOWFLAKE, 'database');
-  assert.match((await importTo(target, 'final.snap', 2)).stderr, /these mounts are not staged: database/);
-  for (let run = 0; run < 2; run++) await importSome(target, '-cut-over final.snap');
-  for (const id of [leases.live, leases.database]) await post(target, 'sys/leases/renew', { lease_id: id });
-  await assertChangesKept(target);
-  assert.match((await sh(target, 'coffer operator import status')).stdout, /terraform\//);
-  assert.equal((await read(target, 'gcp/config')).ttl, 1234);
-});
-
 it('keeps a lease whose token was renewed only in Vault', { skip }, async () => {
   const target = await start(coffer, 'renewed');
   const token = (await post(source, 'auth/token/create', { ttl: '20s' })).auth.client_token;
@@ -295,57 +276,4 @@ it('keeps a lease whose token was renewed only in Vault', { skip }, async () => 
   const { stdout, stderr } = await importSome(target, '-cut-over renewed.snap');
   assert.match(stdout + stderr, /keeps its own expiry/);
   assert.ok((await post(target, 'sys/leases/lookup', { lease_id })).data.ttl > 0);
-});
-
-for (const flag of ['-cut-over', ''])
-  it(
-    `follows in place of the empty mount that 0.5.0 has created, ${flag ? 'after' : 'before'} the cut-over`,
-    { skip },
-    async () => {
-      const target = await start(coffer, `older-cli${flag}`);
-      await importSome(target, 'no-cloud.snap');
-      // That release cannot force its own cut-over.
-      const older = { ...target, program: await programOf(releaseOf('b65a16bd')) };
-      await importTo(older, 'final.snap');
-      if (flag) await post(target, 'sys/import-cut-over', { force: true });
-      await importSome(target, 'final.snap');
-      assert.equal((await ask(target, 'GET', 'gcp/config')).status, 404);
-      assert.match((await sh(target, 'coffer operator import status')).stdout, /gcp\/ \(gcp\).* without its data/);
-      await must(target, 'DELETE', 'sys/mounts/gcp');
-      assert.match((await importSome(target, 'final.snap')).stderr, /The imported mounts are staged/);
-      await importSome(target, '-cut-over final.snap');
-      assert.equal((await read(target, 'gcp/config')).ttl, 1234);
-    },
-  );
-
-it('stages a mount that a repeated import adds to those that 0.5.0 did not stage', { skip }, async () => {
-  const program = await programOf(releaseOf('b65a16bd'));
-  const target = await start(program, 'repeated');
-  await importTo({ ...target, program }, 'final.snap');
-  await target.upgrade();
-  await importSome(target, 'final.snap');
-  assert.deepEqual(
-    (await read(target, 'sys/import-hold')).mounts.map(({ path }) => path),
-    ['gcp/'],
-  );
-});
-
-it('rejects the CLI of 0.5.0, which would delete the data of an imported cloud mount', { skip }, async () => {
-  const target = await start(coffer, 'mixed-clis');
-  await importSome(target, '-hold final.snap');
-  const older = { ...target, program: await programOf(releaseOf('b65a16bd')) };
-  assert.match((await importTo(older, '-cut-over final.snap', 2)).stderr, /upgrade the CLI/);
-  assert.equal((await read(target, 'gcp/config')).ttl, 1234);
-});
-
-it('catches up with a plugin named azure whose mount was empty for 0.5.0', { skip }, async () => {
-  const target = await start(coffer, 'empty-plugin');
-  for (const server of [source, target]) await register(server, directory, 'secret', 'azure', 'secrets');
-  await post(source, 'sys/mounts/azure', { type: 'azure' });
-  await snapshot(source, 'empty.snap');
-  await importTo({ ...target, program: await programOf(releaseOf('b65a16bd')) }, '-hold empty.snap');
-  await post(source, 'azure/items/new', { value: 1 });
-  await snapshot(source, 'filled.snap');
-  for (const flag of ['-hold', '-cut-over']) await importSome(target, `${flag} filled.snap`);
-  assert.deepEqual(await read(target, 'azure/items/new'), await read(source, 'azure/items/new'));
 });

@@ -1,4 +1,4 @@
-/** A configuration is written again after root rotations by this build, by 0.4.0, and by Vault. */
+/** A configuration is written again after root rotations by Coffer and by Vault. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -11,7 +11,6 @@ import { LaggingIam } from '../../libs/testing/dist/clouds/index.js';
 import { SLAPD_ADMIN, runMoto, runPostgresqlWithPasswords, runSlapd } from '../../libs/testing/dist/databases/index.js';
 import { Cluster, call, must } from '../harness/cluster.mjs';
 import { coffer, eventually } from '../harness/program.mjs';
-import { releaseOf, serverCommandOf } from '../releases/releases.mjs';
 import { VaultNode, run } from './cut-over/vault-node.mjs';
 import { skipWithout, vault } from './programs.mjs';
 
@@ -190,7 +189,7 @@ describe('a reapplied configuration', { skip: skipWithout(vault) }, () => {
     iamProxy.rejects = (key) => (deletedKeys.has(key) ? 'InvalidClientTokenId' : undefined);
     iamUrl = await iamProxy.open();
     source = await VaultNode.start(folder);
-    cluster = await Cluster.start({ nodes: 1, command: await serverCommandOf(releaseOf('d327d131')) });
+    cluster = await Cluster.start({ nodes: 1 });
     server = { url: cluster.nodes[0].url, token: cluster.token };
   });
   after(async () => {
@@ -199,20 +198,6 @@ describe('a reapplied configuration', { skip: skipWithout(vault) }, () => {
     iamProxy?.close();
     await moto?.program.remove();
     rmSync(folder, { recursive: true, force: true });
-  });
-
-  it('locks the mounts of 0.4.0 out', () => assertLockedOut(server, 'lost'));
-
-  it('keeps credentials that 0.4.0 rotated, also after a further rotation', async () => {
-    const [mounts, further] = [await allRotated(server, 'old'), await allRotated(server, 'further')];
-    await cluster.upgrade(cluster.nodes[0]);
-    await cluster.ready();
-    for (const mount of further) await must(server, 'POST', mount.rotate);
-    for (const mount of [...mounts, ...further]) await assertKept(mount, FALLBACK);
-    for (const mount of mounts) {
-      await must(server, 'POST', mount.rotate);
-      await assertKept(mount, FALLBACK);
-    }
   });
 
   for (const kind of ['database', 'ldap', 'ldap_auth'])

@@ -181,7 +181,7 @@ tasks:
     needs: [micromamba]
     check: true
     run: e2e/harness/downloads.mjs oauth2-proxy
-  setup/releases: { tier: setup, seconds: 110, needs: [history], check: true, run: e2e/harness/downloads.mjs releases }
+  setup/releases: { tier: setup, seconds: 25, needs: [history], check: true, run: e2e/harness/downloads.mjs releases }
   setup/sync-clients: { tier: setup, seconds: 25, check: true, run: e2e/harness/downloads.mjs sync-clients }
   setup/vault: { tier: setup, seconds: 30, needs: [micromamba], check: true, run: e2e/harness/downloads.mjs vault }
   setup/wine:
@@ -470,17 +470,14 @@ tasks:
     seconds: 24
     cores: 0.75
     tests: [foreign-snapshot, restore-rules, undone-revocations]
-  in-process/storage/fast:
-    tier: fast
-    seconds: 18
-    cores: 0.75
-    tests: [database-rules, releases]
+  in-process/storage/database-rules: { tier: fast, seconds: 8, cores: 0.75 }
+  in-process/storage/releases: { tier: core, seconds: 60, needs: [netns] }
   in-process/sync/sites: { tier: rotating, seconds: 35, cores: 0.5 }
 
   access/model: { tier: core, seconds: 100, run: e2e/access/run.mjs --seeds=100 --seed=101 }
   conditions/configuration: { tier: rotating, seconds: 30, needs: [releases] }
   conditions/restart: { tier: rotating, seconds: 25, needs: [openssl] }
-  conditions/silent-nodes: { tier: rotating, seconds: 50, needs: [releases] }
+  conditions/silent-nodes: { tier: rotating, seconds: 35 }
   access/vault: { tier: rotating, seconds: 20, needs: [netns, releases, vault], run: e2e/access/vault.mjs --seed=1 }
 
   agent/agent: { tier: rotating, seconds: 27 }
@@ -563,7 +560,6 @@ tasks:
   cluster/changed-disks: { tier: rotating, seconds: 24 }
   cluster/clock: { tier: rotating, seconds: 26, needs: [faketime] }
   cluster/clock-jump: { tier: rotating, seconds: 80, needs: [etcd, faketime, postgresql] }
-  cluster/data-format: { tier: rotating, seconds: 26 }
   cluster/dead-server: { tier: rotating, seconds: 19 }
   cluster/events: { tier: rotating, seconds: 32 }
   cluster/failover: { tier: core, seconds: 23, cores: all }
@@ -785,7 +781,7 @@ tasks:
   plugins/deleted-roles: { tier: rotating, seconds: 15 }
   plugins/faults: { tier: rotating, seconds: 62, needs: [go-plugins] }
   plugins/features: { tier: rotating, seconds: 25, needs: [go-plugins, oathtool, openssl] }
-  plugins/google: { tier: rotating, seconds: 35, needs: [google-plugin, netns, releases] }
+  plugins/google: { tier: rotating, seconds: 28, needs: [google-plugin, netns] }
   plugins/install: { tier: rotating, seconds: 40, needs: [go-plugins] }
   plugins/key-pairs: { tier: rotating, seconds: 18, needs: [go-plugins, netns] }
   plugins/published: { tier: rotating, seconds: 12, needs: [go-plugins, redis] }
@@ -793,9 +789,6 @@ tasks:
   plugins/soak: { tier: rotating, seconds: 330, needs: [go-plugins], run: e2e/plugins/soak.mjs }
 
   releases/changed-objects: { tier: core, seconds: 30, needs: [netns, openssl, releases, vault] }
-  releases/forks: { tier: rotating, seconds: 54, needs: [releases] }
-  releases/mixed-cluster: { tier: rotating, seconds: 115, needs: [releases] }
-  releases/owners: { tier: rotating, seconds: 30, needs: [netns, releases] }
   releases/requests: { tier: rotating, seconds: 306, needs: [mariadb, netns, postgresql, releases, slapd] }
   releases/rollback: { tier: rotating, seconds: 140, needs: [postgresql, releases] }
   releases/rolling-upgrade: { tier: core, seconds: 18, cores: all, needs: [releases] }
@@ -808,18 +801,19 @@ tasks:
   releases/withdrawn-access: { tier: rotating, seconds: 15, needs: [releases] }
 
   replication/cli-warnings: { tier: rotating, seconds: 15 }
-  replication/copy-authority: { tier: rotating, seconds: 20, needs: [releases] }
+  replication/copy-authority: { tier: rotating, seconds: 12 }
   replication/disaster: { tier: rotating, seconds: 67, needs: [postgresql] }
   replication/disks: { tier: rotating, seconds: 40, needs: [root] }
   replication/dr: { tier: rotating, seconds: 40 }
-  replication/lost-writes: { tier: rotating, seconds: 50, needs: [curl, postgresql, releases] }
+  replication/forks: { tier: rotating, seconds: 25 }
+  replication/lost-writes: { tier: rotating, seconds: 50, needs: [curl, postgresql] }
   replication/lost-writes-status: { tier: rotating, seconds: 24 }
   replication/performance: { tier: rotating, seconds: 39 }
-  replication/redaction: { tier: rotating, seconds: 30, needs: [releases] }
+  replication/redaction: { tier: rotating, seconds: 18 }
   replication/switchovers: { tier: rotating, seconds: 31, run: e2e/replication/switchovers.mjs }
   replication/trial: { tier: rotating, seconds: 28 }
-  replication/upgraded-confirmation: { tier: rotating, seconds: 15, needs: [releases] }
   replication/waits: { tier: rotating, seconds: 30, needs: [postgresql] }
+  replication/webhook-owner: { tier: rotating, seconds: 8, needs: [netns] }
 
   seals/auto-unseal: { tier: rotating, seconds: 49, needs: [moto, netns] }
   seals/behind-proxy: { tier: rotating, seconds: 20, needs: [netns, tinyproxy] }
@@ -869,16 +863,16 @@ tasks:
 
   snapshots/beside-source: { tier: rotating, seconds: 60, needs: [mariadb, postgresql] }
   snapshots/clouds: { tier: rotating, seconds: 14, needs: [azurite, netns] }
-  snapshots/damage: { tier: rotating, seconds: 35, needs: [netns, releases, vault] }
+  snapshots/damage: { tier: rotating, seconds: 30, needs: [netns, vault] }
   snapshots/foreign-snapshot: { tier: rotating, seconds: 23 }
   snapshots/forced-restore: { tier: rotating, seconds: 25, needs: [netns, vault] }
-  snapshots/hold: { tier: rotating, seconds: 38, needs: [postgresql, releases] }
+  snapshots/hold: { tier: rotating, seconds: 28, needs: [postgresql] }
   snapshots/repeat-revocations: { tier: rotating, seconds: 60 }
   snapshots/restore: { tier: rotating, seconds: 87 }
   snapshots/restore-authority: { tier: rotating, seconds: 56 }
-  snapshots/restore-seals: { tier: rotating, seconds: 67, needs: [releases] }
+  snapshots/restore-seals: { tier: rotating, seconds: 67 }
   snapshots/s3: { tier: rotating, seconds: 14, needs: [moto, netns] }
-  snapshots/verify: { tier: rotating, seconds: 16, needs: [releases] }
+  snapshots/verify: { tier: rotating, seconds: 14 }
 
   storage/ailing-database: { tier: rotating, seconds: 32, needs: [postgresql] }
   storage/audit-devices: { tier: rotating, seconds: 16, needs: [postgresql] }
@@ -896,7 +890,6 @@ tasks:
   storage/postgresql: { tier: core, seconds: 56, needs: [postgresql] }
   storage/postgresql-failover: { tier: rotating, seconds: 16, needs: [postgresql] }
   storage/postgresql-tls: { tier: rotating, seconds: 24, needs: [postgresql] }
-  storage/releases: { tier: rotating, seconds: 24 }
   storage/rounds-on-etcd:
     tier: rotating
     seconds: 20
@@ -920,7 +913,7 @@ tasks:
   sync/terraform: { tier: rotating, seconds: 25, needs: [netns, vault] }
   sync/import: { tier: rotating, seconds: 45, needs: [netns] }
 
-  vault/after-import-pki: { tier: rotating, seconds: 120, needs: [go, java, netns, openssl, releases, vault] }
+  vault/after-import-pki: { tier: rotating, seconds: 80, needs: [go, java, netns, openssl, vault] }
   vault/after-import:
     tier: rotating
     seconds: 120
@@ -930,7 +923,7 @@ tasks:
   vault/azure-failover: { tier: rotating, seconds: 190, needs: [netns] }
   vault/auto-join: { tier: rotating, seconds: 45, needs: [netns, vault] }
   vault/catalog-templates: { tier: rotating, seconds: 7, needs: [consul, netns, vault] }
-  vault/cloud-credentials: { tier: rotating, seconds: 90, needs: [netns, openssl, releases] }
+  vault/cloud-credentials: { tier: rotating, seconds: 60, needs: [netns, openssl] }
   vault/cloud-logins: { tier: rotating, seconds: 35, needs: [freeradius, netns, slapd, vault] }
   vault/completion: { tier: rotating, seconds: 25, needs: [netns, shells, vault] }
   vault/cut-over: { tier: rotating, seconds: 54, needs: [hvac, netns, postgresql, vault] }
@@ -942,7 +935,7 @@ tasks:
     tier: rotating
     seconds: 93
     needs: [consul, kubernetes, moto, netns, openssl, postgresql, rabbitmq, slapd, vault]
-  vault/import-left-behind: { tier: rotating, seconds: 70, needs: [go-plugins, netns, releases, vault] }
+  vault/import-left-behind: { tier: rotating, seconds: 45, needs: [go-plugins, netns, vault] }
   vault/import-plugins: { tier: rotating, seconds: 25, needs: [go-plugins, netns, vault] }
   vault/import-sources: { tier: rotating, seconds: 37, needs: [netns, vault] }
   vault/kv-expiry: { tier: rotating, seconds: 15, needs: [netns, vault] }
@@ -952,9 +945,9 @@ tasks:
   vault/gcp-failover: { tier: rotating, seconds: 60, needs: [netns] }
   vault/nomad: { tier: rotating, seconds: 10, needs: [freeradius, netns, nomad, slapd, vault] }
   vault/operator: { tier: rotating, seconds: 34, needs: [netns, vault] }
-  vault/projects: { tier: rotating, seconds: 15, needs: [netns, releases, vault] }
+  vault/projects: { tier: rotating, seconds: 8, needs: [netns, vault] }
   vault/plugins: { tier: rotating, seconds: 75, needs: [go-plugins, netns, vault] }
-  vault/reapplied-config: { tier: rotating, seconds: 45, needs: [moto, netns, postgresql, releases, slapd, vault] }
+  vault/reapplied-config: { tier: rotating, seconds: 38, needs: [moto, netns, postgresql, slapd, vault] }
   vault/replication: { tier: rotating, seconds: 24, needs: [netns, vault] }
   vault/reported-version: { tier: rotating, seconds: 20, needs: [netns, vault] }
   vault/round-trips: { tier: rotating, seconds: 25, needs: [netns, vault] }

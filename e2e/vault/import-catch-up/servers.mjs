@@ -22,8 +22,7 @@ export async function startNode(program, name, folder, settings = '', env = {}) 
   await cluster.initialise();
   const [{ url, process }, { token, keys }] = [node, cluster];
   writeFileSync(join(folder, `${name}.keys`), keys[0]);
-  const upgrade = () => cluster.upgrade(node).then(() => cluster.ready());
-  return { url, token, key: keys[0], name, folder, process, upgrade, stop: () => node.process.end('SIGKILL') };
+  return { url, token, key: keys[0], name, folder, process, stop: () => node.process.end('SIGKILL') };
 }
 
 /** @returns a promise of the outcome, with the process as its `child` */
