@@ -29,6 +29,7 @@ import { NodeIntrospection } from './monitoring/node-introspection.ts';
 import type { NodeParts } from './node-parts.ts';
 import { haNodes, leaderStatus } from './monitoring/node-report.ts';
 import { NodeSeal } from './seals/node-seal.ts';
+import { knownFormat } from './snapshots/known-format.ts';
 import { restoreSite } from './snapshots/site-restore.ts';
 import type { ReceivedSnapshot } from './snapshots/site-restore.ts';
 import { sealedSystemMount } from './seals/sealed-mount.ts';
@@ -41,6 +42,8 @@ import type { NodeServices } from './services.ts';
 import { StateReplacement } from './snapshots/state-replacement.ts';
 import type { ReplaceableNode } from './snapshots/state-replacement.ts';
 import { systemPaths } from './system-paths.ts';
+import { checkRestorable } from './upgrade/check-restorable.ts';
+import { refuseOldSetting } from './upgrade/compatibility-guard.ts';
 import { BUILD_DATE, VERSION } from './version.ts';
 
 /**
@@ -106,6 +109,8 @@ export class CofferNode implements NodeOperations, NodeStatus {
         this.attempts.drop();
         parts.importJobs?.stop();
       },
+      follow: () => this.#turns.take(() => this.#life.follow()),
+      seal: () => this.#turns.take(() => this.#sealNow()),
     });
     this.#replacement = new StateReplacement(this.#replaceable());
     this.#snapshots = parts.snapshots?.(this.#restorable());
@@ -133,21 +138,21 @@ export class CofferNode implements NodeOperations, NodeStatus {
   }
 
   get storageType(): string {
-    const { backend, compatibility, declaredStorageType = backend.kind } = this.#parts;
-    const isLegacy = this.#life.current?.isLegacy('file-storage-type') ?? compatibility === '0.3';
-    return isLegacy ? backend.kind : declaredStorageType;
+    return this.#parts.declaredStorageType ?? this.#parts.backend.kind;
+  }
+
+  #isDrSecondary(): boolean {
+    return this.replicationMode() === 'secondary' && this.performanceMode() === 'disabled';
   }
 
   #signingCheck(): SigningCheck {
     const { ha, forward, cluster, clock, log } = this.#parts;
-    const isDrSecondary = (): boolean =>
-      this.replicationMode() === 'secondary' && this.performanceMode() === 'disabled';
     return new SigningCheck({
       ha,
       clock,
       log: log.named('managed-keys'),
       nodes: new PartCalls(ha, forward, cluster, clock),
-      faults: () => (isDrSecondary() ? undefined : this.#life.current?.managedKeys.faults),
+      faults: () => (this.#isDrSecondary() ? undefined : this.#life.current?.managedKeys.faults),
       mayLead: () => (cluster?.isVoter?.() ?? true) && !this.#ending && !this.auditFault() && !this.storageTrouble(),
     });
   }
@@ -163,7 +168,7 @@ export class CofferNode implements NodeOperations, NodeStatus {
     cluster?.serveJoins?.(this.#seal, this.#life.formats);
     cluster?.onRemoved?.(() => this.#wasRemoved());
     const signing = this.#signingCheck();
-    ha.unfitWhile?.(() => this.auditFault() ?? signing.fault());
+    ha.unfitWhile?.(() => this.auditFault() ?? signing.fault() ?? this.#life.window.unfitReason);
     return (): void => {
       unfollowHa();
       unfollowState();
@@ -223,6 +228,7 @@ export class CofferNode implements NodeOperations, NodeStatus {
     const { cluster, backend: storage } = this.#parts;
     const system = this.#life.current?.router.mount(ROOT_NAMESPACE, 'sys/');
     if (!system) throw new RequestError('sealed');
+    const caution = await checkRestorable(this.#life.window, this.#barrier, snapshot);
     const replication = this.#replication;
     assert(replication !== undefined, 'storage that has snapshots can be replicated');
     const target = { storage, barrier: this.#barrier, seal: this.sealServices, systemPrefix: system.storagePrefix };
@@ -231,13 +237,17 @@ export class CofferNode implements NodeOperations, NodeStatus {
         { ...target, comparison: { ...replication.deps, clock: this.#life.clockHold.clock }, role },
         snapshot,
       );
-    const restore = (): Promise<RestoreResult> => replication.keepingRole(withRole);
+    const restore = (): Promise<RestoreResult> => replication.keepingRole(knownFormat(snapshot.meta.Format), withRole);
     const result = await (cluster?.keepAuthority?.(restore) ?? restore());
     const wasSealed = this.#barrier.sealed;
     if (wasSealed) await cluster?.confirmRestored?.();
     await this.#replacement.served;
-    if (wasSealed || !this.#barrier.sealed) return this.#life.revocations?.report(result) ?? result;
-    return { isUsable: false, warning: 'The active node failed to load the restored data, and sealed. See its log.' };
+    if (wasSealed) return { ...result, warning: [result.warning, caution].filter(Boolean).join(' ') };
+    if (this.#barrier.sealed)
+      return { isUsable: false, warning: 'The active node failed to load the restored data, and sealed. See its log.' };
+    if (this.#life.window.isDataOld)
+      return { isUsable: false, warning: "The restored data is not migrated yet. See the active node's log." };
+    return this.#life.revocations?.report(result) ?? result;
   }
 
   // ---- What the pipeline asks (NodeStatus)
@@ -271,8 +281,8 @@ export class CofferNode implements NodeOperations, NodeStatus {
     return this.#life.formats;
   }
 
-  knowsCompatibility(): boolean {
-    return this.#life.compatibility.isDecided;
+  unservedReason(): string | undefined {
+    return this.#life.unservedReason;
   }
 
   knowsTime(): boolean {
@@ -362,6 +372,8 @@ export class CofferNode implements NodeOperations, NodeStatus {
   starting(): boolean {
     const ha = this.ha();
     if (this.isSelfInitializing && (ha.role === 'active' || !ha.leader)) return true;
+    // A DR secondary serves no data anyway, and must stay reachable for its promotion.
+    if (this.unservedReason() !== undefined && !this.#isDrSecondary()) return true;
     return !this.#barrier.sealed && (this.#life.current === undefined || this.#life.revocations?.isPending === true);
   }
 
@@ -423,6 +435,7 @@ export class CofferNode implements NodeOperations, NodeStatus {
 
   async #initialize(request: InitRequest, developmentToken: string | undefined): Promise<FoundedCluster> {
     if (await this.initialized()) throw new RequestError('bad-request', 'Vault is already initialized');
+    refuseOldSetting(this.#parts.compatibility);
     await this.sealServices.stir();
     const node = { parts: this.#parts, barrier: this.#barrier, seal: this.#seal, life: this.#life };
     const founded = await foundCluster({ ...node, abandon: () => this.#sealNow() }, request, developmentToken);
@@ -454,7 +467,9 @@ export class CofferNode implements NodeOperations, NodeStatus {
 
   async #afterUnseal(): Promise<void> {
     try {
-      // First: Raft must not cut the log that secondaries need.
+      // Before this node joins the others, so that a refusal changes nothing.
+      await this.#life.window.requireOpenable();
+      // Before it connects: Raft must not cut the log that secondaries need.
       await this.#replication?.load();
       await this.#parts.cluster?.connect(this.#barrier);
       await this.#life.start();

@@ -1,60 +1,49 @@
 import type { AesGcmBarrier } from '@coffer/barrier';
+import { encodeDataFormat } from '@coffer/core-records';
 import { silentLog } from '@coffer/kernel';
 import type { HaState, WriteBatch } from '@coffer/storage';
 import { ManualClock } from '@coffer/testing';
-import type { Standby } from './cluster/cluster-part.ts';
 import { FormatKeeper } from './format-keeper.ts';
-import { DATA_FORMAT } from './version.ts';
+import { DATA_FORMAT, MIN_FORMAT, PREVIOUS_VERSION } from './version.ts';
 
-/** @param said in its echo, which is never too old unless it has a time; undefined: it has told nothing */
-const standby = (nodeId: string, said: { readonly format?: number; readonly atMs?: number } | undefined): Standby => ({
-  peer: { nodeId, apiAddress: '', address: '' },
-  echo: said && { hostname: '', atMs: Infinity, version: '', ...said },
-});
-const NEW = standby('new', { format: DATA_FORMAT });
-
-/** The active node of a cluster that an older program founded. */
+/** The active node of a cluster that the previous release founded. */
 class World {
   readonly clock = new ManualClock();
-  standbys: readonly Standby[] = [NEW];
+  /** What each other member reports; undefined for one that is down. */
+  readonly members = new Map<string, number | undefined>([['new', DATA_FORMAT]]);
   state: HaState = { role: 'active', epoch: 1, sinceMs: 0 };
   /** What a write waits for. */
   written: () => Promise<void> = () => Promise.resolve();
   writes = 0;
-  assumedFormat = 1;
-  readonly reported = new Map([['new', DATA_FORMAT]]);
   holders: readonly string[] = [];
   holdingSites: readonly string[] = [];
   markStorage = () => Promise.resolve();
   olderSites: readonly string[] = [];
   isSecondary = false;
-  beforeRaise = () => Promise.resolve();
-  #stored: Uint8Array | undefined;
+  stored = encodeDataFormat(MIN_FORMAT);
   readonly keeper = new FormatKeeper({
     ha: { state: () => this.state, self: { nodeId: 'self', apiAddress: '', clusterAddress: '' } },
-    cluster: { standbys: () => this.standbys },
     barrier: {
-      getParsed: (_key: string, parse: (bytes: Uint8Array) => unknown) => this.#stored && parse(this.#stored),
+      getParsed: (_key: string, parse: (bytes: Uint8Array) => unknown) => parse(this.stored),
       write: async ({ ops: [op] }: WriteBatch) => {
         this.writes++;
         await this.written();
-        if (op?.kind === 'put') this.#stored = op.value;
+        if (op?.kind === 'put') this.stored = op.value;
       },
     } as unknown as AesGcmBarrier,
-    peers: {
-      members: () => new Map(this.standbys.map(({ peer }) => [peer.nodeId, this.reported.get(peer.nodeId)])),
-      holders: () => this.holders,
-      refresh: () => Promise.resolve(),
-    },
-    assumedFormat: () => this.assumedFormat,
+    peers: { members: () => this.members, holders: () => this.holders, refresh: () => Promise.resolve() },
     olderSites: () => this.olderSites,
     holdingSites: () => this.holdingSites,
     markStorage: () => this.markStorage(),
     isSecondary: () => this.isSecondary,
-    beforeRaise: () => this.beforeRaise(),
     clock: this.clock,
     log: silentLog,
   });
+
+  async lead(): Promise<void> {
+    await this.keeper.start();
+    this.keeper.activate();
+  }
 
   async formatAfter(seconds: number): Promise<number> {
     await this.clock.advance(seconds * 1000);
@@ -62,158 +51,115 @@ class World {
   }
 }
 
-describe('the data format of a cluster', () => {
-  let world: World;
-  beforeEach(async () => {
-    world = new World();
-    await world.keeper.start();
-  });
+let world: World;
+beforeEach(async () => {
+  world = new World();
+  await world.lead();
+});
 
-  it('rises once, when all nodes have read the next one for 30 s', async () => {
-    expect(await world.formatAfter(29)).toBe(1);
+describe('the data format of a cluster', () => {
+  it('rises once, when all nodes have supported the next one for 30 s', async () => {
+    expect(await world.formatAfter(29)).toBe(MIN_FORMAT);
     expect(await world.formatAfter(1)).toBe(DATA_FORMAT);
     await world.formatAfter(35);
-    await world.keeper.start();
+    await world.lead();
     await world.formatAfter(35);
     expect(world.writes).toBe(1);
   });
 
   it.each([
-    ['is older', {}],
-    ['tells nothing', undefined],
-    ['has told nothing lately', { format: DATA_FORMAT, atMs: 0 }],
-  ])('waits for a node that %s', async (_, said) => {
+    ['is older', MIN_FORMAT],
+    ['is down', undefined],
+  ])('waits for a node that %s', async (_, format) => {
     await world.formatAfter(29);
-    world.standbys = [NEW, standby('other', said)];
-    expect(await world.formatAfter(40)).toBe(1);
-    world.standbys = [NEW];
-    expect(await world.formatAfter(29)).toBe(1);
+    world.members.set('other', format);
+    expect(await world.formatAfter(40)).toBe(MIN_FORMAT);
+    await expect(world.keeper.require('x', DATA_FORMAT)).rejects.toThrow(/support x, .* remove other$/);
+    await expect(world.keeper.finalize()).rejects.toThrow(/remove other$/);
+    expect(world.keeper.supported).toBe(MIN_FORMAT);
+    world.members.delete('other');
+    expect(await world.formatAfter(29)).toBe(MIN_FORMAT);
     expect(await world.formatAfter(1)).toBe(DATA_FORMAT);
   });
 
   it('does not count the time in which the node stood still or did not lead', async () => {
     await world.clock.leap(60_000);
-    expect(await world.formatAfter(20)).toBe(1);
+    expect(await world.formatAfter(20)).toBe(MIN_FORMAT);
     const active = world.state;
     world.state = { role: 'standby' };
     await world.formatAfter(20);
     world.state = active;
-    expect(await world.formatAfter(29)).toBe(1);
+    expect(await world.formatAfter(29)).toBe(MIN_FORMAT);
   });
 
   it('is raised again after a write that failed', async () => {
     world.written = () => (world.writes === 1 ? Promise.reject(new Error('no quorum')) : Promise.resolve());
-    expect(await world.formatAfter(30)).toBe(1);
+    expect(await world.formatAfter(30)).toBe(MIN_FORMAT);
     expect(await world.formatAfter(1)).toBe(DATA_FORMAT);
   });
 
   it('keeps older nodes out after a write that failed: it may still take effect', async () => {
     world.written = () => Promise.reject(new Error('in doubt'));
-    expect(await world.formatAfter(30)).toBe(1);
-    await expect(world.keeper.admit(1)).rejects.toMatchObject({ status: 400 });
+    expect(await world.formatAfter(30)).toBe(MIN_FORMAT);
+    await expect(world.keeper.admit(MIN_FORMAT)).rejects.toMatchObject({ status: 400 });
   });
 
   it('waits for an older node that was just let in', async () => {
     await world.formatAfter(29);
-    await world.keeper.admit(undefined);
-    expect(await world.formatAfter(29)).toBe(1);
+    await world.keeper.admit(MIN_FORMAT);
+    await expect(world.keeper.require('x', DATA_FORMAT)).rejects.toThrow(/that is joining$/);
+    expect(await world.formatAfter(29)).toBe(MIN_FORMAT);
   });
 
   it('keeps older nodes out from the moment in which it is written', async () => {
     const write = Promise.withResolvers<void>();
     world.written = () => write.promise;
-    const refusal = {
-      status: 400,
-      message: expect.stringContaining('supports only formats up to 1: upgrade it') as unknown,
-    };
-    expect(await world.formatAfter(30)).toBe(1);
-    await expect(world.keeper.admit(undefined)).rejects.toMatchObject(refusal);
+    expect(await world.formatAfter(30)).toBe(MIN_FORMAT);
+    await expect(world.keeper.admit(MIN_FORMAT)).rejects.toThrow('upgrade it to the release of the active node');
     write.resolve();
     expect(await world.formatAfter(0)).toBe(DATA_FORMAT);
-    await expect(world.keeper.admit(1)).rejects.toMatchObject(refusal);
     await world.keeper.admit(DATA_FORMAT);
   });
 
-  it('rises at once to the format of a feature, and then admits no older node', async () => {
-    world.standbys = [NEW, standby('previous', { format: 4 })];
-    await world.keeper.require('x', 4);
-    expect(await world.keeper.current()).toBe(4);
-    await expect(world.keeper.admit(3)).rejects.toMatchObject({ status: 400 });
-    await expect(world.keeper.require('y', 5)).rejects.toThrow(/support y, .* format 5: .* remove previous$/);
+  it.each([undefined, MIN_FORMAT - 1])('admits no node of format %s, and names the release', async (format) => {
+    world.stored = encodeDataFormat(MIN_FORMAT - 1);
+    await expect(world.keeper.admit(format)).rejects.toThrow(`upgrade it to ${PREVIOUS_VERSION} or later`);
   });
 
-  it('counts a member that is down with the format that it last reported, or as old', async () => {
-    world.standbys = [NEW, standby('away', undefined)];
-    await world.keeper.require('x', 1);
-    await expect(world.keeper.require('x', 4)).rejects.toThrow(/remove away$/);
-    expect(world.keeper.supported).toBe(1);
-    world.reported.set('away', 4);
-    expect(world.keeper.supported).toBe(4);
-    await world.keeper.require('x', 4);
+  it('rises at once for a feature, unless a secondary is older', async () => {
+    world.olderSites = ['site b'];
+    await expect(world.keeper.require('x', DATA_FORMAT)).rejects.toThrow(/remove site b$/);
+    world.olderSites = [];
+    await world.keeper.require('x', DATA_FORMAT);
+    expect(world.keeper.lastRead).toBe(DATA_FORMAT);
   });
 
   it('is not raised by a feature that a secondary uses', async () => {
     world.isSecondary = true;
-    await world.keeper.require('x', 5);
+    await world.keeper.require('x', DATA_FORMAT);
     expect(world.writes).toBe(0);
   });
 
-  it('keeps the features of the previous release while a member is down', async () => {
-    world.standbys = [NEW, standby('away', undefined)];
-    world.assumedFormat = 4;
-    await expect(world.keeper.require('x', 5)).rejects.toThrow(/remove away$/);
-    await world.keeper.require('x', 4);
-  });
-
-  it('rejects a feature for an older secondary, and while an older node joins', async () => {
-    world.olderSites = ['site b'];
-    await expect(world.keeper.require('x', 5)).rejects.toThrow(/remove site b$/);
-    world.olderSites = [];
-    await world.keeper.admit(4);
-    await expect(world.keeper.require('x', 5)).rejects.toThrow(/that is joining$/);
-  });
-
-  it('is not lowered by a concurrent feature of an older format', async () => {
-    await Promise.all([world.keeper.require('x', 5), world.keeper.require('y', 4)]);
-    expect(await world.keeper.current()).toBe(5);
-  });
-
-  it('stays until what depends on the former format is stored', async () => {
-    world.beforeRaise = () => Promise.reject(new Error('disk full'));
-    await expect(world.keeper.require('x', 5)).rejects.toThrow('disk full');
-    expect(await world.formatAfter(40)).toBe(1);
+  it('is not raised past the migrations of old data', async () => {
+    world.stored = encodeDataFormat(MIN_FORMAT - 1);
+    await world.keeper.start();
+    await expect(world.keeper.finalize()).rejects.toMatchObject({ code: 'standby' });
+    await world.keeper.require('x', DATA_FORMAT);
+    expect(await world.formatAfter(40)).toBe(MIN_FORMAT - 1);
   });
 });
 
 describe('a held data format', () => {
-  let world: World;
-  beforeEach(async () => {
-    world = new World();
-    await world.keeper.start();
-  });
-
   it.each(['holders', 'holdingSites'] as const)('rises only when it is finalized (%s)', async (kind) => {
     world[kind] = ['b'];
+    await world.keeper.require('x', MIN_FORMAT);
     await expect(world.keeper.require('x', DATA_FORMAT)).rejects.toThrow(/hold_data_format is set on b: .*finalize/);
-    expect(await world.formatAfter(90)).toBe(1);
-    expect(await world.keeper.status()).toEqual({ format: 1, heldBy: ['b'], waitingFor: [] });
+    expect(await world.formatAfter(90)).toBe(MIN_FORMAT);
+    expect(await world.keeper.status()).toEqual({ format: MIN_FORMAT, heldBy: ['b'], waitingFor: [] });
     await world.keeper.finalize();
     await world.keeper.finalize();
     expect(await world.keeper.status()).toEqual({ format: DATA_FORMAT, heldBy: [], waitingFor: [] });
     expect(world.writes).toBe(1);
-  });
-
-  it('keeps the features of the previous release', async () => {
-    world.holders = ['new'];
-    world.assumedFormat = 4;
-    await world.keeper.require('x', 4);
-    expect(await world.formatAfter(40)).toBe(4);
-  });
-
-  it('stays while a member is known only by a heartbeat, which may be from before its rollback', async () => {
-    world.reported.clear();
-    await expect(world.keeper.finalize()).rejects.toThrow(/remove new$/);
-    expect(await world.formatAfter(40)).toBe(1);
   });
 
   it('is not finalized beside an older secondary, or on a secondary', async () => {
@@ -224,7 +170,7 @@ describe('a held data format', () => {
     expect(world.writes).toBe(0);
   });
 
-  it('is not stored before the database is marked', async () => {
+  it('is not stored before the storage is marked', async () => {
     world.markStorage = () => Promise.reject(new Error('unreachable'));
     await expect(world.keeper.finalize()).rejects.toThrow('unreachable');
     await expect(world.keeper.initialize()).rejects.toThrow('unreachable');

@@ -21,4 +21,5 @@ export * from './monitoring/time-leads.ts';
 export { RESTORE_HOLD_KEY, TAKEOVER_PENDING_KEY } from '@coffer/replication';
 export type { ReplicationParts } from './replication/replication-deps.ts';
 export { CONDITION_TYPES } from './conditions/condition-types.ts';
+export { MIGRATIONS } from './upgrade/migrations.ts';
 export { ServiceLifecycle } from './service-lifecycle.ts';

@@ -55,13 +55,13 @@ export interface NodeParts {
   readonly systemTtl: { readonly defaultSeconds: number; readonly maxSeconds: number };
   readonly cacheBytesMax: number;
   readonly rawStorageEndpoint: boolean;
-  /** The setting as configured; undefined: the stored data decides. */
+  /** See `refuseOldRules`. */
   readonly compatibility?: '0.3' | 'none' | undefined;
   /** `hold_data_format` */
   readonly holdsFormat?: boolean | undefined;
   /** The newest format that has reached this node's directory. A restore does not lower it. */
   readonly markedFormat?: () => Promise<number | undefined>;
-  /** Keeps older releases from a database, before data of a format is written to it. @throws StorageError */
+  /** Keeps older releases from the storage, before data of a format is written to it. @throws StorageError */
   readonly markStorage?: (format: number) => Promise<void>;
   /** Files of audit devices that requests enable lie below these. */
   readonly auditLogFolders: readonly string[];

@@ -1,12 +1,12 @@
-import { ForwardError, servesProbes } from '@coffer/cluster';
+import { ForwardError } from '@coffer/cluster';
 import type { ForwardChannel } from '@coffer/cluster';
-import { encodeJson, parseFrozen } from '@coffer/core-records';
+import { FIRST_DATA_FORMAT, encodeJson, parseFrozen } from '@coffer/core-records';
 import { AssertionFailure, within } from '@coffer/kernel';
 import type { Clock, Log } from '@coffer/kernel';
 import type { HaCoordinator, NodeAddress } from '@coffer/storage';
 import { addressOf } from './cluster/cluster-part.ts';
 import type { ClusterPart } from './cluster/cluster-part.ts';
-import { DATA_FORMAT, MARKED_AT_START_FORMAT, REPLICATION_FORMAT } from './version.ts';
+import { DATA_FORMAT } from './version.ts';
 
 export interface PeerFormatsDeps {
   readonly ha: Pick<HaCoordinator, 'state'>;
@@ -19,47 +19,32 @@ export interface PeerFormatsDeps {
 
 interface FormatReport {
   readonly format: number;
-  readonly oldestSeen: number;
   readonly holdsFormat?: boolean | undefined;
 }
 
 const CALL = 'cluster/format';
 const TIMEOUT_MS = 2000;
 
-/**
- * The newest data format that each other member supports. Every node asks for itself, since heartbeats reach only the
- * leader, and an older leader reports nothing about itself.
- */
+/** The newest data format that each other member supports. Every node asks, since heartbeats reach only the leader. */
 export class PeerFormats {
   readonly #deps: PeerFormatsDeps;
-  /** A member that is down keeps its entry only if it cannot restart on its data with an older release. */
-  readonly #formats = new Map<string, FormatReport>();
-  #oldestSeen = DATA_FORMAT;
+  readonly #reports = new Map<string, FormatReport>();
   #refreshing: Promise<void> | undefined;
 
   constructor(deps: PeerFormatsDeps) {
     this.#deps = deps;
-    const { holdsFormat } = deps;
-    deps.forward?.serve(CALL, () =>
-      Promise.resolve(
-        encodeJson({ format: DATA_FORMAT, oldestSeen: this.#oldestSeen, holdsFormat } satisfies FormatReport),
-      ),
-    );
+    const report: FormatReport = { format: DATA_FORMAT, holdsFormat: deps.holdsFormat };
+    deps.forward?.serve(CALL, () => Promise.resolve(encodeJson(report)));
   }
 
-  /** Among all members that this process, or a peer, has been in a cluster with. */
-  get oldestSeen(): number {
-    return this.#oldestSeen;
-  }
-
-  /** By node ID. Undefined for a member whose release is unknown. */
+  /** By node ID. It is undefined for a member that did not respond, which may return with another release. */
   members(): ReadonlyMap<string, number | undefined> {
-    return new Map(this.#addresses().map(({ nodeId }) => [nodeId, this.#formats.get(nodeId)?.format]));
+    return new Map(this.#addresses().map(({ nodeId }) => [nodeId, this.#reports.get(nodeId)?.format]));
   }
 
   /** The IDs of the members that have `hold_data_format` set. */
   holders(): readonly string[] {
-    return [...this.#formats].flatMap(([nodeId, { holdsFormat }]) => (holdsFormat ? nodeId : []));
+    return [...this.#reports].flatMap(([nodeId, { holdsFormat }]) => (holdsFormat ? nodeId : []));
   }
 
   /** Asks all members. Resolves within two seconds, also if some do not respond. */
@@ -78,7 +63,7 @@ export class PeerFormats {
 
   async #askAll(): Promise<void> {
     const members = this.members();
-    for (const nodeId of this.#formats.keys()) if (!members.has(nodeId)) this.#formats.delete(nodeId);
+    for (const nodeId of this.#reports.keys()) if (!members.has(nodeId)) this.#reports.delete(nodeId);
     await Promise.all(this.#addresses().map((node) => this.#ask(node)));
   }
 
@@ -86,31 +71,17 @@ export class PeerFormats {
     const { forward, clock, log } = this.#deps;
     if (!forward) return;
     try {
-      const report = await within(clock, TIMEOUT_MS, new Error('timed out'), (signal) =>
-        reportOf(forward, node, signal),
+      const response = await within(clock, TIMEOUT_MS, new Error('timed out'), (signal) =>
+        forward.call(node, CALL, new Uint8Array(0), signal),
       );
-      this.#formats.set(node.nodeId, report);
-      this.#oldestSeen = Math.min(this.#oldestSeen, report.oldestSeen);
+      this.#reports.set(node.nodeId, parseFrozen(response) as FormatReport);
     } catch (error) {
       if (error instanceof AssertionFailure) throw error;
-      if ((this.#formats.get(node.nodeId)?.format ?? 0) > MARKED_AT_START_FORMAT) this.#formats.delete(node.nodeId);
+      // A member that does not know the call runs, and is far below the minimum format.
+      if (error instanceof ForwardError && error.code === 'unserved')
+        this.#reports.set(node.nodeId, { format: FIRST_DATA_FORMAT });
+      else this.#reports.delete(node.nodeId);
       log.debug('a member did not report its data format', { nodeId: node.nodeId, error });
     }
   }
-}
-
-/** @throws ForwardError, or the signal's reason */
-async function reportOf(
-  channel: Pick<ForwardChannel, 'call'>,
-  node: NodeAddress,
-  signal: AbortSignal,
-): Promise<FormatReport> {
-  try {
-    return parseFrozen(await channel.call(node, CALL, new Uint8Array(0), signal)) as FormatReport;
-  } catch (error) {
-    if (!(error instanceof ForwardError) || error.code !== 'unserved') throw error;
-  }
-  // Two releases report the version 0.3.0, and only the second serves probes. All before it count as the first.
-  const format = (await servesProbes(channel, node, signal)) ? REPLICATION_FORMAT : REPLICATION_FORMAT - 1;
-  return { format, oldestSeen: format };
 }

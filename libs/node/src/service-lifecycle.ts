@@ -1,5 +1,5 @@
 import type { ExternalEffects } from '@coffer/core-api';
-import { awaitsTakeover, pauseOf } from '@coffer/core-records';
+import { DATA_FORMAT_RECORD, awaitsTakeover, pauseOf } from '@coffer/core-records';
 import { RESTORED_KEY } from '@coffer/barrier';
 import type { AesGcmBarrier } from '@coffer/barrier';
 import { timed } from '@coffer/metrics';
@@ -12,7 +12,6 @@ import type { NodeSnapshots } from './snapshots/cluster-snapshots.ts';
 import { readClusterInfo } from './cluster/cluster-info.ts';
 import type { ClusterInfo } from './cluster/cluster-info.ts';
 import { ReportedEdition } from './cluster/reported-edition.ts';
-import { Compatibility } from './compatibility.ts';
 import { FormatKeeper } from './format-keeper.ts';
 import { DecryptionCheck } from './integrity/decryption-check.ts';
 import type { NodeParts } from './node-parts.ts';
@@ -25,6 +24,9 @@ import { isRestoreMark, mayLackWrites, notifyRestored, rotateRestored } from './
 import { RevocationRepeater } from './snapshots/revocation-repeater.ts';
 import { makeServices } from './services.ts';
 import type { NodeServices } from './services.ts';
+import { COMPATIBILITY_RECORD } from './upgrade/compatibility-guard.ts';
+import { UpgradeWindow } from './upgrade/upgrade-window.ts';
+import { watchRecord } from './watched-record.ts';
 
 export interface ServiceLifecycleDeps {
   readonly parts: NodeParts;
@@ -35,6 +37,10 @@ export interface ServiceLifecycleDeps {
   readonly replication: NodeReplication | undefined;
   /** The lead is lost, or the services end. */
   readonly resigned: () => void;
+  /** Calls `follow` in the node's turn. */
+  readonly follow: () => Promise<void>;
+  /** Seals the node, because it must not serve its data any longer. */
+  readonly seal: () => Promise<void>;
 }
 
 /**
@@ -43,7 +49,7 @@ export interface ServiceLifecycleDeps {
  */
 export class ServiceLifecycle {
   readonly formats: FormatKeeper;
-  readonly compatibility: Compatibility;
+  readonly window: UpgradeWindow;
   readonly edition: ReportedEdition;
   readonly clockHold: ClockHold;
   readonly replication: NodeReplication | undefined;
@@ -62,6 +68,7 @@ export class ServiceLifecycle {
   /** On the leader. `paused`: active, but the snapshot schedules have not started. */
   #activity: 'inactive' | 'paused' | 'active' = 'inactive';
   #awaitedTakeover = false;
+  readonly #unwatch: (() => void)[] = [];
 
   constructor(deps: ServiceLifecycleDeps) {
     this.#deps = deps;
@@ -77,29 +84,25 @@ export class ServiceLifecycle {
       new DecryptionCheck({
         raft: replication.deps.raft,
         barrier,
-        dataFormat: () => this.formats.current(),
         clock,
         log: deps.parts.log.named('barrier'),
       });
     const peers = new PeerFormats(deps.parts);
-    this.compatibility = new Compatibility({
-      ...deps.parts,
-      ha: this.#servicesHa,
-      barrier,
-      peers,
-      clusterId: () => cluster?.clusterId?.() ?? '',
-      dataFormat: () => this.formats.current(),
-    });
     this.formats = new FormatKeeper({
       ...deps.parts,
       barrier,
       peers,
-      assumedFormat: () => this.compatibility.assumedFormat,
-      beforeRaise: () => this.compatibility.update(),
       olderSites: (format) => replication?.olderSites(format) ?? [],
       holdingSites: () => replication?.holdingSites() ?? [],
       isSecondary: () => replication?.mode === 'secondary',
     });
+    this.window = new UpgradeWindow({ ...deps.parts, barrier, peers, formats: this.formats, retry: deps.follow });
+  }
+
+  /** Why this node serves no data although it is unsealed, if so. */
+  get unservedReason(): string | undefined {
+    if (!this.#services || !this.window.isDataOld) return undefined;
+    return this.window.unservedReason(this.replication?.mode === 'secondary');
   }
 
   get effects(): ExternalEffects | undefined {
@@ -151,6 +154,7 @@ export class ServiceLifecycle {
   resign(): void {
     this.#activeEpoch = undefined;
     this.replication?.resign();
+    this.window.resign();
     this.decryptionCheck?.stop();
   }
 
@@ -163,9 +167,11 @@ export class ServiceLifecycle {
     if (state.role !== 'active') {
       this.decryptionCheck?.stop();
       this.#deactivate(services);
-    } else {
+    } else if (await this.window.mayLead(state.epoch)) {
       const isNew = this.#activeEpoch !== state.epoch;
       if (isNew) this.#activity = 'inactive';
+      // Old data may have been damaged before the storage had checksums.
+      if (isNew && this.window.isDataOld) await this.decryptionCheck?.markDue(state.epoch);
       await replication?.lead(state.epoch);
       if (isNew) await this.clockHold.lead();
       await this.#followRole(services, isNew);
@@ -183,6 +189,7 @@ export class ServiceLifecycle {
       if (isNew || this.#activity !== 'inactive') this.#deactivate(services);
       return;
     }
+    if (this.#activity === 'inactive' && !(await this.window.migrate(services))) return;
     if (this.#activity === 'inactive') await this.#activate(services);
     else await services.sequence.resume(this.effects);
     this.#followTakeover(services);
@@ -207,7 +214,8 @@ export class ServiceLifecycle {
     this.#deps.resigned();
     services.sequence.deactivate();
     this.#deps.snapshots()?.schedules.stop();
-    this.formats.stop();
+    this.formats.deactivate();
+    this.window.resign();
   }
 
   async #activate(services: NodeServices): Promise<void> {
@@ -215,14 +223,13 @@ export class ServiceLifecycle {
     const begunMs = clock.monotonicMs();
     try {
       // First: the rotation removes the mark of the restore.
-      await this.compatibility.update();
       await notifyRestored(this.#deps.parts.backend, services.events, log);
       const mark = await this.#deps.parts.backend.get(RESTORED_KEY);
       if (isRestoreMark(mark)) await services.audit.recordRestore();
       if (mayLackWrites(mark)) await services.sync.pauseAfter(isRestoreMark(mark) ? 'restore' : 'promotion');
       await rotateRestored(this.#deps.barrier, log);
       await services.sequence.activate(this.effects);
-      await this.formats.start();
+      this.formats.activate();
       this.revocations?.resume();
     } catch (error) {
       meter.took('core.leadership_setup_failed', clock.monotonicMs() - begunMs);
@@ -242,7 +249,6 @@ export class ServiceLifecycle {
     const services = makeServices({
       ...parts,
       clock: this.clockHold.clock,
-      compatibility: () => this.compatibility.state,
       ha: this.#servicesHa,
       effects: this.effects,
       builtIn,
@@ -259,9 +265,11 @@ export class ServiceLifecycle {
     });
     this.revocations = this.replication && new RevocationRepeater(parts, this.replication.deps, services);
     try {
+      await this.window.start();
+      await this.formats.start();
+      await this.#watchUpgradeRecords();
       await this.revocations?.start();
       await this.clockHold.start();
-      await this.compatibility.start();
       await this.edition.start();
       await services.sequence.start();
       this.#info = await readClusterInfo(barrier);
@@ -271,6 +279,27 @@ export class ServiceLifecycle {
     }
     this.#services = services;
     await this.follow();
+  }
+
+  /** Another node may raise the format, and one of the previous release may store its compatibility setting. */
+  async #watchUpgradeRecords(): Promise<void> {
+    const source = { ...this.#deps.parts, barrier: this.#deps.barrier };
+    const followFormat = async (): Promise<void> => {
+      await this.formats.current();
+      this.wakeWaiters();
+    };
+    const sealUnlessOpenable = async (): Promise<void> => {
+      try {
+        await this.window.requireOpenable();
+      } catch (error) {
+        if (!(error instanceof RequestError)) throw error;
+        source.log.error('sealing this node', { error });
+        // It is not awaited, because the caller may have the node's turn.
+        this.#deps.seal().catch((cause: unknown) => source.log.error('sealing failed', { error: cause }));
+      }
+    };
+    this.#unwatch.push(await watchRecord(source, { key: DATA_FORMAT_RECORD, read: followFormat }));
+    this.#unwatch.push(await watchRecord(source, { key: COMPATIBILITY_RECORD, read: sealUnlessOpenable }));
   }
 
   /** Never rejects: a part that does not stop well keeps no other from it. */
@@ -286,7 +315,8 @@ export class ServiceLifecycle {
     this.#deps.resigned();
     this.#deps.snapshots()?.schedules.stop();
     this.formats.stop();
-    this.compatibility.stop();
+    this.window.stop();
+    for (const unwatch of this.#unwatch.splice(0)) unwatch();
     this.edition.stop();
     this.revocations?.stop?.();
     // It would keep the services, and so their keys, in the memory of a sealed node.

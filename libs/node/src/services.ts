@@ -23,7 +23,6 @@ import { OptimisticTransactor } from '@coffer/storage';
 import type { Backend, HaCoordinator } from '@coffer/storage';
 import type { Meter } from '@coffer/metrics';
 import type { IsLegacy, ManagedKeyProviders, ReservedFolder } from '@coffer/sdk';
-import type { CompatibilityState } from './compatibility.ts';
 import { cubbyholeLimit } from './limits/cubbyhole-limit.ts';
 import { diskReserve } from './limits/disk-reserve.ts';
 import { metadataLimit } from './limits/metadata-limit.ts';
@@ -42,7 +41,6 @@ export interface ServiceDeps {
   readonly plugins: PluginSource;
   /** Mounts that no part of the core declares. */
   readonly builtIn: readonly BuiltInMount[];
-  readonly compatibility: () => CompatibilityState;
   readonly clusterId: () => string;
   /** See `PartContext`. */
   readonly ownClusterId: () => string | undefined;
@@ -73,7 +71,6 @@ export interface ServiceDeps {
 /** The services of an unsealed node: those of the core's parts, and what they stand on. */
 export interface NodeServices extends PartServices, Omit<CoreServices, keyof PartServices> {
   readonly transactor: OptimisticTransactor;
-  readonly compatibility: () => CompatibilityState;
   /** Their life, from starting to ending. */
   readonly sequence: PartSequence;
 }
@@ -82,8 +79,8 @@ const STATE_KEY_BYTES = 32;
 
 /** Makes the services of a node that was just unsealed. Nothing runs yet. */
 export function makeServices(deps: ServiceDeps): NodeServices {
-  const { barrier, ha, offLoop, clusterId, compatibility } = deps;
-  const isLegacy: IsLegacy = () => compatibility().enabled;
+  const { barrier, ha, offLoop, clusterId } = deps;
+  const isLegacy: IsLegacy = () => false;
   const transactor = new OptimisticTransactor(barrier, ha, deps.clock);
   const sizeLimits = { ...DEFAULT_SIZE_LIMITS, ...deps.sizeLimits };
   transactor.guard(metadataLimit(sizeLimits, barrier));
@@ -139,7 +136,6 @@ export function makeServices(deps: ServiceDeps): NodeServices {
     barrier,
     transactor,
     stateTokens,
-    compatibility,
     isLegacy,
     offLoop: offLoop.requests,
   };

@@ -1,17 +1,16 @@
 /* The data format of a state, as far as it can be told without the cluster's keys. */
 import { plaintextLength } from '@coffer/barrier';
-import { DATA_FORMAT_RECORD, FIRST_DATA_FORMAT, dataFormatByLength } from '@coffer/core-records';
+import { DATA_FORMAT_RECORD, FIRST_DATA_FORMAT, UNPADDED_FORMAT_MAX, dataFormatByLength } from '@coffer/core-records';
 import type { Reader } from '@coffer/storage';
-import { MARKED_AT_START_FORMAT } from './version.ts';
 
 export { DATA_FORMAT_RECORD, FIRST_DATA_FORMAT };
 
-/** For an encrypted `DATA_FORMAT_RECORD` that arrives. One of an older release may hold any format up to 0.4.0's. */
+/** For an encrypted `DATA_FORMAT_RECORD` that arrives. */
 export const incomingFormat = (envelope: Uint8Array): number =>
-  dataFormatByLength(plaintextLength(envelope)) ?? MARKED_AT_START_FORMAT;
+  dataFormatByLength(plaintextLength(envelope)) ?? UNPADDED_FORMAT_MAX;
 
 /**
- * For data that is already stored. An older release's record needs no new mark: that release has left its own.
+ * For data that is already stored. An unpadded record needs no new mark: its writer has left one.
  *
  * @param storage below the barrier
  */

@@ -54,7 +54,6 @@ import { restoreHoldPath } from './snapshots/restore-hold.path.ts';
 import type { NodeServices } from './services.ts';
 import type { ClockHold } from './clock/clock-hold.ts';
 import { clockPaths } from './clock/clock.path.ts';
-import { compatibilityPath } from './compatibility.path.ts';
 import type { FormatKeeper } from './format-keeper.ts';
 import { upgradePaths } from './upgrade.path.ts';
 import type { ClusterConditions } from './conditions/cluster-conditions.ts';
@@ -137,7 +136,6 @@ export function systemPaths(
     ...profilingPaths(new ProcessProfiles(parts.clock)),
     ...counterPaths(() => countersOf(services())),
     ...versionHistoryPaths,
-    compatibilityPath(() => services().compatibility()),
     ...activationFlagPaths,
     ...corsPaths,
     ...withEffect('ordinary', importPaths),

@@ -5,7 +5,9 @@ export { API_VERSION, BUILD_DATE, COFFER_VERSION, REPORTED_VERSION as VERSION } 
  * its own only when all members support it (`FormatKeeper`). docs/internals/design/node.md lists the formats.
  */
 export const DATA_FORMAT = 8;
-/** The newest format of the second release that is called 0.3.0, which added replication. The first reads up to 3. */
-export const REPLICATION_FORMAT = 4;
-/** The format of 0.4.0. Releases up to it mark their storage at startup, so their nodes cannot be rolled back. */
-export const MARKED_AT_START_FORMAT = 5;
+
+/** The format of the previous release. Members and secondaries must support it, and older data is migrated first. */
+export const MIN_FORMAT = 7;
+
+/** The release of `MIN_FORMAT`, which errors name as the way to a rolling upgrade. */
+export const PREVIOUS_VERSION = '0.6.0';

@@ -330,8 +330,8 @@ silent-secondary-counts-as-new:
 older-peer-counts-as-newer:
   kind: upgrade
   file: libs/node/src/peer-formats.ts
-  find: 'REPLICATION_FORMAT : REPLICATION_FORMAT - 1'
-  replace: 'REPLICATION_FORMAT : REPLICATION_FORMAT'
+  find: '{ format: FIRST_DATA_FORMAT }'
+  replace: '{ format: DATA_FORMAT }'
   test:
     file: libs/node/src/peer-formats.spec.ts
     name: tells the releases of its peers apart
@@ -339,8 +339,8 @@ older-peer-counts-as-newer:
 older-node-joins:
   kind: upgrade
   file: libs/node/src/format-keeper.ts
-  find: Math.max(await this.current(), this.#attempted)
-  replace: await this.current()
+  find: this.#attempted, MIN_FORMAT
+  replace: MIN_FORMAT
   test:
     file: libs/node/src/format-keeper.spec.ts
     name: 'keeps older nodes out after a write that failed: it may still take effect'

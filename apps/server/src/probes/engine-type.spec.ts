@@ -234,6 +234,7 @@ const upgradeOnce = (): Promise<void> => (upgrading ??= upgrade());
  */
 // `keyPrefixes` takes two clusters: e2e/replication/waits.test.mjs probes it.
 // So does `lostWrites`: e2e/replication/lost-writes.test.mjs.
+// `migrations` takes old data: ../upgrade/upgrade-window.spec.ts probes it.
 // `loginGrants` takes users and their tokens: login-warnings.spec.ts probes it.
 // `clientNameKey` takes a deleted role: client-names.spec.ts probes it.
 // `renewsLocally` changes no response: renew.path.spec.ts probes it.
@@ -251,6 +252,7 @@ const TYPE_PROBES: Readonly<
     Exclude<
       keyof EngineType,
       | 'loginGrants'
+      | 'migrations'
       | 'clientNameKey'
       | 'loginRole'
       | 'expiringIssuers'

@@ -136,6 +136,7 @@ export async function openRaftStore(
     cluster: member,
     raft: member,
     forward: raft.forward,
+    markStorage: (format) => markDirectory(storage.path, format),
     markedFormat: () => markedFormatOf(storage.path),
     snapshots: (node) => new ClusterSnapshots({ ...snapshots, ...node }),
     replication: {

@@ -158,14 +158,17 @@ export class IdentityService implements Identity {
     });
   }
 
-  /** On the active node: brings data of older programs over, and sees that what is gone leaves nothing behind. */
-  async activate(): Promise<void> {
-    // Before anything is waited for: the node may lose the lead meanwhile, and `deactivate` ends them.
+  /** On the active node: sees that what is gone leaves nothing behind. */
+  activate(): void {
     this.#sweeper.start();
     this.#keyRotation.start();
     this.scimRenewal.queue.start();
     this.scimExpiry.start();
-    await upgradeEntities(this.#deps.backend, this.#deps.transactor);
+  }
+
+  /** A migration: see `upgradeEntities`. */
+  upgradeEntities(): Promise<void> {
+    return upgradeEntities(this.#deps.backend, this.#deps.transactor);
   }
 
   deactivate(): void {

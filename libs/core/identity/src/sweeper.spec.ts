@@ -30,7 +30,7 @@ describe('a mount that is gone', () => {
     await clock.advance(120_000);
     expect(keys('entity-alias/')).toHaveLength(1);
     store.writesLeft = 0;
-    await service.activate();
+    service.activate();
     await clock.advance(100);
     expect(keys('entity-alias/')).toHaveLength(1);
     store.writesLeft = Number.POSITIVE_INFINITY;

@@ -2,7 +2,7 @@ import { ROOT_NAMESPACE } from '@coffer/sdk';
 import { encodeEntity, encodeId, entityKey } from './records.ts';
 import { world } from './identity-world.fixture.ts';
 
-describe('entities of an older program', () => {
+describe('entities of data format 1', () => {
   it('are found, listed and counted, and keep no old index', async () => {
     const { service, transactor, tell, logIn, keys } = world();
     const old = (id: string, name: string) => {
@@ -26,7 +26,7 @@ describe('entities of an older program', () => {
         tx.put(`sys/identity/alias-name/userpass_1/${name}`, encodeId(id));
       }
     });
-    await service.activate();
+    await service.upgradeEntities();
     expect(await service.count(ROOT_NAMESPACE)).toBe(200);
     expect(await logIn('user-e-3')).toBe('e-3');
     expect(await tell('list', 'entity-alias/id', { limit: 1 })).toMatchObject({ keys: ['a-e-0'] });

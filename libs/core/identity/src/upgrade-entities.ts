@@ -3,14 +3,14 @@ import type { Reader, Transactor } from '@coffer/storage';
 import { entityById, putEntity } from './entities.ts';
 import { parseId } from './records.ts';
 
-/** Indexes of programs without groups. Their names had no order, and nothing told how many entities there are. */
+/** The indexes of data format 1. Their names had no order, and nothing told how many entities there are. */
 const NAMES = 'sys/identity/name/';
 const ALIASES = 'sys/identity/alias/';
 const ALIAS_NAMES = 'sys/identity/alias-name/';
 
 const PAGE = 128;
 
-/** Gives the entities of an older program the indexes of this one. Goes on where an earlier attempt ended. */
+/** Replaces those indexes with the current ones. It resumes where an earlier attempt ended. */
 export async function upgradeEntities(reader: Pick<Reader, 'keys'>, transactor: Transactor): Promise<void> {
   for (;;) {
     const keys = await reader.keys({ from: NAMES, to: `${NAMES}~`, limit: PAGE });

@@ -23,6 +23,7 @@ import { auditEarlyRejection, auditUncountedRejection } from './stages/early-rej
 import { forwardCreate, toActiveNode } from './stages/forward.stage.ts';
 import { identifyCaller, identifyHolder } from './stages/identify.stage.ts';
 import { locate, refuseWriteToFolder, tryTypeFields } from './stages/locate.stage.ts';
+import { requireMigrated } from './stages/migration.stage.ts';
 import { refuseClosedNamespace } from './stages/namespace.stage.ts';
 import { deferFailure, deferPartialFailure, routeOnSecondary, towardsPrimary } from './stages/performance.stage.ts';
 import { limitRate } from './stages/rate-limit.stage.ts';
@@ -62,6 +63,7 @@ async function admit(received: Run, context: StageContext): Promise<Outcome | Fo
   const run = await locateOrReject(received, context);
   // 2 rate-limit
   if (isUnsealed(run)) await limitRate(run, context);
+  if (isUnsealed(run) && context.node.unservedReason?.() !== undefined) await requireMigrated(run, context);
   const passage = await admitLocated(run, context);
   if (passage.kind === 'forward' && isUnsealed(run)) {
     try {

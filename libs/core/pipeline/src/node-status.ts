@@ -129,8 +129,8 @@ export interface NodeStatus {
   readonly replicationGate?: () => ReplicationGate | undefined;
   readonly effects?: ClusterPauses | undefined;
   readonly formats?: FormatGate;
-  /** False until an upgraded standby has learned which release its cluster ran. */
-  readonly knowsCompatibility?: () => boolean;
+  /** Why this node serves only the paths about itself and its site, if so: its data awaits a migration. */
+  readonly unservedReason?: () => string | undefined;
   /** Whether this node may say by its clock that a token has ended; otherwise the active one does. */
   readonly knowsTime?: () => boolean;
   /** The code of the condition that makes this node's storage, or a restore, fail requests. */

@@ -2,13 +2,12 @@ import { AssertionFailure, LogGate, whenReady } from '@coffer/kernel';
 import type { LogFields, MaybePromise, Secret } from '@coffer/kernel';
 import type { BodyForm, Located } from '@coffer/core-api';
 import { wellKnownPath } from '@coffer/core-mounts';
-import { RequestError, wantsDetails } from '@coffer/sdk';
+import { RequestError } from '@coffer/sdk';
 import type { NamespaceRef, Request } from '@coffer/sdk';
 import type { HaState } from '@coffer/storage';
 import { classify, withStorageCondition } from './classify-error.ts';
 import { ForwardPlaces } from './forward-places.ts';
 import type { ForwardSlots } from './forward-slots.ts';
-import { withInferredDetails } from './inferred-details.ts';
 import { runLifecycle } from './lifecycle.ts';
 import type { Outcome, Rendered } from './outcome.ts';
 import { belongsElsewhere, isRetryable } from './retryable.ts';
@@ -253,8 +252,7 @@ export class Pipeline {
   #forward(request: Request, forwarder = this.#forwarder): Promise<Rendered> {
     const route = this.#context.node.services()?.router.route(request.namespace, request.path);
     const isLogin = route?.path?.login === true || route?.path?.delegatedLogin !== undefined;
-    const response = this.#forwardPlaces.run(request, isLogin, () => forwarder.forward(request));
-    return wantsDetails(request) ? response.then(withInferredDetails) : response;
+    return this.#forwardPlaces.run(request, isLogin, () => forwarder.forward(request));
   }
 
   /** @throws ForwardFailure `busy` */

@@ -11,7 +11,10 @@ interface DataFormatRecord {
   readonly format: number;
 }
 
-/** Longer than the unpadded record, which releases up to 0.4.0 write. */
+/** Stored records of formats up to this one may lack the padding. */
+export const UNPADDED_FORMAT_MAX = 5;
+
+/** Longer than any unpadded record. */
 const PADDING_BASE_BYTES = 64;
 
 /**

@@ -7,6 +7,9 @@ import { writeEnterpriseEdition } from './reported-edition.ts';
 import type { NodeParts } from '../node-parts.ts';
 import { writeSeedProgress } from '../seed-progress.ts';
 import type { ServiceLifecycle } from '../service-lifecycle.ts';
+import { MIGRATIONS } from '../upgrade/migrations.ts';
+import { MIGRATIONS_RECORD, encodeMigrationCount } from '../upgrade/run-migrations.ts';
+import { writeRecord } from '../write-record.ts';
 
 /** The node that founds a cluster. */
 export interface FoundingNode {
@@ -63,6 +66,7 @@ async function writeFirstRecords(
   const name = clusterName ?? `vault-cluster-${Buffer.from(random.bytes(4)).toString('hex')}`;
   await writeClusterInfo({ ha, barrier }, { id, name });
   await life.formats.initialize();
+  await writeRecord({ ha, barrier }, MIGRATIONS_RECORD, encodeMigrationCount(MIGRATIONS.length));
   await writeEnterpriseEdition({ ha, barrier });
   await cluster?.createTls(barrier);
   await life.start();

@@ -101,7 +101,6 @@ const acknowledgementPath = (cluster: ClusterConditions): PathDeclaration<unknow
     help: { synopsis: 'Accepts the current findings of a production check, for requests in this namespace.' },
     sudo: true,
     rootNamespaceOnly: false,
-    sinceFormat: 7,
     effect: 'ordinary',
     // Forwarded, it would acknowledge the primary's findings, which the caller has not seen.
     onSecondary: 'reject',

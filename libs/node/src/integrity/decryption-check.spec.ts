@@ -7,9 +7,9 @@ import { ManualClock } from '@coffer/testing';
 import { DecryptionCheck } from './decryption-check.ts';
 import type { DecryptionCheckDeps } from './decryption-check.ts';
 
-function leader(format: number) {
+async function leader(isDue: boolean) {
   const clock = new ManualClock();
-  const state = { format, scans: 0, failure: undefined as Error | undefined };
+  const state = { scans: 0, failure: undefined as Error | undefined };
   const snapshot = () => {
     state.scans++;
     return { pages: () => Readable.from([[['key', Buffer.alloc(40, 2)]]]), close: () => undefined };
@@ -17,10 +17,10 @@ function leader(format: number) {
   const check = new DecryptionCheck({
     raft: Object.assign(new InmemBackend(), { snapshot }) as unknown as DecryptionCheckDeps['raft'],
     barrier: { decryptRecord: () => (state.failure ? Promise.reject(state.failure) : Buffer.of()) },
-    dataFormat: () => Promise.resolve(state.format),
     clock,
     log: silentLog,
   });
+  if (isDue) await check.markDue(1);
   const statusAfter = async (ms: number) => {
     for (const step of [ms, 1000, 1000]) {
       await clock.advance(step);
@@ -35,16 +35,15 @@ function leader(format: number) {
   return { state, elect, statusAfter };
 }
 
-it('does not run in a cluster that has had no older release', async () => {
-  const { state, elect } = leader(6);
+it('does not run unless it is due', async () => {
+  const { state, elect } = await leader(false);
   expect([await elect(), state.scans]).toEqual([undefined, 0]);
 });
 
-it('is repeated after an upgrade until it passes, also by the next leader', async () => {
-  const { state, elect, statusAfter } = leader(5);
+it('is repeated until it passes, also by the next leader', async () => {
+  const { state, elect, statusAfter } = await leader(true);
   state.failure = new BarrierError('corrupt', 'a flipped bit');
   expect(await elect()).toBe('failed');
-  state.format = 6;
   expect(await elect()).toBe('failed');
   state.failure = undefined;
   expect(await statusAfter(600_000)).toBe('verified');
@@ -52,7 +51,7 @@ it('is repeated after an upgrade until it passes, also by the next leader', asyn
 });
 
 it('is unknown if it could not read all records', async () => {
-  const { state, elect } = leader(5);
+  const { state, elect } = await leader(true);
   state.failure = new StorageError('disk', 'an I/O error');
   expect(await elect()).toBe('unknown');
 });

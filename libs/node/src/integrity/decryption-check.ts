@@ -1,6 +1,5 @@
 import type { RecordDecrypter } from '@coffer/barrier';
 import type { RaftNode } from '@coffer/cluster';
-import { FEATURE_FORMATS } from '@coffer/core-records';
 import { EMPTY } from '@coffer/core-scheduler';
 import type { DecryptionCheckStatus } from '@coffer/core-system';
 import { AssertionFailure, sleep } from '@coffer/kernel';
@@ -10,7 +9,7 @@ import type { Epoch } from '@coffer/storage';
 import { statusOf } from './decrypt-records.ts';
 import { decryptState } from './decrypt-state.ts';
 
-/** An empty marker, from an upgrade or a restore until the check has passed. Older releases ignore it. */
+/** An empty marker, from a migration or a restore until the check has passed. */
 export const DECRYPTION_DUE_KEY = `${SITE_PREFIX}decryption-due`;
 
 /** The check pauses so many times as long as it has worked. */
@@ -21,13 +20,12 @@ const REPEAT_MS = 10 * 60_000;
 export interface DecryptionCheckDeps {
   readonly raft: Pick<RaftNode, 'snapshot' | 'subscribe' | 'get' | 'write'>;
   readonly barrier: RecordDecrypter;
-  readonly dataFormat: () => Promise<number>;
   readonly clock: Clock;
   readonly log: Log;
 }
 
 /**
- * Finds damage that is older than the storage's checksums. After an upgrade or a restore, the Raft leader decrypts
+ * Finds damage that is older than the storage's checksums. After a migration or a restore, the Raft leader decrypts
  * every record in the background, and repeats that until all decrypt. It only reports, and stops nothing.
  */
 export class DecryptionCheck {
@@ -45,6 +43,11 @@ export class DecryptionCheck {
     return this.#status;
   }
 
+  /** Asks this leader and the following ones for a check. @throws StorageError */
+  async markDue(epoch: Epoch): Promise<void> {
+    await this.#deps.raft.write({ epoch, ops: [{ kind: 'put', key: DECRYPTION_DUE_KEY, value: EMPTY }] });
+  }
+
   /** This node leads. */
   start(epoch: Epoch): void {
     this.stop();
@@ -59,14 +62,11 @@ export class DecryptionCheck {
   }
 
   async #run(epoch: Epoch, signal: AbortSignal): Promise<void> {
-    const { raft, dataFormat, clock, log } = this.#deps;
+    const { raft, clock, log } = this.#deps;
     try {
-      // A failed write of the marker must not cancel the check, though the format rises meanwhile.
-      const isUpgraded = this.#status !== undefined || (await dataFormat()) < FEATURE_FORMATS.recordChecksums;
-      const isMarked = (await raft.get(DECRYPTION_DUE_KEY)) !== undefined;
-      if (signal.aborted || !(isMarked || isUpgraded)) return;
+      const isDue = (await raft.get(DECRYPTION_DUE_KEY)) !== undefined;
+      if (signal.aborted || !isDue) return;
       this.#status ??= { status: 'running' };
-      if (!isMarked) await raft.write({ epoch, ops: [{ kind: 'put', key: DECRYPTION_DUE_KEY, value: EMPTY }] });
       await this.#check(signal);
       if (this.#status.status === 'verified') {
         await raft.write({ epoch, ops: [{ kind: 'delete', key: DECRYPTION_DUE_KEY }] });

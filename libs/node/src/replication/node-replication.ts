@@ -25,7 +25,7 @@ import type { Acknowledgements, Records } from '@coffer/replication';
 import { RequestError, badRequest } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
 import type { AppliedBatch, HaState, WriteBatch, WriteResult } from '@coffer/storage';
-import { MARKED_AT_START_FORMAT } from '../version.ts';
+import { MIN_FORMAT } from '../version.ts';
 import { addOperationToken, findOperationToken } from './operation-tokens.ts';
 import { Outages } from './outages.ts';
 import { PluginCheck } from './plugin-check.ts';
@@ -152,7 +152,7 @@ export class NodeReplication {
   olderSites(format: number): readonly string[] {
     return this.#secondariesWhere((id, known) => {
       const reported = known.of(id)?.info.format ?? 0;
-      return reported < format || (reported > MARKED_AT_START_FORMAT && !known.isConnected(id));
+      return reported < format || !known.isConnected(id);
     });
   }
 
@@ -280,14 +280,14 @@ export class NodeReplication {
   }
 
   /** A restore that leaves the site's role as it is. A primary leaves its history, so secondaries keep their copy. */
-  keepingRole<T>(restore: (role: ReadonlyMap<string, Uint8Array>) => Promise<T>): Promise<T> {
+  keepingRole<T>(snapshotFormat: number, restore: (role: ReadonlyMap<string, Uint8Array>) => Promise<T>): Promise<T> {
     return this.#whileReplacing(() => {
       if (!this.isWritable) throw badRequest('this cluster is no longer a DR primary');
-      return restore(new Map(this.#records.site ? this.#restoredRole() : []));
+      return restore(new Map(this.#records.site ? this.#restoredRole(snapshotFormat) : []));
     });
   }
 
-  #restoredRole(): readonly [string, Uint8Array][] {
+  #restoredRole(snapshotFormat: number): readonly [string, Uint8Array][] {
     const { raft, random, formats } = this.deps;
     const { site, set } = this.#records;
     const values: [string, Uint8Array][] = [
@@ -295,10 +295,9 @@ export class NodeReplication {
     ];
     if (set) {
       const moment = { timelineId: random.uuid(), index: raft.appliedIndex() };
-      values.push(
-        [SET_KEY, encodeJson(restored(set, moment))],
-        [DATA_FORMAT_RECORD, encodeDataFormat(formats().lastRead)],
-      );
+      values.push([SET_KEY, encodeJson(restored(set, moment))]);
+      // The sites keep their format, unless it would claim that old data is migrated.
+      if (snapshotFormat >= MIN_FORMAT) values.push([DATA_FORMAT_RECORD, encodeDataFormat(formats().lastRead)]);
     }
     return values;
   }

@@ -11,7 +11,6 @@ import type {
   ResponseDeclaration,
   ResponseWith,
 } from '@coffer/sdk';
-import { REPLICATION_FORMAT } from '../version.ts';
 import type { NodeReplication } from './node-replication.ts';
 
 const ADDRESS_LENGTH_MAX = 300;
@@ -21,10 +20,6 @@ export function supported(replication: NodeReplication | undefined): NodeReplica
   if (!replication) throw badRequest("replication needs Raft storage; with a database, use the database's replication");
   return replication;
 }
-
-/** @throws RequestError `bad-request` unless all nodes of this cluster know replication */
-export const requireUpgradedNodes = ({ deps }: NodeReplication): Promise<void> =>
-  deps.formats().require('replication', REPLICATION_FORMAT);
 
 /** @returns it with its scheme; undefined for an empty one @throws RequestError `bad-request` */
 export function clusterAddress(name: string, address: string | undefined): string | undefined {
@@ -76,7 +71,6 @@ export function operationPath<const F extends Fields, D = never>(
     help: { synopsis },
     // The site may be a secondary by then, which stores no response.
     neverWrapped: true,
-    legacySudo: { rule: 'new-paths' },
     onSecondary: 'serve',
     ...traits,
     update: {

@@ -53,7 +53,6 @@ function guarded(available: Available, path: Path | undefined, synopsis?: string
   };
   return {
     ...path,
-    sinceFormat: 5,
     pattern: path.pattern.replace('/dr/', '/performance/'),
     help: synopsis === undefined ? path.help : { synopsis },
     operations: { update: { ...update, summary: synopsis?.slice(0, -1) ?? update.summary, handler } },
@@ -109,7 +108,6 @@ const settingsPath = (available: Available): Path =>
     sudo: true,
     neverWrapped: true,
     onSecondary: 'serve',
-    sinceFormat: 5,
     read: {
       summary: 'Read the settings of a performance secondary',
       response: returns.data(schema.fields(settingsFields)),
@@ -145,7 +143,6 @@ const filterPath: Path = definePath('replication/performance/primary/paths-filte
   fields: { id: field.string('ID of the site.') },
   help: { synopsis: 'Rejects path filters: every site has all data and keys.' },
   onSecondary: 'serve',
-  sinceFormat: 5,
   read: rejectFilter,
   update: rejectFilter,
   delete: rejectFilter,

@@ -5,7 +5,7 @@ import { badRequest, definePath, field, returns, wantsConfirmation } from '@coff
 import type { FieldValues, FollowUp, PathDeclaration, Response } from '@coffer/sdk';
 import { issuedActivation } from './issued-activation.ts';
 import type { NodeReplication } from './node-replication.ts';
-import { clusterAddress, operate, operationPath, requireUpgradedNodes, supported } from './operation-path.ts';
+import { clusterAddress, operate, operationPath, supported } from './operation-path.ts';
 import type { Operating } from './operation-path.ts';
 import { lastWal } from './site-report.ts';
 import { servingNow, stillServing, unfencedNow } from './stale-warnings.ts';
@@ -107,13 +107,11 @@ const demotePath = (available: Available): PathDeclaration<unknown> =>
 
 const configPath = (available: Available): PathDeclaration<unknown> =>
   definePath('replication/dr/config', {
-    legacySudo: { rule: 'new-paths', operations: ['update'] },
     fields: {
       wait: field.string('Which writes wait for a secondary: none, keys (new keys, withdrawn access) or all.'),
       strict: field.bool('Fail a write that no secondary confirms, instead of warning.'),
       require_confirmation: field.string(
         'When a primary serves no clients while a secondary is silent: never, startup (after an outage) or always.',
-        { sinceFormat: 6 },
       ),
       wait_timeout: field.duration('How long a write waits for a secondary.'),
       spool_max_bytes: field.int('How much Raft log is retained for a secondary that is behind.'),
@@ -165,7 +163,6 @@ export const primaryPaths = (available: Available): readonly PathDeclaration<unk
     fields: { primary_cluster_addr: field.string("The address that secondaries use in place of the nodes' own.") },
     async run(fields, operating) {
       const advertised = clusterAddress('primary_cluster_addr', fields.primary_cluster_addr);
-      await requireUpgradedNodes(operating.replication);
       await operating.site.enablePrimary(advertised);
     },
   }),

@@ -1,6 +1,6 @@
 import { DERIVATION_KEY, RESTORED_KEY } from '@coffer/barrier';
 import type { StateRecord } from '@coffer/cluster';
-import { DATA_FORMAT_RECORD, encodeDataFormat, encodeJson } from '@coffer/core-records';
+import { encodeJson } from '@coffer/core-records';
 import { POSITION_KEY, ReplicationError, SET_KEY, SITE_KEY, enabledSite } from '@coffer/replication';
 import type { Addresses, Capacity, Change, Records, SharedKeys, SiteStore, StagedCopy } from '@coffer/replication';
 import { RequestError } from '@coffer/sdk';
@@ -9,7 +9,7 @@ import { promotionMark } from '../snapshots/restoring.ts';
 import { decryptRecords, requireIntact } from '../integrity/decrypt-records.ts';
 import { decryptState } from '../integrity/decrypt-state.ts';
 import { recordsOf } from '../snapshots/state-layouts.ts';
-import { REPLICATION_FORMAT } from '../version.ts';
+import { MIN_FORMAT } from '../version.ts';
 import { lacksSpace } from './lacks-space.ts';
 import { buildReport } from './lost-writes/build-report.ts';
 import { encodeReport } from './lost-writes/stored-report.ts';
@@ -64,15 +64,7 @@ export class RaftSiteStore implements SiteStore {
     return this.#deps.barrier.subscribe(listener);
   }
 
-  async commit({
-    site,
-    set,
-    position,
-    ops = [],
-    rotatesKey,
-    isLossless = false,
-    raisesFormat,
-  }: Change): Promise<number> {
+  async commit({ site, set, position, ops = [], rotatesKey, isLossless = false }: Change): Promise<number> {
     if (this.#host.isReplacing())
       throw new ReplicationError('unreachable', 'a snapshot is being installed: try again when that is done');
     if (position && ops.length > 0 && lacksSpace(this.#deps.raft))
@@ -84,7 +76,6 @@ export class RaftSiteStore implements SiteStore {
     if (position) all.push({ kind: 'put', key: POSITION_KEY, value: encodeJson(position) });
     if (position === null) all.push({ kind: 'delete', key: POSITION_KEY });
     if (rotatesKey) all.push({ kind: 'put', key: RESTORED_KEY, value: promotionMark(isLossless) });
-    if (raisesFormat) all.push(barrier.ownOp(DATA_FORMAT_RECORD, encodeDataFormat(this.format())));
     return this.#write(all);
   }
 
@@ -171,7 +162,7 @@ export class RaftSiteStore implements SiteStore {
   }
 
   format(): number {
-    return Math.max(this.#deps.formats().lastRead, REPLICATION_FORMAT);
+    return Math.max(this.#deps.formats().lastRead, MIN_FORMAT);
   }
 
   addresses(): Addresses {

@@ -15,7 +15,7 @@ import type { PathDeclaration } from '@coffer/sdk';
 import type { NodeServices } from '../services.ts';
 import { lostWritesPaths } from './lost-writes/lost-writes.path.ts';
 import type { NodeReplication } from './node-replication.ts';
-import { clusterAddress, operationPath, requireUpgradedNodes, supported } from './operation-path.ts';
+import { clusterAddress, operationPath, supported } from './operation-path.ts';
 import { deleteOperationToken } from './operation-tokens.ts';
 import { promotePath } from './promote.path.ts';
 import { primaryReport } from './site-report.ts';
@@ -74,7 +74,6 @@ const enablePath = (available: Available): PathDeclaration<unknown> =>
         throw badRequest(
           'this cluster has mounts, policies or namespaces, which the copy would replace: use force=true',
         );
-      await requireUpgradedNodes(replication);
       await site.enableSecondary(invitation, advertised);
       const warning =
         "This cluster is copying the primary's data, after which only the primary's tokens work here. Keep this " +

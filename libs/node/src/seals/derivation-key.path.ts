@@ -44,7 +44,6 @@ export function derivationKeyPath(services: () => NodeServices): PathDeclaration
     },
     sudo: true,
     onFullDisk: 'reserve',
-    sinceFormat: 7,
     target: false,
     // A policy for `sys/rotate/*` was not written to allow the revocation of tokens.
     actsAs: (_, operation) => (operation === 'read' ? [] : [folderAccess('update', 'leases/revoke-prefix/auth')]),

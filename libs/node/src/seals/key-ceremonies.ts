@@ -49,7 +49,6 @@ export class KeyCeremonies implements KeyAttempts {
       seal: this.#seal,
       random: this.#random,
       clock: this.#clock,
-      isLegacy: (rule) => this.#services().isLegacy(rule),
       createRootToken: async (id) => {
         const { transactor, tokens } = this.#services();
         await transactor.run((tx) => tokens.createRoot(tx, id));

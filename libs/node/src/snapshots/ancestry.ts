@@ -1,5 +1,5 @@
 /* Whether the present state has grown out of a snapshot. Only then was a credential that it lacks revoked since. */
-import { FEATURE_FORMATS, encodeJson, parseFrozen } from '@coffer/core-records';
+import { encodeJson, parseFrozen } from '@coffer/core-records';
 import { digestOf } from '../replication/lost-writes/stored-report.ts';
 import type { ReplicationDeps } from '../replication/replication-deps.ts';
 import { REPLACED_KEY } from '../replication/site-records.ts';
@@ -7,6 +7,8 @@ import { knownFormat } from './known-format.ts';
 import type { ReceivedSnapshot } from './site-restore.ts';
 
 const ANCESTORS_MAX = 100;
+/** In data of an older format, `REPLACED_KEY` does not change with every replacement. */
+const MARKED_SINCE_FORMAT = 7;
 
 /** A cluster's history from one replacement of its state up to a Raft index. */
 interface History {
@@ -28,7 +30,7 @@ async function presentHistories({ raft, barrier }: ReplicationDeps): Promise<rea
   const mark = digestOf(await raft.get(REPLACED_KEY));
   const own = { clusterId: raft.clusterId(), mark, index: raft.appliedIndex() };
   const stored = await barrier.get(REPLACED_KEY);
-  // Replication and earlier releases write a single byte.
+  // A single byte lists no history, as after a copy by replication.
   const earlier = stored && stored.length > 1 ? (parseFrozen(stored) as readonly History[]) : [];
   return [...earlier, own];
 }
@@ -43,7 +45,7 @@ async function historyOf({ meta, pages }: ReceivedSnapshot): Promise<History> {
 export async function ancestryOf(deps: ReplicationDeps, snapshot: ReceivedSnapshot): Promise<Ancestry> {
   const saved = await historyOf(snapshot);
   const unrelated = (doubt: string): Ancestry => ({ doubt, record: encodeJson([saved]) });
-  if (knownFormat(snapshot.meta.Format) < FEATURE_FORMATS.replacedStateMark)
+  if (knownFormat(snapshot.meta.Format) < MARKED_SINCE_FORMAT)
     return unrelated('the snapshot has a data format below 7');
   const histories = await presentHistories(deps).catch(() => undefined);
   if (!histories) return unrelated('the record of earlier restores could not be read');

@@ -11,20 +11,19 @@ import { DATA_FORMAT } from '../version.ts';
 import { ClusterSnapshots } from './cluster-snapshots.ts';
 import type { ClusterSnapshotsDeps } from './cluster-snapshots.ts';
 
-/** The layout of a snapshot that a leader saves whose standbys have said this of themselves. */
-async function layoutWith(echoes: readonly object[], changes = {}): Promise<string | undefined> {
+/** The layout of a snapshot that a leader saves. */
+async function layoutWith(changes = {}): Promise<string | undefined> {
   const state = {
     clusterId: 'c',
     index: 1,
     term: 1,
     peers: [],
-    contents: () => Readable.from([Buffer.from('frames')]),
     pages: () => Readable.from([[['key', Buffer.from('value')]]]),
     close: () => Promise.resolve(),
     ...changes,
   };
   const snapshots = new ClusterSnapshots({
-    raft: { snapshot: () => state, membership: { echoes: () => new Map(echoes.entries()) } },
+    raft: { snapshot: () => state },
     folder: join(tmpdir(), `coffer-restore-${randomUUID()}`),
     clock: systemClock,
     log: silentLog,
@@ -38,14 +37,8 @@ async function layoutWith(echoes: readonly object[], changes = {}): Promise<stri
   return (await readArchive(await snapshots.save(), read)).Layout;
 }
 
-describe('the layout of a snapshot', () => {
-  it("is Vault's once all members can restore it", async () => {
-    expect(await layoutWith([{ readsEntries: true }, { readsEntries: true }])).toBe('entries');
-  });
-
-  it('is the former one while a member runs an older release', async () => {
-    expect(await layoutWith([{ readsEntries: true }, { format: 3 }])).toBe('frames');
-  });
+it("saves a snapshot in Vault's layout", async () => {
+  expect(await layoutWith()).toBe('entries');
 });
 
 it.each([1, 2])('completes no archive if pass %i over the state finds damage at its end', async (failing) => {
@@ -54,7 +47,7 @@ it.each([1, 2])('completes no archive if pass %i over the state finds damage at 
     yield [['key', Buffer.from('value')]];
     if (++pass === failing) throw new StorageError('corrupt', 'a record is damaged');
   }
-  await expect(layoutWith([], { pages })).rejects.toThrow('a record is damaged');
+  await expect(layoutWith({ pages })).rejects.toThrow('a record is damaged');
 });
 
 describe('a forced restore is rejected', () => {
@@ -69,7 +62,7 @@ describe('a forced restore is rejected', () => {
     const pages = () => Readable.from([[['key', Buffer.from('value')]]]);
     const state = { clusterId: 'c', index: 1, term: 1, peers: [], pages, close: () => Promise.resolve() };
     const snapshots = new ClusterSnapshots({
-      raft: { snapshot: () => state, membership: { echoes: () => new Map() } },
+      raft: { snapshot: () => state },
       folder: join(folder, 'restore'),
       clock: systemClock,
       random: systemRandom,

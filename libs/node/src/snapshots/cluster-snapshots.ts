@@ -12,12 +12,13 @@ import type { Clock, Log, Random } from '@coffer/kernel';
 import { RESTORE_HOLD_KEY, TAKEOVER_PENDING_KEY } from '@coffer/replication';
 import { RequestError, badRequest } from '@coffer/sdk';
 import { ArchiveError, readArchive, stateFormat, writeArchive } from '@coffer/snapshot';
-import type { ArchiveMeta, StateLayout } from '@coffer/snapshot';
+import type { ArchiveMeta } from '@coffer/snapshot';
 import { StorageError } from '@coffer/storage';
 import type { FormatKeeper } from '../format-keeper.ts';
 import { requireIntact } from '../integrity/decrypt-records.ts';
 import { DECRYPTION_DUE_KEY } from '../integrity/decryption-check.ts';
-import { restoreMark } from './restoring.ts';
+import { COMPATIBILITY_RECORD } from '../upgrade/compatibility-guard.ts';
+import { RESTORE_MARK } from './restoring.ts';
 import type { ReceivedSnapshot } from './site-restore.ts';
 import { SnapshotKeys } from './snapshot-keys.ts';
 import { decryptArchive } from './decrypt-archive.ts';
@@ -77,6 +78,10 @@ const AWAITS_TAKEOVER =
   'The data is from another cluster, so the expiry of its leases and its scheduled rotations wait. If this cluster ' +
   'replaces that one, run "operator raft snapshot release-hold". (condition: takeover-pending)';
 
+interface ReceivedState extends Pick<ReceivedSnapshot, 'meta' | 'keys' | 'compatibilityRecord'> {
+  readonly wasAwaitingTakeover: boolean;
+}
+
 /** Snapshots by hand and by themselves. */
 export interface NodeSnapshots extends SnapshotOperations, SnapshotReader {
   readonly schedules: SnapshotSchedules & {
@@ -120,14 +125,11 @@ export class ClusterSnapshots implements NodeSnapshots {
     });
   }
 
-  save(forOlderProgram = false): Promise<AsyncIterable<Uint8Array>> {
-    // During a rolling upgrade an older member may be the one that has to restore it.
-    const echoes = [...this.#deps.raft.membership.echoes().values()];
-    const isForOlder = forOlderProgram || echoes.some(({ readsEntries }) => !readsEntries);
-    return withFirstChunk(this.#archive(isForOlder ? 'frames' : 'entries'));
+  save(): Promise<AsyncIterable<Uint8Array>> {
+    return withFirstChunk(this.#archive());
   }
 
-  async *#archive(layout: StateLayout): AsyncGenerator<Uint8Array> {
+  async *#archive(): AsyncGenerator<Uint8Array> {
     const { raft, clock, formats } = this.#deps;
     const sealKey = this.#sealKey();
     const formatBefore = await formats.current();
@@ -146,10 +148,10 @@ export class ClusterSnapshots implements NodeSnapshots {
           Term: term,
           Configuration: { Servers: servers },
           Format: stateFormat(format),
-          Layout: layout,
+          Layout: 'entries',
           ClusterID: clusterId,
         },
-        contents: () => (layout === 'entries' ? encodeEntries(snapshot.pages()) : snapshot.contents()),
+        contents: () => encodeEntries(snapshot.pages()),
         seal: (sums) => sealKey.encrypt(sums),
         nowMs: clock.nowMs(),
       });
@@ -225,19 +227,20 @@ export class ClusterSnapshots implements NodeSnapshots {
       await rm(folder, { recursive: true, force: true });
       await makeFolders(folder, 0o700);
       const file = join(folder, `${random.uuid()}.state`);
-      const { meta, keys, wasAwaitingTakeover } = await this.#receive(archive, force, file);
+      const { meta, keys, wasAwaitingTakeover, compatibilityRecord } = await this.#receive(archive, force, file);
       const id = meta.ID;
       // Only a release ends a hold: the next snapshot of a drill has production's credentials too.
       const isHeld = hold || this.#deps.isHeld();
       const isOwn = meta.ClusterID === raft.clusterId() || this.#deps.isSite(meta.ClusterID);
       const awaitsTakeover = !takeOver && (!isOwn || wasAwaitingTakeover);
-      const marks: StateRecord[] = [restoreMark(meta), [DECRYPTION_DUE_KEY, EMPTY]];
+      const marks: StateRecord[] = [RESTORE_MARK, [DECRYPTION_DUE_KEY, EMPTY]];
       if (isHeld) marks.push([RESTORE_HOLD_KEY, EMPTY]);
       if (awaitsTakeover) marks.push([TAKEOVER_PENDING_KEY, EMPTY]);
       log.warn('restoring a snapshot', { id, force, hold: isHeld });
       const result = await restoring({
         keys,
         meta,
+        compatibilityRecord,
         skipSealCheck,
         repeatRevocations,
         callerAccessor,
@@ -262,14 +265,11 @@ export class ClusterSnapshots implements NodeSnapshots {
   }
 
   /** Puts the archive's state into a file, once all of it is verified. */
-  async #receive(
-    archive: AsyncIterable<Uint8Array>,
-    force: boolean,
-    file: string,
-  ): Promise<{ readonly meta: ArchiveMeta; readonly keys: StoredKeys; readonly wasAwaitingTakeover: boolean }> {
+  async #receive(archive: AsyncIterable<Uint8Array>, force: boolean, file: string): Promise<ReceivedState> {
     const { bavail, bsize } = await statfs(this.#deps.folder);
     const keys = new SnapshotKeys();
     let wasAwaitingTakeover = false;
+    let compatibilityRecord: Uint8Array | undefined;
     const handle = await open(file, 'wx', 0o600);
     try {
       const meta = await readArchive(archive, {
@@ -280,12 +280,13 @@ export class ClusterSnapshots implements NodeSnapshots {
           for await (const page of recordsOf(contentsOf(file), {})) {
             keys.collect(page);
             wasAwaitingTakeover ||= page.some(([key]) => key === TAKEOVER_PENDING_KEY);
+            compatibilityRecord ??= page.find(([key]) => key === COMPATIBILITY_RECORD)?.[1];
           }
         },
         ...(force ? {} : { unseal: (sealed: Uint8Array) => this.#deps.openSums(keys.stored, sealed) }),
       });
       if (!keys.stored) throw badRequest('the snapshot is not from an initialized cluster');
-      return { meta, keys: keys.stored, wasAwaitingTakeover };
+      return { meta, keys: keys.stored, wasAwaitingTakeover, compatibilityRecord };
     } finally {
       await handle.close();
     }

@@ -1,7 +1,7 @@
 import { AssertionFailure, silentLog } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
 import { StorageError } from '@coffer/storage';
-import { notifyRestored, restoreMark, rotateRestored, wasSavedByLegacyRelease } from './restoring.ts';
+import { RESTORE_MARK, notifyRestored, rotateRestored } from './restoring.ts';
 
 describe('the key of a restored state, on a node that becomes active', () => {
   const said: string[] = [];
@@ -36,15 +36,10 @@ describe('the key of a restored state, on a node that becomes active', () => {
 
 it('webhooks are notified of a restore, but not of a promotion or an election', async () => {
   const notified: string[] = [];
-  const marks = { restore: restoreMark({ Layout: 'entries' })[1], promotion: Uint8Array.of(1), election: undefined };
+  const marks = { restore: RESTORE_MARK[1], promotion: Uint8Array.of(1), election: undefined };
   for (const [name, mark] of Object.entries(marks)) {
     const events = { invalidateWebhooks: () => Promise.resolve(void notified.push(name)) };
     await notifyRestored({ get: () => mark } as never, events, silentLog);
   }
   expect(notified).toEqual(['restore']);
-});
-
-it('only a snapshot without a layout is from the legacy release', () => {
-  const marks = [restoreMark({}), restoreMark({ Layout: 'frames' }), restoreMark({ Layout: 'entries' })];
-  expect(marks.map(([, mark]) => wasSavedByLegacyRelease(mark))).toEqual([true, false, false]);
 });

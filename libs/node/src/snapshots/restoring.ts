@@ -3,13 +3,10 @@ import type { AesGcmBarrier } from '@coffer/barrier';
 import type { StateRecord } from '@coffer/cluster';
 import { AssertionFailure } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
-import type { ArchiveMeta } from '@coffer/snapshot';
 import type { Reader } from '@coffer/storage';
 
-/** Marks a restored state. Its second byte is 1 if the archive names no layout, as those of 851e0565 and before. */
-export function restoreMark({ Layout }: Pick<ArchiveMeta, 'Layout'>): StateRecord {
-  return [RESTORED_KEY, Uint8Array.of(1, Layout === undefined ? 1 : 0)];
-}
+/** Marks a restored state. Its second byte tells it from the mark of a promotion. */
+export const RESTORE_MARK: StateRecord = [RESTORED_KEY, Uint8Array.of(1, 0)];
 
 const LOSSLESS = 2;
 
@@ -20,11 +17,6 @@ export const isRestoreMark = (mark: Uint8Array | undefined): boolean => mark?.[1
 
 /** Whether the state may lack writes that were acknowledged: after a restore, or a promotion without a handover. */
 export const mayLackWrites = (mark: Uint8Array | undefined): boolean => mark !== undefined && mark[0] !== LOSSLESS;
-
-/** Reads the value of `restoreMark`. Undefined without a restore, and after one by a release before 0.4.0. */
-export function wasSavedByLegacyRelease(mark: Uint8Array | undefined): boolean | undefined {
-  return mark?.[1] === undefined ? undefined : mark[1] === 1;
-}
 
 /** On a node that becomes active, before `rotateRestored`. A failure keeps no node from leading. */
 export async function notifyRestored(

@@ -19,6 +19,8 @@ import { reportingUndone } from './undone-revocations.ts';
 export interface ReceivedSnapshot {
   readonly keys: StoredKeys;
   readonly meta: ArchiveMeta;
+  /** The encrypted `COMPATIBILITY_RECORD`, if the snapshot has one. */
+  readonly compatibilityRecord: Uint8Array | undefined;
   readonly repeatRevocations: boolean;
   /** Of the token that asked for the restore. */
   readonly callerAccessor: string | undefined;

@@ -284,6 +284,11 @@ export interface EngineType<E = unknown> {
   /** What clients of the mount are told meanwhile, as a 400; otherwise a 503 that says so. */
   readonly upgradeNotice?: string;
   /**
+   * One-time conversions of a mount's records, by their name in the server's list of migrations. The active node runs
+   * each, possibly before `start`, and again if it was interrupted. Ignored in an external plugin: use `upgrade`.
+   */
+  readonly migrations?: Readonly<Record<string, { run(engine: E): Promise<void> }>>;
+  /**
    * On becoming active, and on being mounted, within 60 s; requests of this mount wait for a moment. `signal` is
    * aborted when the node no longer leads or the mount ends: what was begun ends with it. What fails is tried again,
    * and the mount serves nobody until then.

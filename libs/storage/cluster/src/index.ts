@@ -11,7 +11,7 @@ export * from './host/recovery/repair-folder.ts';
 export * from './host/recovery/verify-folder.ts';
 export type { ClockWatchHost } from './host/clocks/clock-watch.ts';
 export type { Echo, EchoFacts } from './host/members/echoes.ts';
-export { PeerReports, Probes, servesProbes } from './host/leadership/probes.ts';
+export { PeerReports, Probes } from './host/leadership/probes.ts';
 export type { RaftWatch } from './host/driver/raft-times.ts';
 export * from './join/index.ts';
 export * from './membership.ts';

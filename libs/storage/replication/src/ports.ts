@@ -25,8 +25,6 @@ export interface Change {
   readonly rotatesKey?: true;
   /** Beside `rotatesKey`: it has all writes of that site. */
   readonly isLossless?: boolean;
-  /** Releases that do not know replication must stay out of the cluster from now on. */
-  readonly raisesFormat?: true;
 }
 
 /** The site's own records in a state that replaces the present one. */
@@ -103,7 +101,7 @@ export interface SiteStore {
   importKeys(keys: SharedKeys): Promise<boolean>;
   /** What this site's nodes can store. */
   capacity(): Capacity;
-  /** The data format of the state. */
+  /** The data format that a secondary must support. */
   format(): number;
   /** Those of all nodes. */
   addresses(): Addresses;

@@ -40,7 +40,7 @@ export function requireCapacity(store: SiteStore, { format, entryBytesMax }: Cap
   const needed = { format: store.format(), entryBytesMax: store.capacity().entryBytesMax };
   if (format < needed.format)
     throw rejected(
-      `the primary uses data format ${String(needed.format)}, but the secondary supports only formats up to ${String(format)}: upgrade all of its nodes`,
+      `the primary uses data format ${String(needed.format)}, but the secondary supports only formats up to ${String(format)}: upgrade all of its nodes to the primary's release`,
     );
   if (entryBytesMax < needed.entryBytesMax)
     throw rejected(

@@ -256,7 +256,7 @@ export class Site {
       const mode = this.#record()?.mode;
       if (mode) throw rejected(`this cluster is already a DR ${mode}`);
       const site = await activate(this.context, invitation, advertised);
-      await this.context.update(() => ({ site, set: null, position: null, raisesFormat: true }));
+      await this.context.update(() => ({ site, set: null, position: null }));
     });
   }
 

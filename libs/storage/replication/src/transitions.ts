@@ -52,7 +52,6 @@ export function founded(site: Membership, ownerId: string, moment: Moment): Chan
     site: { ...site, mode: 'primary', followers: [], epoch },
     set: withSelf(set, site, addresses),
     position: null,
-    raisesFormat: true,
   };
 }
 

@@ -43,9 +43,9 @@ describe('beside an older member', () => {
     expect([(await ask(NEWER)).status, (await ask({ ...NEWER, token: undefined })).status]).toEqual([403, 403]);
   });
 
-  it('a standby forwards reads until it knows whose policy rules apply', async () => {
+  it('a standby neither serves nor forwards data that awaits its migration', async () => {
     const { ask, node } = besideOlderMember('standby');
-    Object.assign(node, { knowsCompatibility: () => false });
-    expect((await ask()).text).toBe('forwarded');
+    Object.assign(node, { unservedReason: () => 'too old', haChange: () => Promise.resolve() });
+    expect(await ask()).toMatchObject({ status: 503, text: expect.stringContaining('too old') as unknown });
   });
 });

@@ -45,6 +45,5 @@ export function reasonToForward(run: UnsealedRun, node: NodeStatus): string | un
   if (node.isDamaged?.()) return 'data on its disk is corrupt';
   if (request.toActive === true) return 'its client wants that';
   if (node.replicationGate?.()?.isStarting?.()) return 'another site may have been promoted';
-  if (node.knowsCompatibility?.() === false) return 'this node has not detected the previous release yet';
   return node.knowsTime?.() === false ? 'this node does not know the time' : undefined;
 }

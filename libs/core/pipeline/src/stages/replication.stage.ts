@@ -12,7 +12,7 @@ const UNCONFIRMED =
   'create the file dr-resume in the Raft storage directory (path) of the active node (condition: primary-unconfirmed)';
 
 /** An unconfirmed primary serves no login, so key holders must be able to generate a token. */
-const isAboutSite = ({ aboutNode, path, request }: UnsealedRun): boolean =>
+export const isAboutSite = ({ aboutNode, path, request }: UnsealedRun): boolean =>
   aboutNode || path?.onSecondary === 'serve' || request.path.startsWith('sys/generate-root');
 
 /**

@@ -1,7 +1,6 @@
 /* Most batch tokens have no record, so only settings and revocations can prove that none is valid. */
 import { mountRecordKey, storagePrefixOf } from '@coffer/core-mounts';
 import { entitiesByAlias } from '@coffer/core-parts';
-import { FEATURE_FORMATS } from '@coffer/core-records';
 import type { ReplicationDeps } from '../replication-deps.ts';
 import { TOKEN_MOUNT } from './attribution.ts';
 import type { Withdrawal } from './attribution.ts';
@@ -61,10 +60,9 @@ async function loginFindings(
   const entityId = await entityIdOf(deps, withdrawal);
   if (!login || !mount || entityId === undefined) return [ANY_BATCH_TOKEN];
   // The clock may have been behind or ahead: only a period without a start, and with a generation, includes all.
-  const hasGenerations = deps.formats().lastRead >= FEATURE_FORMATS.expiryWatermarks;
   const isRevoked = (await state.services.tokens.batchRevocations.rangesOf(deps.barrier, entityId)).some(
     ({ fromMs, toMs, ttlSeconds, generation }) =>
-      fromMs === 0 && toMs >= untilMs && !ttlSeconds && (generation !== undefined || !hasGenerations),
+      fromMs === 0 && toMs >= untilMs && !ttlSeconds && generation !== undefined,
   );
   if (isRevoked) return [];
   return [
@@ -86,7 +84,7 @@ export async function batchFindings(
   if (kind === 'issuing' || !state.namespaces.some(({ path }) => reaches(path + TOKEN_MOUNT))) return [];
   const keys = await state.services.tokens.batchKeys.read(deps.barrier);
   if (keys.every(({ createdMs = 0 }) => createdMs >= untilMs)) return [];
-  if (isEscalated || deps.formats().lastRead < FEATURE_FORMATS.tokenLineage) return [ANY_BATCH_TOKEN];
+  if (isEscalated) return [ANY_BATCH_TOKEN];
   if (kind === 'login') return loginFindings(deps, state, withdrawal);
   // A child ends with its parent, and is rejected with its entity. It keeps policies that its parent has lost.
   return kind === 'token' || object.type === 'entity' ? [] : [ANY_BATCH_TOKEN];

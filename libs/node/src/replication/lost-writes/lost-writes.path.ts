@@ -123,7 +123,6 @@ export function lostWritesPaths(available: NodeReplication | undefined): readonl
       help: { synopsis: 'One object of the report of lost writes.' },
       sudo: ['delete'],
       onSecondary: 'serve',
-      sinceFormat: 5,
       read: {
         summary: 'Read a lost object',
         // Only the leader knows the primary's clock.

@@ -116,11 +116,12 @@ export class PkiEngine implements EngineType<Pki> {
     return pki;
   }
 
+  readonly migrations = { 'merge-split-crls': { run: repairCrls } };
+
   async start(pki: Pki): Promise<void> {
     await backOffTidy(pki);
     await beginOrdering(pki);
     await beginAcme(pki);
-    await repairCrls(pki);
     // An earlier release, or a leader that crashed, may have left a revocation unapplied.
     pki.chains.updateSoon(pki);
   }

@@ -147,13 +147,14 @@ describe('issuers with one key and equal names in different encodings', () => {
     expect(await listed(engine)).toEqual(serials);
   });
 
-  it('get back the entries that a stored CRL lacks when a node becomes active', async () => {
+  it('get back the entries that a stored CRL lacks in a migration', async () => {
     const { engine, id, revoke, serials } = await renewedElsewhere();
     const empty = await lists.get(engine.mount.view, id);
     await revoke();
     await engine.mount.transact((view) => empty && lists.put(view, id, empty));
     expect(await listed(engine)).toEqual([]);
-    expect(await listed(await engine.takenOver())).toEqual(serials);
+    await engine.migrate('merge-split-crls');
+    expect(await listed(engine)).toEqual(serials);
   });
 
   it('serve a current CRL for one that no longer signs CRLs', async () => {

@@ -1,6 +1,5 @@
 import type { Log } from '@coffer/kernel';
 import type { NodeAddress } from '@coffer/storage';
-import { ForwardError } from '../../cluster.ts';
 import type { ForwardChannel } from '../../cluster.ts';
 
 const PROBE = 'cluster/probe';
@@ -12,7 +11,7 @@ const FIRST = 2;
 export interface ProbeHost {
   /** Whether this node is in contact with what it depends on: the leader, or the database. */
   isConnected(): boolean;
-  /** A round trip to a node has succeeded. A node of an older version counts as not connected. */
+  /** A round trip to a node has succeeded. */
   responded(nodeId: string, isConnected: boolean): void;
   /** @param isFirst the other node has just started, or could not reach this one before */
   probedBy(nodeId: string, isConnected: boolean, isFirst: boolean): void;
@@ -46,7 +45,6 @@ export class Probes {
     this.#channel.probe(to, PROBE, Uint8Array.of(flags)).then(
       ([response = 0]) => this.#responded(nodeId, (response & CONNECTED) !== 0),
       (error: unknown) => {
-        if (error instanceof ForwardError && error.code === 'unserved') return this.#responded(nodeId, false);
         this.#underWay.delete(nodeId);
         if (this.#reached.delete(nodeId)) this.#log.debug('a node no longer responds to probes', { nodeId, error });
       },
@@ -62,22 +60,6 @@ export class Probes {
     this.#underWay.delete(nodeId);
     this.#reached.add(nodeId);
     this.#host.responded(nodeId, isConnected);
-  }
-}
-
-/** Whether a node's release knows probes. @throws ForwardError if it does not respond, or the signal's reason */
-export async function servesProbes(
-  channel: Pick<ForwardChannel, 'call'>,
-  node: NodeAddress,
-  signal: AbortSignal,
-): Promise<boolean> {
-  try {
-    // Without CONNECTED, which could make the other node conclude that it alone has lost its database.
-    await channel.call(node, PROBE, Uint8Array.of(0), signal);
-    return true;
-  } catch (error) {
-    if (error instanceof ForwardError && error.code === 'unserved') return false;
-    throw error;
   }
 }
 
