@@ -21,7 +21,6 @@ export async function askedNode(clock?: Clock, kmsLibraries?: ServerConfig['kmsL
     1 << 24,
     clock,
     undefined,
-    undefined,
     kmsLibraries,
   );
   /** @param token '' for none; that of root if left out */

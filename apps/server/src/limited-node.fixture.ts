@@ -34,7 +34,7 @@ interface LimitedNode {
 
 /** A whole node, for specs of what it may store. */
 export async function limitedNode(backend: InmemBackend, sizeLimits: Partial<SizeLimits> = {}): Promise<LimitedNode> {
-  const { node, rootToken, handle, close } = await wholeNode(backend, 1 << 24, systemClock, undefined, sizeLimits);
+  const { node, rootToken, handle, close } = await wholeNode(backend, 1 << 24, systemClock, sizeLimits);
   const services = node.services();
   assert(services !== undefined, 'it is unsealed');
   const ask: Ask = async (path, data = {}, { token = rootToken, operation = 'update', ...more } = {}) => {

@@ -16,6 +16,8 @@ export type Data = Readonly<Record<string, unknown>>;
 export interface WholeNode {
   readonly node: CofferNode;
   readonly rootToken: string;
+  /** In Base64. */
+  readonly unsealKey: string;
   readonly pipeline: Pipeline;
   /** @param token '' for none */
   readonly handle: (located: Located, token: string, operation: Operation, data: Data) => Promise<Rendered>;
@@ -29,21 +31,22 @@ export async function wholeNode(
   backend: InmemBackend,
   cacheBytesMax: number,
   clock: Clock = systemClock,
-  compatibility?: '0.3',
   sizeLimits?: Partial<SizeLimits>,
   kmsLibraries?: ServerConfig['kmsLibraries'],
 ): Promise<WholeNode> {
   const ttls = { defaultLeaseTtlSeconds: 3600, maxLeaseTtlSeconds: 3600 };
   const server = await InProcessServer.start(
-    { storage: { kind: 'inmem', backend }, ...ttls, cacheBytesMax, compatibility, sizeLimits, kmsLibraries },
+    { storage: { kind: 'inmem', backend }, ...ttls, cacheBytesMax, sizeLimits, kmsLibraries },
     { clock },
   );
   const { node } = server;
   const pipeline = server.application.get(Pipeline);
   const { rootToken, keysBase64 } = await node.initializeForDevelopment('root');
+  const [unsealKey = ''] = keysBase64;
   return {
     node,
     rootToken,
+    unsealKey,
     pipeline,
     handle: (located, token, operation, data) => {
       const request: Request = {
@@ -61,7 +64,7 @@ export async function wholeNode(
       };
       return pipeline.handle(request);
     },
-    unseal: () => node.unseal(new Secret(Buffer.from(keysBase64[0] ?? '', 'base64')), 'spec', false),
+    unseal: () => node.unseal(new Secret(Buffer.from(unsealKey, 'base64')), 'spec', false),
     close: () => server.close(),
   };
 }

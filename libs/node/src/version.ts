@@ -1,4 +1,4 @@
-export { API_VERSION, BUILD_DATE, COFFER_VERSION, REPORTED_VERSION as VERSION } from '@coffer/kernel';
+export { API_VERSION, BUILD_DATE, COFFER_VERSION, PREVIOUS_VERSION, REPORTED_VERSION as VERSION } from '@coffer/kernel';
 
 /**
  * The format of what nodes store and send each other. A program refuses data of a later one (`checkVersion`), and uses
@@ -8,6 +8,3 @@ export const DATA_FORMAT = 8;
 
 /** The format of the previous release. Members and secondaries must support it, and older data is migrated first. */
 export const MIN_FORMAT = 7;
-
-/** The release of `MIN_FORMAT`, which errors name as the way to a rolling upgrade. */
-export const PREVIOUS_VERSION = '0.6.0';

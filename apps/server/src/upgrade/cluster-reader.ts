@@ -75,13 +75,6 @@ export class ClusterReader {
     return details;
   }
 
-  /** For lists that only rule findings out. One that cannot be read counts as having an entry, and is not unknown. */
-  async listOrAssume(folder: string): Promise<readonly string[]> {
-    const { status, data } = await this.#request('LIST', folder);
-    if (status === 404) return [];
-    return status === 200 && data ? keysOf(data) : ['NAME'];
-  }
-
   async #listing(folder: string): Promise<JsonObject | undefined> {
     const response = await this.#request('LIST', folder);
     // An empty list is a 404 without errors.

@@ -27,7 +27,7 @@ export interface Match {
 const prefixOf = (pattern: string): string => pattern.replace(/[+*].*/s, '');
 
 /** Whether one begins with the other. */
-export const areNested = (a: string, b: string): boolean => a.startsWith(b) || b.startsWith(a);
+const areNested = (a: string, b: string): boolean => a.startsWith(b) || b.startsWith(a);
 
 /** The pattern of the paths that match both patterns, if there are any. */
 export function intersect(a: string, b: string): string | undefined {

@@ -1,10 +1,8 @@
 import { parseStoredPolicy } from '@coffer/core-policies';
 import type { ParsedPolicy } from '@coffer/core-policies';
 import { canonicalMountType } from '@coffer/kernel';
-import type { JsonObject, ManagedKeyType } from '@coffer/sdk';
+import type { JsonObject } from '@coffer/sdk';
 import type { ClusterReader } from './cluster-reader.ts';
-
-const KEY_TYPES: readonly ManagedKeyType[] = ['pkcs11', 'awskms', 'azurekeyvault', 'gcpckms'];
 
 /** A secrets engine or an auth method. */
 export interface StoredMount {
@@ -22,10 +20,6 @@ export interface StoredNamespace {
   readonly policies: readonly ParsedPolicy[];
   readonly engines: readonly StoredMount[];
   readonly authMethods: readonly StoredMount[];
-  /** Also true if that is unknown. False for the namespace that a check starts at: it reads no ancestor's rules. */
-  readonly hasGroups: boolean;
-  /** As `TYPE/NAME`. A type that could not be listed has one key. */
-  readonly managedKeys: readonly string[];
 }
 
 /** Returns the paths of the mounts of these types. */
@@ -54,13 +48,6 @@ async function readPolicies(reader: ClusterReader, namespace: string): Promise<P
   return policies;
 }
 
-async function readManagedKeys(reader: ClusterReader, namespace: string): Promise<string[]> {
-  const keys: string[] = [];
-  for (const type of KEY_TYPES)
-    for (const name of await reader.listOrAssume(`${namespace}sys/managed-keys/${type}/`)) keys.push(`${type}/${name}`);
-  return keys;
-}
-
 /** Reads a namespace and all below it, and returns ancestors before their descendants. */
 export async function readNamespaces(reader: ClusterReader, path = reader.top): Promise<readonly StoredNamespace[]> {
   const namespaces: StoredNamespace[] = [
@@ -69,8 +56,6 @@ export async function readNamespaces(reader: ClusterReader, path = reader.top): 
       engines: await readMounts(reader, path, 'secret'),
       authMethods: await readMounts(reader, path, 'auth'),
       policies: await readPolicies(reader, path),
-      hasGroups: path !== reader.top && (await reader.listOrAssume(`${path}identity/group/id/`)).length > 0,
-      managedKeys: await readManagedKeys(reader, path),
     },
   ];
   for (const child of await reader.list(`${path}sys/namespaces/`))

@@ -1,4 +1,3 @@
-import { systemClock } from '@coffer/kernel';
 import type { Operation } from '@coffer/sdk';
 import { InmemBackend } from '@coffer/storage';
 import { wholeNode } from '../whole-node.fixture.ts';
@@ -14,9 +13,9 @@ export const policyOf = (rules: Rules): string =>
 
 export type TestNode = Awaited<ReturnType<typeof testNode>>;
 
-/** A whole node with a `compatibility` setting. Paths may begin with a namespace. */
-export async function testNode(compatibility?: '0.3') {
-  const { node, handle, close, rootToken } = await wholeNode(new InmemBackend(), 1 << 22, systemClock, compatibility);
+/** A whole node. Paths may begin with a namespace. */
+export async function testNode() {
+  const { node, handle, close, rootToken } = await wholeNode(new InmemBackend(), 1 << 22);
   let policies = 0;
   const send = async (operation: Operation, path: string, data: Data = {}, token = rootToken) => {
     const { status, body } = await handle(await node.namespaces.resolve('', path), token, operation, data);

@@ -15,3 +15,6 @@ declare const COFFER_BUILD_DATE: string | undefined;
 
 /** RFC 3339. Empty if the code runs without being bundled. */
 export const BUILD_DATE: string = typeof COFFER_BUILD_DATE === 'string' ? COFFER_BUILD_DATE : '';
+
+/** The release from which a rolling upgrade starts. Its data format is the node's `MIN_FORMAT`. */
+export const PREVIOUS_VERSION = '0.6.0';

@@ -30,7 +30,7 @@ async function nodeOf(record: object) {
     },
     barrier: { subscribe: () => undefined, getParsed: (key: string) => (key === SITE_KEY ? site : SET) },
     seal: {},
-    formats: () => ({ lastRead: 5 }),
+    formats: () => ({ lastRead: 8 }),
     clock: new ManualClock(),
     random: systemRandom,
     log: silentLog,
@@ -48,7 +48,7 @@ it.each([
   const { node, write } = await nodeOf({ mode });
   await write('core/keyring');
   await expect(write('core/keyring', 'logical/kv/a')).rejects.toMatchObject({ code: 'not-active' });
-  await expect(node.keepingRole(() => Promise.resolve())).rejects.toMatchObject({ status: 400 });
+  await expect(node.keepingRole(7, () => Promise.resolve())).rejects.toMatchObject({ status: 400 });
   expect(node.restricted({ role: 'active', epoch: 1, sinceMs: 0 })).toEqual({ role: 'standby' });
 });
 
@@ -64,23 +64,32 @@ describe('a primary', () => {
 
   it('counts a secondary as older until it reports the format', async () => {
     const { node } = await nodeOf({ mode: 'primary' });
-    const acknowledgements = { of: jest.fn() };
+    const acknowledgements = { of: jest.fn(), isConnected: jest.fn(() => true) };
     const leader = { context: { store: { records: () => node.records } }, shipper: { acknowledgements } };
     jest.spyOn(node, 'leader', 'get').mockReturnValue(leader as never);
-    expect(node.olderSites(4)).toEqual(['site b']);
-    acknowledgements.of.mockReturnValue({ info: { format: 4 } });
-    expect([node.olderSites(4), node.olderSites(5)]).toEqual([[], ['site b']]);
+    expect(node.olderSites(7)).toEqual(['site b']);
+    acknowledgements.of.mockReturnValue({ info: { format: 7 } });
+    expect([node.olderSites(7), node.olderSites(8)]).toEqual([[], ['site b']]);
+    acknowledgements.isConnected.mockReturnValue(false);
+    expect(node.olderSites(7)).toEqual(['site b']);
+  });
+
+  it('does not give its data format to a snapshot that needs the migrations', async () => {
+    const { node } = await nodeOf({ mode: 'primary' });
+    jest.spyOn(node, 'isWritable', 'get').mockReturnValue(true);
+    const role = await node.keepingRole(6, (records) => Promise.resolve(records));
+    expect([...role.keys()]).toEqual([SITE_KEY, SET_KEY]);
   });
 
   it('keeps its role in a restore, and shares no timeline with its secondaries afterwards', async () => {
     const { node } = await nodeOf({ mode: 'primary', followers: [{ index: 30 }] });
     jest.spyOn(node, 'isWritable', 'get').mockReturnValue(true);
-    const role = await node.keepingRole(async (records) => {
-      await expect(node.keepingRole(() => Promise.resolve())).rejects.toMatchObject({ code: 'conflict' });
+    const role = await node.keepingRole(7, async (records) => {
+      await expect(node.keepingRole(7, () => Promise.resolve())).rejects.toMatchObject({ code: 'conflict' });
       return new Map([...records].map(([key, value]) => [key, parseFrozen(value)]));
     });
     expect(role.get(SITE_KEY)).toMatchObject({ mode: 'primary', followers: [] });
-    expect(role.get('core/cluster/data-format')).toEqual({ format: 5 });
+    expect(role.get('core/cluster/data-format')).toEqual({ format: 8 });
     expect((role.get(SET_KEY) as ReplicationSet).history.map(({ id }) => id)).not.toContain('first');
   });
 });

@@ -12,7 +12,6 @@ import type { Clock, Log, Random } from '@coffer/kernel';
 import { RESTORE_HOLD_KEY, TAKEOVER_PENDING_KEY } from '@coffer/replication';
 import { RequestError, badRequest } from '@coffer/sdk';
 import { ArchiveError, readArchive, stateFormat, writeArchive } from '@coffer/snapshot';
-import type { ArchiveMeta } from '@coffer/snapshot';
 import { StorageError } from '@coffer/storage';
 import type { FormatKeeper } from '../format-keeper.ts';
 import { requireIntact } from '../integrity/decrypt-records.ts';

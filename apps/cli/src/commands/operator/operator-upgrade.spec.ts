@@ -2,9 +2,9 @@ import type { CommandContext } from '../../command.ts';
 import { Printer } from '../../output/printer.ts';
 import { upgradeCheck } from './operator-upgrade.ts';
 
-const EMPTY = { 'sys/compatibility': { enabled: true, reason: 'it is set' }, 'sys/mounts': {}, 'sys/auth': {} };
+const EMPTY = { 'sys/mounts': {}, 'sys/auth': {} };
 const LISTED = { ...EMPTY, 'sys/policies/acl/': { keys: ['ops'] } };
-const POLICY = { ...LISTED, 'sys/policies/acl/ops': { policy: 'path "sys/pprof/*" { capabilities = ["read"] }' } };
+const runs = (version: string) => ({ ...EMPTY, 'sys/seal-status': { version: `1.21.0+coffer.${version}` } });
 const OVERDUE_CRL = {
   ...EMPTY,
   'sys/auth': { 'cert/': { type: 'cert' } },
@@ -38,36 +38,27 @@ async function check(responses: Record<string, object>, format: 'table' | 'json'
 
 describe('operator upgrade check', () => {
   it.each([
-    [0, EMPTY, /on \(it is set\)\s+No stored object/],
-    [0, { 'sys/mounts': {}, 'sys/auth': {} }, /unknown \(this server is older.*raise max_mount_metadata_size/s],
-    [0, { ...EMPTY, 'sys/seal-status': { version: '1.21.0+coffer.0.4.0', type: 'pkcs11' } }, /allow_final_pin_attempt/],
-    [
-      0,
-      { ...EMPTY, 'sys/seal-status': { version: '1.21.0+coffer.0.5.0', type: 'pkcs11' } },
-      /already has the security/,
-    ],
-    [0, { ...POLICY, 'sys/compatibility': { enabled: false } }, /ops +sudo-paths.*upgrade does not change/s],
+    [0, runs('0.6.0'), /No stored object.*Clients were not checked/s],
+    [0, EMPTY, /The release was not checked/],
+    [2, runs('0.5.0'), /rolling upgrade is not possible.*stop all nodes/],
+    [2, { ...EMPTY, 'sys/compatibility': { enabled: true, reason: 'it is set' } }, /stays sealed.*"none".*it is set/s],
+    [0, { ...EMPTY, 'sys/compatibility': { enabled: false } }, /No stored object/],
     [2, OVERDUE_CRL, /crl-overdue \(needs action\).*root +auth\/cert\/crls\/ca/s],
     [0, { ...OVERDUE_CRL, 'sys/seal-status': { version: '1.21.0+coffer.0.7.0' } }, /node already has.*crl-overdue/s],
     [2, LOW_ON_SPACE, /Node a will be below/],
-    [2, POLICY, /root +policy +ops +sudo-paths .* deny the access to sys\/pprof/],
-    [1, { ...POLICY, 'sys/mounts': new Error('connection reset') }, /ops.*incomplete.*sys\/mounts +connection reset/s],
+    [1, { ...EMPTY, 'sys/mounts': new Error('connection reset') }, /incomplete.*sys\/mounts +connection reset/s],
   ])('exits with %i (%#)', async (code, responses, text) => {
     expect(await check(responses)).toEqual({ code, out: expect.stringMatching(text) as string });
   });
 
-  it('lists the policies that security fixes affect, without changing the exit code', async () => {
-    const policy = 'path "kv/*" { capabilities = ["update"], denied_parameters = { env = ["prod"] } }';
-    const { code, out } = await check({ ...LISTED, 'sys/policies/acl/ops': { policy } });
-    expect([code, out]).toEqual([0, expect.stringMatching(/denied-values: .*Remedy: .*root +ops +kv\/\*/s)]);
-    expect(out).not.toMatch(/No stored (policy|object depends)/);
+  it('does not say that nothing changes if something could not be read', async () => {
     expect((await check(LISTED)).out).not.toContain('No stored');
   });
 
   it('prints JSON', async () => {
     expect(JSON.parse((await check(LISTED, 'json')).out)).toMatchObject({
       complete: false,
-      objects: [],
+      changed_objects: [],
       unknown: [{ path: 'sys/policies/acl/ops' }],
     });
   });

@@ -1,6 +1,6 @@
 import { ApiClient, ApiError, ConnectionError } from '@coffer/api-client';
 import type { Data } from '@coffer/api-types';
-import { jsonObjectIn, messageOf } from '@coffer/kernel';
+import { COFFER_VERSION, jsonObjectIn, messageOf } from '@coffer/kernel';
 import type { ReadCluster, UpgradeReport } from '@coffer/server/upgrade-check';
 import { CommandError, failure } from '../../command-error.ts';
 import type { Command } from '../../command.ts';
@@ -13,87 +13,24 @@ import { readRelease } from './release-advice.ts';
 import type { ServerRelease } from './release-advice.ts';
 
 const NODE_TIMEOUT_MS = 10_000;
-const SIZE_LIMITS =
-  'From 0.4.0 on, requests over a size limit fail with 400. If clients store very large objects, raise ' +
-  'max_mount_metadata_size, max_metadata_size, max_cubbyhole_size or max_wrapped_size as you upgrade: see ' +
-  'docs/operations/size-limits.md.';
-
-/** For a table cell: the JSON output has all. */
-const firstOf = (all: readonly string[]): string =>
-  all.slice(0, 3).join(', ') + (all.length > 3 ? ` and ${String(all.length - 3)} more` : '');
-
-function printSecurityFixes(affected: UpgradeReport['security_fixes'], print: Printer): void {
-  print.line(
-    '\nThe security fixes of 0.5.0 and 0.6.0 may take access from these policies. The exit code does not count them.',
-  );
-  const byFix = Map.groupBy(affected, ({ fix, change, remedy }) => `${fix}: ${change}.\nRemedy: ${remedy}.`);
-  for (const [heading, policies] of byFix) {
-    const rows = policies.map((one) => [
-      one.namespace || 'root',
-      one.name,
-      firstOf(one.paths),
-      firstOf(one.together_with) || '-',
-    ]);
-    print.line(`\n${heading}\n\n${titledTable(['Namespace', 'Policy', 'Rules', 'On a Token With One Of'], rows)}`);
-  }
-}
 
 function printChangedObjects(report: UpgradeReport, release: ServerRelease, print: Printer): void {
   if (report.changed_objects.length === 0) {
-    if (report.complete) print.line('No stored object was found whose meaning changes in 0.7.0.\n');
+    if (report.complete) print.line(`No stored object was found whose meaning changes in ${COFFER_VERSION}.\n`);
     return;
   }
   print.line(
-    release.hasSaferDefaults
-      ? 'The meaning of these objects changed in 0.7.0, which this node already has. The exit code does not count them.'
-      : 'The meaning of these objects changes in 0.7.0. The exit code counts only those that need action.',
+    release.isUpgraded
+      ? `The meaning of these objects changed in ${COFFER_VERSION}, which this node already has. The exit code does not count them.`
+      : `The meaning of these objects changes in ${COFFER_VERSION}. The exit code counts only those that need action.`,
   );
   print.line(`\n${changedObjectsText(report.changed_objects)}\n`);
 }
 
-function printReport(
-  { compatibility: { enabled, reason }, complete, objects, unknown, security_fixes: affected }: UpgradeReport,
-  print: Printer,
-): void {
-  const state = enabled ? 'on' : 'off';
-  print.line(`Compatibility with 0.3 on this node: ${enabled === null ? 'unknown' : state} (${reason})\n`);
-  if (objects.length > 0)
-    print.line(
-      titledTable(
-        ['Namespace', 'Type', 'Name', 'Rule', 'Without the Setting', 'Remedy'],
-        objects.map(({ namespace, type, name, rule, change, remedy }) => [
-          namespace || 'root',
-          type,
-          name,
-          rule,
-          change,
-          remedy,
-        ]),
-      ),
-    );
-  else if (complete)
-    print.line(
-      affected.length > 0
-        ? 'The findings below hold with and without the setting.'
-        : 'No stored object depends on the setting.',
-    );
-  if (objects.length > 0 && enabled === false)
-    print.line('\nThe setting is already off, so an upgrade does not change these. The exit code does not count them.');
-  if (objects.some(({ type }) => type === 'policy pair'))
-    print.line('\nA policy pair matters only if one token has both policies.');
-  if (affected.length > 0) printSecurityFixes(affected, print);
-  else if (complete) print.line('\nNo stored policy was found that the security fixes of 0.5.0 and 0.6.0 affect.');
-  if (!complete) {
-    print.line('\nThe check is incomplete. These paths could not be read:\n');
-    print.line(
-      titledTable(
-        ['Unknown', 'Error'],
-        unknown.map(({ path, error }) => [path, error]),
-      ),
-    );
-  }
-  if (enabled === null) print.line(`\n${SIZE_LIMITS}`);
-  print.line('\nClients were not checked. See docs/operations/compatibility-setting.md for what they may depend on.');
+function printUnknown({ unknown }: UpgradeReport, print: Printer): void {
+  if (unknown.length === 0) return;
+  const rows = unknown.map(({ path, error }) => [path, error]);
+  print.line(`The check is incomplete. These paths could not be read:\n\n${titledTable(['Unknown', 'Error'], rows)}\n`);
 }
 
 /** As with a redirect, the token goes to an address that the cluster names, but never from TLS to plaintext. */
@@ -124,8 +61,8 @@ export const upgradeCheck: Command = {
   usage: '[options]',
   help: [
     "Run the new release's command against the cluster before you upgrade. It lists each stored object whose meaning changes, with a remedy. It reads the namespace and all below it, and changes nothing.",
-    'It also lists the objects that depend on the compatibility setting, and the policies that the security fixes of 0.5.0 and 0.6.0 affect. With Raft storage, it asks each voter for its free space.',
-    'The exit code is 1 if something could not be read. It is 2 if a change needs action, an object depends on the compatibility setting while that is on, or a voter falls below the disk reserve. Otherwise it is 0.',
+    'With Raft storage, it asks each voter for its free space.',
+    'The exit code is 1 if something could not be read. It is 2 if a change needs action, the server is too old for a rolling upgrade, or a voter falls below the disk reserve. Otherwise it is 0.',
     '    $ vault operator upgrade check',
   ].join('\n\n'),
   http: true,
@@ -137,16 +74,15 @@ export const upgradeCheck: Command = {
     const report = await checkUpgrade(requestsOf(probe), probe.settings.namespace ?? '');
     const release = await readRelease(nodeClient(probe));
     const disks = await checkDiskReserve((address) => nodeClient(probe, address));
-    if (!print.value({ ...report, disk_reserve: disks })) {
+    if (!print.value({ ...report, needs_full_stop: release.isTooOld, disk_reserve: disks })) {
       printChangedObjects(report, release, print);
-      printReport(report, print);
-      if (release.advice !== undefined) print.line(`\n${release.advice}`);
+      printUnknown(report, print);
+      print.line(release.advice ?? 'Clients were not checked: see the upgrade steps in the changelog.');
       printDiskReserve(disks, print);
     }
     if (!report.complete) return 1;
-    const needsAction = !release.hasSaferDefaults && report.changed_objects.some((object) => object.needs_action);
-    const dependsOnSetting = report.objects.length > 0 && report.compatibility.enabled !== false;
-    return needsAction || dependsOnSetting || disks.nodes.some(lacksSpace) ? 2 : 0;
+    const needsAction = !release.isUpgraded && report.changed_objects.some((object) => object.needs_action);
+    return needsAction || release.isTooOld || disks.nodes.some(lacksSpace) ? 2 : 0;
   },
 };
 

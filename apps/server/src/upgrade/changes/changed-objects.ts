@@ -1,5 +1,6 @@
 import { AUTH_CHANGES } from './auth-changes.ts';
 import type { Change, Source } from './change.ts';
+import { COMPATIBILITY_CHANGE } from './compatibility-change.ts';
 import { ENGINE_CHANGES } from './engine-changes.ts';
 import { IDENTITY_CHANGES } from './identity-changes.ts';
 import { OWN_IDENTITY_CHANGES } from './own-identity-changes.ts';
@@ -8,6 +9,7 @@ import { SHARED_ACCOUNT_CHANGES } from './shared-account-changes.ts';
 
 /** The one list that both `operator upgrade check` and `operator import verify` go through. */
 const CHANGES: readonly Change[] = [
+  COMPATIBILITY_CHANGE,
   ...IDENTITY_CHANGES,
   ...AUTH_CHANGES,
   ...OWN_IDENTITY_CHANGES,

@@ -31,7 +31,10 @@ const TOP: Settings = {
   ],
   enable_multiseal: ['bool', 'Allows up to three enabled `seal` stanzas.', 'false'],
   raw_storage_endpoint: ['bool', 'Enables `sys/raw`, which reads and writes storage entries directly.', 'false'],
-  compatibility: ['string', '`"0.3"` keeps the behavior of 0.3, `"none"` does not. Unset: the stored data decides.'],
+  compatibility: [
+    'string',
+    '`"none"` opens data that has the rules of Coffer 0.3. With `"0.3"`, the node stays sealed.',
+  ],
   hold_data_format: [
     'bool',
     'Pins the data format, which keeps an upgrade reversible until `operator upgrade finalize`. `COFFER_HOLD_DATA_FORMAT` overrides it.',

@@ -24,7 +24,10 @@ async function groupOf(size: number, format = 7) {
   };
   const members = async (): Promise<unknown> =>
     ((await tell('read', `group/id/${group}`)) as { readonly member_entity_ids: unknown }).member_entity_ids ?? [];
-  const sweep = (): Promise<void> => service.activate().then(() => clock.advance(1000));
+  const sweep = (): Promise<void> => {
+    service.activate();
+    return clock.advance(1000);
+  };
   expect(await holders()).toEqual(ids);
   return { ...all, group, path, ids, follow, holders, members, sweep };
 }

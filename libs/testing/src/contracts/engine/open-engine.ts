@@ -107,6 +107,13 @@ export class OpenEngine {
     this.#node.duties.follow(this.#live);
   }
 
+  /** Runs one of the type's `migrations`. */
+  async migrate(name: string): Promise<void> {
+    const migration = this.type.migrations?.[name];
+    if (!migration) throw new Error(`the type has no migration "${name}"`);
+    await migration.run(this.#engine);
+  }
+
   /**
    * Another node takes the lead on the same store, as after a crash or a failover. This one writes nothing any more;
    * what it is doing goes on outside.
