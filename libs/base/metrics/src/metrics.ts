@@ -222,5 +222,7 @@ function labelsLeft(name: MetricName, labels: Labels): Labels {
 function distributionOf(timing: Timing, isFirst: boolean): Omit<Distribution, 'labels'> {
   const { count, sum, cumulative } = timing;
   const interval = isFirst ? timing.running : timing.interval;
-  return { count, sum, interval, cumulative, quantiles: QUANTILES.map((share) => [share, timing.quantile(share)]) };
+  const values = timing.quantiles(QUANTILES);
+  const quantiles = QUANTILES.map((share, at): [number, number] => [share, values[at] ?? Number.NaN]);
+  return { count, sum, interval, cumulative, quantiles };
 }

@@ -65,14 +65,15 @@ export class RequestHistory {
 
   #current(): HistorySample {
     const requests = this.#latency.count;
+    const [p50Ms, p99Ms] = requests === 0 ? [] : this.#latency.quantiles([0.5, 0.99]);
     return {
       endMs: this.#clock.nowMs(),
       durationMs: this.#clock.monotonicMs() - this.#startMs,
       requests,
       clientErrors: this.#clientErrors,
       serverErrors: this.#serverErrors,
-      p50Ms: requests === 0 ? undefined : this.#latency.quantile(0.5),
-      p99Ms: requests === 0 ? undefined : this.#latency.quantile(0.99),
+      p50Ms,
+      p99Ms,
       leases: this.#leases(),
     };
   }

@@ -12,7 +12,7 @@ describe('timing', () => {
       [0.99, 99],
       [1, 100],
     ] as const) {
-      const told = timing.quantile(share);
+      const told = timing.quantiles([share])[0];
       expect(told).toBeGreaterThanOrEqual(exact * 0.999);
       expect(told).toBeLessThanOrEqual(exact * 1.051);
     }
@@ -21,9 +21,9 @@ describe('timing', () => {
   it('takes what is no time at all, and what lasts for years', () => {
     const timing = new Timing();
     timing.observe(0);
-    expect(timing.quantile(1)).toBeCloseTo(0.001);
+    expect(timing.quantiles([1])[0]).toBeCloseTo(0.001);
     timing.observe(1e12);
-    expect(timing.quantile(1)).toBeGreaterThan(1e7);
+    expect(timing.quantiles([1])[0]).toBeGreaterThan(1e7);
   });
 
   it('forgets durations after one to two periods, and counts them on', () => {
@@ -31,11 +31,11 @@ describe('timing', () => {
     timing.observe(500);
     timing.endPeriod();
     timing.observe(1);
-    expect(timing.quantile(1)).toBeGreaterThan(499);
+    expect(timing.quantiles([1])[0]).toBeGreaterThan(499);
     timing.endPeriod();
-    expect(timing.quantile(1)).toBeLessThan(2);
+    expect(timing.quantiles([1])[0]).toBeLessThan(2);
     timing.endPeriod();
-    expect(timing.quantile(1)).toBeNaN();
+    expect(timing.quantiles([1])[0]).toBeNaN();
     expect(timing.count).toBe(2);
   });
 

@@ -33,6 +33,9 @@ export class Timing {
   #interval: IntervalFigures | undefined;
   #recent: Uint32Array | undefined;
   #earlier: Uint32Array | undefined;
+  /** The count when `#recent` began, and the part of it that is not in `#earlier` either. */
+  #countBeforeRecent = 0;
+  #forgottenCount = 0;
   readonly #buckets: Uint32Array | undefined;
 
   /** @param hasHistogram counts by `BUCKETS_MS`, too */
@@ -75,18 +78,23 @@ export class Timing {
   }
 
   /**
-   * @param share from 0 to 1: 0.99 for what 99 of 100 did not exceed
-   * @returns NaN where nothing is remembered
+   * Returns the quantile of each share, or NaN where nothing is remembered.
+   *
+   * @param shares in ascending order, from 0 to 1: 0.99 for what 99 of 100 did not exceed
    */
-  quantile(share: number): number {
-    const parts = [this.#recent, this.#earlier].filter((part) => part !== undefined);
-    const total = parts.reduce((sum, part) => sum + part.reduce((own, count) => own + count, 0), 0);
-    let left = Math.max(1, Math.ceil(share * total));
-    for (let at = 0; at < STEPS; at++) {
-      for (const part of parts) left -= part[at] ?? 0;
-      if (left <= 0) return SHORTEST_MS * STEP ** at;
-    }
-    return Number.NaN;
+  quantiles(shares: readonly number[]): readonly number[] {
+    const total = this.#count - this.#forgottenCount;
+    if (total === 0) return shares.map(() => Number.NaN);
+    let step = -1;
+    let counted = 0;
+    return shares.map((share) => {
+      const rank = Math.max(1, Math.ceil(share * total));
+      while (counted < rank && step < STEPS - 1) {
+        step++;
+        counted += (this.#recent?.[step] ?? 0) + (this.#earlier?.[step] ?? 0);
+      }
+      return SHORTEST_MS * STEP ** step;
+    });
   }
 
   /** Of the interval that runs; undefined where nothing was seen in it yet. */
@@ -113,5 +121,7 @@ export class Timing {
   endPeriod(): void {
     this.#earlier = this.#recent;
     this.#recent = undefined;
+    this.#forgottenCount = this.#countBeforeRecent;
+    this.#countBeforeRecent = this.#count;
   }
 }
