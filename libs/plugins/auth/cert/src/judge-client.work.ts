@@ -64,7 +64,7 @@ export function judgeClient(
   cacheSize: number,
   ignoresExpiry = false,
 ): Judgement | undefined {
-  const [leaf, ...above] = shown.map(readable);
+  const [leaf, ...above] = shown.map(readShown);
   if (!leaf) return undefined;
   const hasExpired = leaf.notAfterMs < nowMs;
   const rules = { nowMs: ignoresExpiry && hasExpired ? leaf.notAfterMs : nowMs, usage: 'clientAuth' } as const;
@@ -101,6 +101,7 @@ export function judgeClient(
 /** Authorities come with each login; to read one takes as long as all else. */
 const cachesBySize = new BoundedCache<number, BoundedCache<string, Certificate>>(16);
 const DEFAULT_CACHE_SIZE = 1000;
+const SHOWN_CACHE_SIZE = 256;
 
 /** Mounts with the same size share a cache: the key is the whole certificate. */
 function readAuthority(text: string, cacheSize: number): Certificate | undefined {
@@ -109,10 +110,21 @@ function readAuthority(text: string, cacheSize: number): Certificate | undefined
     cachesBySize.get(cacheSize) ??
     new BoundedCache<string, Certificate>(cacheSize || DEFAULT_CACHE_SIZE, byKeyLength(4096));
   cachesBySize.set(cacheSize, authorities);
-  const known = authorities.get(text);
+  return readCached(authorities, text);
+}
+
+/** Clients choose these certificates, so they must not evict the authorities. Only the parsing is cached. */
+const shownCertificates = new BoundedCache<string, Certificate>(SHOWN_CACHE_SIZE, byKeyLength(4096));
+
+function readShown(text: string): Certificate | undefined {
+  return readCached(shownCertificates, text);
+}
+
+function readCached(cache: BoundedCache<string, Certificate>, text: string): Certificate | undefined {
+  const known = cache.get(text);
   if (known) return known;
   const read = readable(text);
-  if (read) authorities.set(text, read);
+  if (read) cache.set(text, read);
   return read;
 }
 
