@@ -19,7 +19,7 @@ const ask = (node, method, path, options) => askOnce(node, method, path, { ...op
 
 let cluster;
 async function start(nodes) {
-  cluster = await Cluster.start({ nodes, settings: 'reader_threads = 2\n' });
+  cluster = await Cluster.start({ nodes });
   await cluster.mountKv();
   const active = await cluster.active();
   await cluster.request(active, 'PUT', 'kv/kept', { body: { value: 'x' } });
@@ -49,14 +49,6 @@ for (const nodes of [3, 1])
   describe(`repeated reads at ${nodes} nodes`, () => {
     before(() => start(nodes));
     after(stop);
-
-    it('are served although the retired reader_threads is set, whose metrics stay at 0', async () => {
-      await warmUp(cluster.token);
-      const node = await cluster.active();
-      const { body } = await cluster.request(node, 'GET', 'sys/metrics?format=prometheus');
-      assert.match(body, /^vault_core_reader_answers(\{[^}]*\})? 0$/m);
-      assert.match(body, /^vault_core_drafted_writes(\{[^}]*\})? 0$/m);
-    });
 
     it('show each write to every read that begins after it, at all nodes', async () => {
       const { token } = cluster;

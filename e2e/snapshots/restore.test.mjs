@@ -1,12 +1,10 @@
 /** Backups of a cluster that serves, and back to them. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { once } from 'node:events';
 import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { createServer, get } from 'node:http';
+import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { buffer } from 'node:stream/consumers';
 import { after, before, describe, it } from 'node:test';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { Cluster, call, cleanEnvironment } from '../harness/cluster.mjs';
@@ -27,22 +25,6 @@ describe('snapshots of a cluster of three', () => {
   before(async () => {
     for (let at = 0; at < 200; at++)
       await cluster.request(cluster.nodes[at % 3], 'PUT', `kv/k-${at}`, { body: { value: `before-${at}` } });
-  });
-
-  it('have the layout of 0.3.0 for its command line, and are restored in both layouts', async () => {
-    const [node] = await cluster.standbys();
-    const headers = { 'X-Vault-Token': cluster.token, 'X-Vault-Request': 'true' };
-    const [response] = await once(get(`${node.url}/v1/sys/storage/raft/snapshot`, { headers }), 'response');
-    const archives = [await buffer(response), await save(cluster, node)];
-    assert.deepEqual(
-      archives.map((archive) => gunzipSync(archive).includes('coffer-snapshot/1\n')),
-      [true, false],
-    );
-    for (const archive of archives) {
-      await cluster.must('PUT', 'kv/k-0', { value: 'changed' });
-      assert.equal((await restore(cluster, node, archive)).status, 204);
-      assert.equal((await cluster.request(node, 'GET', 'kv/k-0')).body.data.value, 'before-0');
-    }
   });
 
   it('are saved while writes go on, through any node, and put every node back', async () => {

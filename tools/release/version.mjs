@@ -15,7 +15,7 @@ const PLACES = [
   ['{Dockerfile,README.md,{deploy,docs}/**/*.{md,yaml}}', /(?<=\bcoffer[:._-])\d+\.\d+\.\d+/g],
 ];
 /** These name earlier releases. */
-const EXCLUDED = ['docs/operations/upgrades.md', 'docs/operations/older-releases.md', 'docs/internals/**'];
+const EXCLUDED = ['docs/operations/upgrades.md', 'docs/internals/**'];
 
 /** @param {string} root @returns {{file: string, text: string, pattern: RegExp}[]} */
 const placesIn = (root) =>

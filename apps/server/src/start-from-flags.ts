@@ -51,7 +51,6 @@ async function startDev(flags: ServerFlags, runtime: ServerRuntime, print: Print
     noKv: flags.devNoKv,
     kvV1: flags.devKvV1,
     logLevel: flags.logLevel ?? 'info',
-    warnings: flags.warnings,
     pluginDirectory:
       flags.devPluginDir ?? configured.pluginDirectory ?? (process.env.COFFER_PLUGIN_DIRECTORY || undefined),
     registersPlugins: flags.devPluginDir !== undefined,

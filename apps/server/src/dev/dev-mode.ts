@@ -39,8 +39,6 @@ export interface DevOptions {
   readonly kvV1: boolean;
   readonly tls?: { readonly cert: string; readonly key: string; readonly caFile: string };
   readonly logLevel: LogLevel;
-  /** As `ServerFlags`. */
-  readonly warnings?: readonly string[];
   readonly seeds: readonly SeedRequest[];
   /** Where data is kept for the next start; left out, it is in memory alone. */
   readonly kept?: { readonly folder: string; readonly storage: StorageSettings };
@@ -50,7 +48,7 @@ export interface DevOptions {
 export function devSettings(options: DevOptions): ServerSettings {
   const { host, port, tls, kept } = options;
   const scheme = tls ? 'https' : 'http';
-  const cautions = [...(options.warnings ?? [])];
+  const cautions: string[] = [];
   const listener: ListenerSettings = {
     listener: {
       host,

@@ -50,7 +50,7 @@ const ENTRY_BYTES_MAX = 1024 * 1024;
 
 /** The flags that count beside files. */
 export type LoadFlags = Pick<ServerFlags, 'configPaths'> &
-  Partial<Pick<ServerFlags, 'logLevel' | 'logFormat' | 'logFile' | 'logRotation' | 'warnings'>>;
+  Partial<Pick<ServerFlags, 'logLevel' | 'logFormat' | 'logFile' | 'logRotation'>>;
 
 /** @throws ConfigError, FlagError */
 export function loadSettings(flags: LoadFlags, env: Environment = process.env): ServerSettings {
@@ -64,7 +64,7 @@ export function loadSettings(flags: LoadFlags, env: Environment = process.env): 
   const logFile = flags.logFile ?? config.logFile;
   requireStatedTls(config, env);
   const notes = config.notes.map(withSwapChecked);
-  const cautions = [...(flags.warnings ?? []), ...notes.flatMap((note) => cautionOf(note) ?? [])];
+  const cautions = notes.flatMap((note) => cautionOf(note) ?? []);
   const registration =
     config.registration ?? (config.storage.kind === 'consul' ? config.storage.registration : undefined);
   const ignoredProtections = notes.filter(({ isProtection }) => isProtection);

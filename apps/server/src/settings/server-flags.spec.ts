@@ -28,9 +28,4 @@ describe('flags of a server', () => {
   it('refuse what Vault does not know either', () => {
     expect(() => parseServerFlags(['-x'], {})).toThrow('flag provided but not defined: -x');
   });
-
-  it.each(['COFFER_LEAN_FRONT', 'COFFER_READER_THREADS'])('accept the retired %s, with a warning', (name) => {
-    expect(parseServerFlags([], { [name]: '0' }).warnings).toEqual([expect.stringContaining(`${name} is deprecated`)]);
-    expect(parseServerFlags([], { [name]: '' }).warnings).toEqual([]);
-  });
 });

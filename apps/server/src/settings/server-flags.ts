@@ -28,11 +28,7 @@ export interface ServerFlags {
   readonly test: boolean;
   /** Serve nothing but `sys/raw`, for repairs. */
   readonly recovery: boolean;
-  /** For the log at start: retired environment variables that are set. */
-  readonly warnings: readonly string[];
 }
-
-const RETIRED_VARIABLES: readonly string[] = ['COFFER_LEAN_FRONT', 'COFFER_READER_THREADS'];
 
 /** A flag that does not fit. */
 export class FlagError extends Error {
@@ -113,9 +109,6 @@ export function parseServerFlags(
     logRotation: rotationOf(text),
     test: is('test'),
     recovery: is('recovery'),
-    warnings: RETIRED_VARIABLES.filter((name) => env[name]).map(
-      (name) => `environment variable ${name} is deprecated and has no effect: remove it`,
-    ),
   };
 }
 

@@ -7,7 +7,7 @@ const setting = singleton<{ readonly allowSudo: boolean }>('config/credential-mo
 /** One record for all namespaces. It is replicated and restored with the policies whose meaning it changes. */
 const viewOf = (transaction: Transaction): MountView => new MountView(transaction, 'sys/');
 
-/** Whether `sudo` may send a stored credential to a new address. Data from before 0.4.0 has no record, and means no. */
+/** Whether `sudo` may send a stored credential to a new address. Without a record, it may not. */
 export async function sudoMovesCredentials(transaction: Transaction): Promise<boolean> {
   return (await setting.get(viewOf(transaction)))?.allowSudo ?? false;
 }

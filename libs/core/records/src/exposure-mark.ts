@@ -8,7 +8,7 @@ import type { StorageView } from '@coffer/sdk';
 export interface ExposureMark {
   readonly readMs: number;
   readonly markedMs: number;
-  /** The version that was marked, or 0. Release 0.3 wrote and reads only this, `createdMs` and `digest`. */
+  /** The version that was marked, or 0. A stored record may have only this, `createdMs` and `digest`. */
   readonly version: number;
   /** Of that version; 0 where the engine keeps no versions. */
   readonly createdMs: number;

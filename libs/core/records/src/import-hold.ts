@@ -20,7 +20,7 @@ export const IMPORT_PENDING = 'core/import-pending/';
 
 /** The end of the log that "operator import" keeps of a source. */
 export interface ImportHead {
-  /** The `log_version` of the last page. Releases up to 0.5 neither write nor read it. */
+  /** The `log_version` of the last page. Optional in stored records. */
   readonly version?: number;
   readonly pages: number;
   /** The run that wrote the last page, which is the only one that may write. Empty if that was the cut-over. */

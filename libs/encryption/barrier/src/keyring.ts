@@ -16,7 +16,7 @@ export const KEY_BYTES = 32;
 interface StoredKeyring {
   readonly version: 1;
   readonly keys: readonly { readonly term: number; readonly key: string; readonly installedMs: number }[];
-  /** Releases before 0.4.0 ignore these; no stored value needs them. */
+  /** No stored value needs these, but a snapshot may. */
   readonly retired?: StoredKeyring['keys'];
   /** Since data format 7. */
   readonly derivation?: StoredKeyring['keys'];

@@ -18,7 +18,7 @@ export interface ClockState {
   readonly confirmedMs: number;
   /** What is left of the hold; 0 without one. */
   readonly holdMs: number;
-  /** During a hold: the time since the last step. 0.5.0 neither writes nor reads this member and the next. */
+  /** During a hold: the time since the last step. This and the next are optional in stored records. */
   readonly steadyMs?: number;
   /** How long the site has served without a hold since the confirmed time fell behind. */
   readonly observedMs?: number;

@@ -37,7 +37,7 @@ export interface TlsRecord {
   readonly caCertificate: string;
   /** Of the first. */
   readonly caKey: string;
-  /** When it took this form, in milliseconds since 1970; absent in the first one of clusters made by early versions. */
+  /** When it took this form, in milliseconds since 1970; optional in stored records. */
   readonly changedMs?: number;
   /** The key of the second, where it is the successor. */
   readonly nextKey?: string;

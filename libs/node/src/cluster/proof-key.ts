@@ -28,7 +28,7 @@ export class ProofKey {
     this.#key = this.#newestKey = this.#barrier = undefined;
   }
 
-  /** As `of`, under the newest derivation key. Older programs cannot check this after a rotation. */
+  /** As `of`, under the newest derivation key. */
   ofNewest(text: string): string | undefined {
     if (this.#barrier?.sealed === false) this.take(this.#barrier);
     return this.#newestKey && createHmac('sha256', this.#newestKey).update(text).digest('base64');

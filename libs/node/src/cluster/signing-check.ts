@@ -83,7 +83,7 @@ export class SigningCheck {
     }
   }
 
-  /** @returns Infinity for a node that cannot lead, does not respond, or runs an older release */
+  /** @returns Infinity for a node that cannot lead or does not respond */
   async #failuresOn(node: NodeAddress, ids: readonly string[]): Promise<number> {
     const { nodes, clock, log } = this.#deps;
     try {

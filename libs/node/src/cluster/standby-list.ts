@@ -9,7 +9,7 @@ export interface StandbyWord {
   readonly clusterAddress: string;
   readonly hostname: string;
   readonly version: string;
-  /** The newest form of data that it reads; programs of the first one do not say. */
+  /** The newest data format that it supports. */
   readonly format?: number;
 }
 

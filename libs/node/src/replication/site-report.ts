@@ -89,7 +89,7 @@ export function secondaryLagMs(replication: NodeReplication): number | undefined
   return primary.isLagKnown ? primary.lagMs : undefined;
 }
 
-/** The IDs of the primaries that this site is in conflict with. 0.3 leaves the list in place when it follows one. */
+/** The IDs of the primaries that this site is in conflict with. A secondary's stored list may be outdated. */
 export const conflictingPrimaries = ({ mode, formerPrimary, conflicts = [] }: SiteRecord): readonly string[] =>
   mode === 'primary' || formerPrimary ? conflicts.map(({ id }) => id) : [];
 

@@ -7,8 +7,8 @@ import { knownFormat } from './known-format.ts';
 import type { ReceivedSnapshot } from './site-restore.ts';
 
 const ANCESTORS_MAX = 100;
-/** In data of an older format, `REPLACED_KEY` does not change with every replacement. */
-const MARKED_SINCE_FORMAT = 7;
+/** Up to this format, `REPLACED_KEY` does not change with every replacement. */
+const UNMARKED_FORMAT_MAX = 6;
 
 /** A cluster's history from one replacement of its state up to a Raft index. */
 interface History {
@@ -45,7 +45,7 @@ async function historyOf({ meta, pages }: ReceivedSnapshot): Promise<History> {
 export async function ancestryOf(deps: ReplicationDeps, snapshot: ReceivedSnapshot): Promise<Ancestry> {
   const saved = await historyOf(snapshot);
   const unrelated = (doubt: string): Ancestry => ({ doubt, record: encodeJson([saved]) });
-  if (knownFormat(snapshot.meta.Format) < MARKED_SINCE_FORMAT)
+  if (knownFormat(snapshot.meta.Format) <= UNMARKED_FORMAT_MAX)
     return unrelated('the snapshot has a data format below 7');
   const histories = await presentHistories(deps).catch(() => undefined);
   if (!histories) return unrelated('the record of earlier restores could not be read');

@@ -79,7 +79,7 @@ export function answerOf(
 }
 
 /** Makes one call to another site. @returns undefined if that does not respond in time */
-export async function callSite<Reply>(
+async function callSite<Reply>(
   context: SiteContext,
   peer: Peer,
   withinMs: number,

@@ -70,7 +70,7 @@ export function activated(records: Records, certificate: string, request: Activa
   const others = set.sites.filter((one) => one.id !== id && one.clusterId !== clusterId);
   // If the reply is lost, a performance secondary goes on serving as that one.
   const former = set.sites.find((one) => one.clusterId === clusterId && one.id !== id);
-  const state = request.hasCopy === false ? 'joining' : undefined;
+  const state = request.hasCopy ? undefined : 'joining';
   return {
     site: { ...site, followers: site.followers.filter((follower) => others.some((one) => one.id === follower.id)) },
     set: {

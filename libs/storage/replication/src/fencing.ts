@@ -1,5 +1,5 @@
 /* What a site does when it learns of another primary, as pure functions of its records. */
-import { announcedGeneration, includes, lineageOf, lineageOfPrimary, succeeds } from './lineage.ts';
+import { includes, lineageOf, lineageOfPrimary, succeeds } from './lineage.ts';
 import { enabledSite } from './records.ts';
 import type { KnownPrimary, Lineage, Records } from './records.ts';
 import { asPrimary } from './site-context.ts';
@@ -9,8 +9,6 @@ export interface Claim {
   readonly primary: KnownPrimary;
   /** `returning`: it serves, but was down until lately. `reported`: a third site names it, so its state is unknown. */
   readonly state: 'serving' | 'returning' | 'demoted' | 'reported';
-  /** It runs 0.3, which compares ranks. */
-  readonly isLegacy: boolean;
 }
 
 /** Of this site's own primary. `starting`: it was down, and does not serve yet. */
@@ -42,7 +40,7 @@ export function primaryVerdict(records: Records, claim: Claim, state: PrimarySta
   if (isKnown && (known.lineage || !claim.primary.lineage)) return 'ignore';
   if (replaces(claim, own, state === 'serving')) return 'fence';
   if (succeeds(own, other) && !(claim.state === 'serving' && mayBeAbandoned(own, state, other)))
-    return known || (claim.isLegacy && other.generation >= announcedGeneration(own)) ? 'supersede' : 'ignore';
+    return known ? 'supersede' : 'ignore';
   const isOtherServing = claim.state === 'serving' || claim.state === 'returning';
   return state === 'starting' && isOtherServing && !known ? 'yield' : 'conflict';
 }

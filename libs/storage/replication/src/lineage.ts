@@ -29,7 +29,7 @@ export function withPredecessors(lineage: Lineage, others: readonly Lineage[]): 
 export const successorOf = (others: readonly Lineage[], promoted: Promoted): Lineage =>
   withPredecessors(unrelated(promoted), others);
 
-/** The lineage of the primary that wrote the newest timeline. Promotions by 0.3 are only in the history. */
+/** The lineage of the primary that wrote the newest timeline. A stored lineage may lack promotions of the history. */
 export function lineageOf({ history, lineage: stored }: Pick<ReplicationSet, 'history' | 'lineage'>): Lineage {
   let lineage = stored;
   for (const timeline of history) {
@@ -61,6 +61,6 @@ export function succeeds(one: Lineage, other: Lineage): boolean {
   return includes(one, other) || (tookOver(one, other) && !tookOver(other, one));
 }
 
-/** The generation for 0.3, which obeys the highest: above all predecessors, and not raised by undoing a demotion. */
+/** The generation of a primary's `Rank`: above all predecessors, and not raised by undoing a demotion. */
 export const announcedGeneration = ({ since, predecessors }: Lineage): number =>
   Math.max(since, ...predecessors.map(({ generation }) => generation + 1));

@@ -8,9 +8,6 @@ export const CLOCK_SKEW_MS_MAX = 60_000;
 export const HEARTBEAT_MS = 1000;
 /** A peer that was silent for so long counts as disconnected, in milliseconds. */
 export const SILENCE_MS_MAX = 5000;
-/** A pull from this timeline returns the primary's history, and has no other effect. */
-export const NO_TIMELINE = '';
-
 /** What decides whether a site can store what another one writes. */
 export interface Capacity {
   /** The newest data format that all of its nodes read. */
@@ -31,8 +28,8 @@ export interface ActivateRequest extends SecondaryInfo {
   readonly clusterId: string;
   /** Of the identity that the site has from now on. */
   readonly certificate: string;
-  /** Whether it could be promoted before its first snapshot. 0.4 does not say. */
-  readonly hasCopy?: boolean;
+  /** Whether it could be promoted before its first snapshot. */
+  readonly hasCopy: boolean;
 }
 
 /** Asks for the batches after a position, and acknowledges that the secondary has committed all before it. */
@@ -130,7 +127,7 @@ export interface SiteCalls {
   keys(request: Pick<Copy, 'timelineId' | 'wal'>, signal: AbortSignal): Promise<SharedKeys>;
   /** Trades the hashes of a checkpoint. */
   checksum(request: { readonly wal: number; readonly hash: string }, signal: AbortSignal): Promise<{ hash: string }>;
-  /** Has the primary verify its own data: see `SiteStore.verify`. Releases before 0.5.0 reject it. */
+  /** Has the primary verify its own data: see `SiteStore.verify`. */
   verify(request: object, signal: AbortSignal): Promise<object>;
   announce(request: Announcement, signal: AbortSignal): Promise<Announcement>;
   /** Only after the code `interrupted`, or an abort, may it have taken effect. */

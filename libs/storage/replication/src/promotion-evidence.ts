@@ -29,7 +29,7 @@ export type DataLoss = 'none' | 'unknown' | 'certain';
 async function poll(context: SiteContext, peer: Peer, withinMs: number): Promise<SiteResponse> {
   const reply = await answerOf(context, peer, withinMs);
   const announcement = reply === 'rejected' ? undefined : reply;
-  return { peer, isRejected: reply === 'rejected', announcement, claim: await claimOf(context, peer.id, announcement) };
+  return { peer, isRejected: reply === 'rejected', announcement, claim: claimOf(peer.id, announcement) };
 }
 
 /** An election or one failed connection must not turn a switchover into a disaster. */

@@ -55,7 +55,7 @@ export interface Promoted {
   readonly generation: number;
 }
 
-/** 0.3 orders primaries by `generation`, then by `promotedMs`. Later releases use the `Lineage`. */
+/** The last promotion of a primary. Primaries are ordered by their `Lineage`, not by this. */
 export interface Rank extends Promoted {
   /** Wall-clock milliseconds. */
   readonly promotedMs: number;
@@ -133,7 +133,7 @@ export interface ReplicationConfig {
   readonly waitTimeoutMs: number;
   readonly spoolBytesMax: number;
   readonly verifyIntervalMs: number;
-  /** When a primary serves no clients while it is `Unconfirmed`. Absent in a set from before format 6: never. */
+  /** When a primary serves no clients while it is `Unconfirmed`. Optional in stored records: never. */
   readonly requireConfirmation?: 'never' | 'startup' | 'always';
 }
 
@@ -153,7 +153,7 @@ export interface ReplicationSet {
   readonly ownerId: string;
   /** The oldest first; never empty. */
   readonly history: readonly Timeline[];
-  /** Outlasts the timelines. 0.3 keeps it without updating it, so read it with `lineageOf`. */
+  /** Outlasts the timelines. In stored records it may be missing or outdated, so read it with `lineageOf`. */
   readonly lineage?: Lineage | undefined;
   /** With the primary. */
   readonly sites: readonly Member[];
@@ -176,7 +176,7 @@ export interface Follower {
 /** The primary that a secondary follows. */
 export interface KnownPrimary extends Peer {
   readonly rank: Rank;
-  /** A primary that runs 0.3 announces none. */
+  /** Optional in stored records: see `lineageOfPrimary`. */
   readonly lineage?: Lineage | undefined;
 }
 
@@ -185,7 +185,7 @@ export interface Unconfirmed {
   readonly siteIds: readonly string[];
   /** `replaced`: it is about to be fenced. `overridden`: an operator has resumed it. */
   readonly cause: 'startup' | 'disconnected' | 'replaced' | 'overridden';
-  /** `SiteRecord.epoch` when it was written. An older leader copies this record without updating it. */
+  /** `SiteRecord.epoch` when it was written. */
   readonly epoch: number;
 }
 
@@ -273,14 +273,12 @@ export interface LostWrites {
   readonly nodeId: string;
   /** The last WAL number that both had; 0 if unknown. */
   readonly forkWal: number;
-  /** Only 0.3 reads it. */
-  readonly isComplete: boolean;
   readonly mounts: readonly { readonly path: string; readonly writes: number; readonly deletes: number }[];
   /** Leases that only the former state has. */
   readonly leasesToRevoke: readonly string[];
   /** Leases that ended in the former state, and live in the new one. */
   readonly revocationsToRepeat: readonly string[];
-  /** How many further records hold the whole report. Absent if 0.3 wrote it. */
+  /** How many further records hold the whole report. Optional in stored records, which then have only these lists. */
   readonly pages?: number;
 }
 

@@ -102,7 +102,7 @@ export class RoleKeeper {
   }
 
   async #ask(peer: Peer): Promise<Claim | undefined> {
-    const claim = await claimOf(this.#context, peer.id, await announceTo(this.#context, peer, ANNOUNCE_MS));
+    const claim = claimOf(peer.id, await announceTo(this.#context, peer, ANNOUNCE_MS));
     if (claim && this.#verdict(claim) === 'ignore' && !this.conflictWith(claim.primary.id)) this.noteAgreement(peer.id);
     return claim;
   }

@@ -11,12 +11,11 @@ import {
   primaryAt,
   replyTo,
 } from './announcer.ts';
-import { claimOfCaller } from './claims.ts';
+import { claimOf } from './claims.ts';
 import { unconfirmedOf } from './confirmation.ts';
 import { dismissed, isRevocable, performanceDisabled } from './enrollment.ts';
 import { currentTimeline } from './history.ts';
 import { replacedPrimary, withMemberState } from './member-states.ts';
-import { NO_TIMELINE } from './messages.ts';
 import type { SiteCalls } from './messages.ts';
 import { performanceOf, reconfigured, withPerformance } from './performance.ts';
 import type { SiteDeps } from './ports.ts';
@@ -108,8 +107,7 @@ export class Site {
           return primary;
         }),
       pull: async (request, signal) => {
-        if (request.timelineId !== NO_TIMELINE && this.#role.conflictWith(id()))
-          await this.#operation(() => this.#role.settle(id()));
+        if (this.#role.conflictWith(id())) await this.#operation(() => this.#role.settle(id()));
         return this.shipper.pull(id(), request, signal);
       },
       snapshot: async (request, signal) => this.shipper.snapshot(id(), request, signal),
@@ -128,7 +126,7 @@ export class Site {
           await this.#change((records) => withMemberState(records, id(), 'drill'));
           return { ...replyTo(this.context, request), hasLeft: this.#record()?.mode === 'primary' };
         }
-        await this.#role.consider(await claimOfCaller(this.context, id(), request));
+        await this.#role.consider(claimOf(id(), request));
         return replyTo(this.context, request);
       },
     };

@@ -161,7 +161,7 @@ export const inConflict = (site: SiteRecord, other: KnownPrimary): SiteRecord =>
   conflicts: [...otherConflicts(site, other), other],
 });
 
-/** A primary records another one as its predecessor, so that all sites agree on their order: those of 0.3, too. */
+/** A primary records another one as its predecessor, so that all sites agree on their order. */
 export function superseding(site: SiteRecord, set: ReplicationSet, other: KnownPrimary): Change {
   const [own, theirs] = [lineageOf(set), lineageOfPrimary(other)];
   const generation = Math.max(own.generation, theirs.generation + 1);

@@ -8,7 +8,7 @@ export const SEALED_SUMS_FILE = 'SHA256SUMS.sealed';
 
 /** A member of the cluster when the snapshot was taken. */
 export interface ArchiveServer {
-  /** 0 for a voter, 1 for a non-voter. Archives of 0.3.0 and before have words here; nothing reads it. */
+  /** 0 for a voter, 1 for a non-voter. Some stored archives have words here; nothing reads it. */
   readonly Suffrage: 0 | 1;
   readonly ID: string;
   readonly Address: string;
@@ -16,7 +16,7 @@ export interface ArchiveServer {
 
 /**
  * How `state.bin` holds the records. `entries`: as Vault's does, so that its tools read it. `frames`: as nodes send
- * each other a state; 0.3.0 and before read no other, and leave the member out.
+ * each other a state. It is only read, and is the layout of an archive that names none.
  */
 export type StateLayout = 'entries' | 'frames';
 

@@ -108,12 +108,6 @@ describe('the top of a file', () => {
     expect(top(`${name} = false`).namespacesUseNodeIdentity).toBe(false);
   });
 
-  it('accepts the retired reader_threads, with a note', () => {
-    expect(top('reader_threads = 2').notes).toMatchObject([
-      { key: 'reader_threads', kind: 'not-in-effect', reason: expect.stringContaining('deprecated') },
-    ]);
-  });
-
   it('notes with their place what is unknown, and what is known and does nothing', () => {
     const config = top('ui = true\nfrobnicate = 1\n  audit {}\nplugin "a" {}\nplugin "b" {}');
     expect(notes(config)).toEqual([

@@ -124,7 +124,6 @@ function combine(files: readonly ParsedFile[]): ServerConfig {
     });
     notes.push(...telemetry.notes, ...lockout.notes, ...notesOfRegistration, ...notesOfSwitches, ...notesOfPlugins);
     notes.push(...notesOfLibraries, ...reader.notInEffect(TOP_NOT_IN_EFFECT));
-    notes.push(...reader.withoutEffect('reader_threads', 'it is deprecated, because one thread serves all requests'));
     // Memory is never locked here: only the wish to do it has no effect.
     if (reader.bool('disable_mlock') === false) notes.push(...reader.notInEffect({ disable_mlock: 'bool' }));
     if (reader.has('storage')) notes.push(...reader.notInEffect({ backend: 'block' }));

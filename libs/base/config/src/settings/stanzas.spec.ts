@@ -10,7 +10,7 @@ const storage = (type: string, body = ''): string => `${LISTENER}\nstorage "${ty
 
 /** A configuration that has the stanza on its last line, and what the parser reads there without documenting it. */
 const SAMPLES: Readonly<Record<string, readonly [text: string, undocumented?: string]>> = {
-  'Top level': [BOTH, 'backend ha_backend reader_threads'],
+  'Top level': [BOTH, 'backend ha_backend'],
   'listener "tcp"': [`${STORAGE}\nlistener "tcp" { tls_cert_file = "a" tls_key_file = "b" }`],
   'listener "unix"': [`${STORAGE}\nlistener "unix" {}`, 'tls_'],
   telemetry: [`${BOTH}\ntelemetry {}`],

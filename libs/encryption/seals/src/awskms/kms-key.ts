@@ -47,7 +47,7 @@ export class KmsKey implements KeyService {
     return plaintext;
   }
 
-  /** Earlier releases used `us-east-1` where no region was configured. What they sealed must still open. */
+  /** Where no region is configured, a stored key may have been sealed in `us-east-1`, so that is tried too. */
   async #decrypt(command: DecryptCommand, options: AskOptions): Promise<DecryptCommandOutput> {
     const client = this.#client;
     try {

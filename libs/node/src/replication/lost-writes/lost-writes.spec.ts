@@ -70,9 +70,12 @@ describe('a report', () => {
     expect(await read(records)).toEqual(report);
   });
 
-  it('of 0.3 keeps its lists, and is incomplete', async () => {
-    const records = new Map([[LOST_WRITES_KEY, encodeJson({ ...head, isComplete: true })]]);
-    expect(await read(records)).toMatchObject({ ...head, incompleteReasons: [expect.stringMatching(/older release/)] });
+  it('without pages keeps its lists, and is incomplete', async () => {
+    const records = new Map([[LOST_WRITES_KEY, encodeJson(head)]]);
+    expect(await read(records)).toMatchObject({
+      ...head,
+      incompleteReasons: [expect.stringMatching(/no list of objects/)],
+    });
   });
 
   it('leaves out the least urgent objects', () => {

@@ -46,7 +46,7 @@ export interface Progress {
   readonly isResolved: boolean;
 }
 
-export interface Report extends Omit<LostWrites, 'isComplete' | 'pages'> {
+export interface Report extends Omit<LostWrites, 'pages'> {
   /** This site's certificate at the time. It gets another one whenever it is linked. */
   readonly certificate?: string | undefined;
   readonly incompleteReasons: readonly string[];
@@ -59,12 +59,10 @@ export async function encodeReport(report: Report, bytesMax: number): Promise<Re
   const records = new Map<string, Uint8Array>();
   for (let at = 0; at < body.length; at += bytesMax)
     records.set(pageKey(records.size), body.subarray(at, at + bytesMax));
-  const { timeMs, snapshotPath, nodeId, forkWal, mounts, leasesToRevoke, revocationsToRepeat } = report;
-  // An older node serves the head alone, which is never the whole report.
-  const head = { timeMs, snapshotPath, nodeId, forkWal, isComplete: false, pages: records.size };
-  const withLists = encodeJson({ ...head, mounts, leasesToRevoke, revocationsToRepeat } satisfies LostWrites);
-  const without = encodeJson({ ...head, mounts: [], leasesToRevoke: [], revocationsToRepeat: [] } satisfies LostWrites);
-  return records.set(LOST_WRITES_KEY, withLists.length <= bytesMax ? withLists : without);
+  const { timeMs, snapshotPath, nodeId, forkWal } = report;
+  const lists = { mounts: [], leasesToRevoke: [], revocationsToRepeat: [] };
+  const head: LostWrites = { timeMs, snapshotPath, nodeId, forkWal, ...lists, pages: records.size };
+  return records.set(LOST_WRITES_KEY, encodeJson(head));
 }
 
 /** Lives as long as the barrier caches the head. */
@@ -79,7 +77,7 @@ export async function readReport(barrier: Pick<Barrier, 'get' | 'getParsed'>): P
   );
   const pages = read.filter((page) => page !== undefined);
   if (pages.length !== head.pages)
-    return { ...head, objects: [], incompleteReasons: ['an older release stored the report, and listed only leases'] };
+    return { ...head, objects: [], incompleteReasons: ['the stored report has no list of objects'] };
   const report = JSON.parse((await promisify(gunzip)(Buffer.concat(pages))).toString()) as Report;
   parsed.set(head, report);
   return report;

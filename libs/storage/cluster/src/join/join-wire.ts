@@ -21,7 +21,7 @@ export const ANSWER_BYTES_MAX = 8192;
 
 /**
  * What each encrypted thing is for, so that none can be sent in place of another. A `return` is the answer of a member
- * that holds its disk; a leader of an earlier version refuses it, and would else give the member's place to a new one.
+ * that holds its disk.
  */
 export type Purpose = 'challenge' | 'answer' | 'return' | 'grant' | 'addresses';
 
@@ -30,7 +30,7 @@ export interface JoinAnswer {
   readonly challenge: Uint8Array;
   readonly joiner: NodeAddress;
   readonly nonVoter: boolean;
-  /** The newest form of data that it reads; programs of the first one do not say. */
+  /** The newest data format that it supports. A node that names none is refused. */
   readonly format?: number | undefined;
 }
 

@@ -20,7 +20,6 @@ export interface Found {
   readonly clusterId: string;
   readonly leader?: { readonly nodeId: string; readonly clusterAddress: string };
   readonly isActive: boolean;
-  /** Older versions do not say. */
   readonly logEnd?: LogEnd;
   /** Fingerprints of the CAs that it trusts, first the one that signs. The seal key authenticates them. */
   readonly trusts?: readonly string[];
@@ -29,7 +28,7 @@ export interface Found {
 /**
  * The cluster addresses of a node and its leader, for members that ask through a listener with `redact_addresses`.
  *
- * @param trusts see `Found.trusts`. 0.4 reads only the addresses
+ * @param trusts see `Found.trusts`
  */
 export const encryptAddresses = (
   sealer: JoinSealer,

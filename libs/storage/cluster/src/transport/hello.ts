@@ -35,7 +35,7 @@ export interface Hello {
   readonly payloadBytesMax: number;
   /** The newest form of raft messages that the sender reads (`MESSAGE_FORM`); where it does not say, the first. */
   readonly messageForm?: number;
-  /** In a listener's hello: its other connected peers. Releases before 0.4 ignore the field. */
+  /** In a listener's hello: its other connected peers. */
   readonly sources?: readonly PeerSource[];
 }
 
@@ -100,7 +100,7 @@ export function decodeRefusal(payload: Uint8Array): Refusal {
   return refusal;
 }
 
-/** Whether two nodes can belong together; one that is new, or older than lineages, does not say. */
+/** Whether two nodes can belong together; one that is new does not say. */
 export function sameLineage(left: string | undefined, right: string | undefined): boolean {
   return left === undefined || right === undefined || left === right;
 }

@@ -14,7 +14,7 @@ export interface ControlRecords {
   readonly members: Members;
   /** See `IntegrityRecord.batch`. */
   readonly batch: number;
-  /** Undefined if the database is new, or was last written by a release before 0.5.0. */
+  /** Undefined if the database is new, or was last written without digests. */
   readonly expected: IntegrityRecord | undefined;
 }
 

@@ -4,7 +4,7 @@ import type { LogIndex, Term } from 'raft-ts';
 import { corrupt } from '../corrupt.ts';
 import type { Digest } from './digest.ts';
 
-/** What the database holds after a batch. It is written with that batch. Releases before 0.5.0 ignore it. */
+/** What the database holds after a batch. It is written with that batch. */
 export interface IntegrityRecord {
   /** Counts the batches. A log index would not do, because Raft may truncate the log. */
   readonly batch: number;

@@ -232,8 +232,7 @@ export class ClockWatch {
 
   #answer(payload: Uint8Array, from: string): Uint8Array {
     const { offsetMs, nowMs } = readNumbers(payload);
-    // Not by the offset that the other one measured earlier, as former versions have to: this clock may have jumped
-    // since.
+    // Not by the offset that the other one measured earlier: this clock may have jumped since.
     const aheadMs = nowMs === undefined ? offsetMs : nowMs - this.#clock.nowMs();
     if (aheadMs !== undefined && this.#host.leads() && this.#host.isMember(from) && !this.#hasWaited(aheadMs)) {
       this.#vote(from, aheadMs);

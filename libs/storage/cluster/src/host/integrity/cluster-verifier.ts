@@ -1,7 +1,7 @@
 import { messageOf, sleep, within, type Clock } from '@coffer/kernel';
 import { StorageError, type ClusterVerification, type NodeAddress } from '@coffer/storage';
 import type { LogIndex } from 'raft-ts';
-import { ForwardError, type ForwardChannel } from '../../cluster.ts';
+import type { ForwardChannel } from '../../cluster.ts';
 import { digestText, type Digest } from '../../disk/integrity/digest.ts';
 import type { LevelDisk } from '../../disk/level-disk.ts';
 import { readDigest } from './member-status.ts';
@@ -126,6 +126,5 @@ export class ClusterVerifier {
 }
 
 function noResponse(error: unknown): string {
-  if (error instanceof ForwardError && error.code === 'unserved') return 'it runs a release before 0.5.0';
   return `it is down, sealed or unreachable (${messageOf(error)})`;
 }

@@ -14,13 +14,13 @@ export interface EchoFacts {
   readonly trusts: readonly string[];
   /** The fingerprint of the authority that signed its own certificate. */
   readonly signedBy: string;
-  /** The newest form of data that it reads; programs of the first one do not say. */
+  /** The newest data format that it supports, once it is unsealed. */
   readonly format?: number;
-  /** It restores snapshots in Vault's layout; 0.3.0 and before do not. */
+  /** Without it, a leader of the previous release saves snapshots in a layout that Vault's tools cannot read. */
   readonly readsEntries?: true;
 }
 
-/** What a standby reports of its storage. Releases before 0.5.0 report only the space. */
+/** What a standby reports of its storage. */
 export interface StorageReport {
   readonly space?: SpaceReport | undefined;
   /** At the applied index. */
@@ -162,7 +162,6 @@ function readEcho(payload: Uint8Array, atMs: number): Echo | undefined {
     ...(typeof format === 'number' ? { format } : {}),
     ...readSpace(raw?.space),
     ...(typeof raw?.isDamaged === 'boolean' ? { isDamaged: raw.isDamaged, digest: readDigest(raw.digest) } : {}),
-    ...(raw?.readsEntries === true ? { readsEntries: true } : {}),
   };
 }
 

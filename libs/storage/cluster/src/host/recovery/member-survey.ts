@@ -12,7 +12,6 @@ export interface Witness {
   readonly clusterId: string;
   /** The active node, as far as it knows one: itself, or the one that it follows. */
   readonly leaderId?: string;
-  /** Older versions do not say. */
   readonly logEnd?: LogEnd;
 }
 

@@ -51,7 +51,6 @@ export class ClusterSpace {
     const viable = live.filter(([, { space }]) => !space?.isFilledByOthers);
     this.#standbys = (viable.length + 1 > voters.length / 2 ? viable : live).flatMap(([nodeId, heartbeat]) => {
       const { space, appliedIndex } = heartbeat;
-      // Releases before 0.4.0 report none.
       if (!space) return [];
       const coveredBytes = this.#covered.get(heartbeat) ?? log.writtenBytes - log.bytesAfter(appliedIndex);
       this.#covered.set(heartbeat, coveredBytes);
