@@ -1,23 +1,22 @@
-import { ProtobufMessage } from '@coffer/protobuf';
+import { MalformedMessageError, message, text } from '@coffer/protobuf';
 
 const PREFIX = 'hvs.';
 /** Tokens of this program are shorter. */
 const PLAIN_LENGTH_MAX = 64;
 
-class NoEnvelope extends Error {}
+const envelope = message({ signed: [3, message({ token: [1, text] })] });
 
 /**
- * Since Vault 1.10, clients hold tokens in an envelope: in base64url a message whose third field is another one, and
- * its first field is the token. Tokens that moved here from there are known by what is inside.
+ * Returns the token inside an envelope, or the given text if it is none. Since Vault 1.10, clients hold their tokens in
+ * such an envelope, in base64url. Tokens that were imported from Vault are known by what is inside.
  */
-export function innerToken(text: string): string {
-  if (text.length <= PLAIN_LENGTH_MAX || !text.startsWith(PREFIX)) return text;
-  const read = (bytes: Uint8Array): ProtobufMessage => new ProtobufMessage(bytes, (reason) => new NoEnvelope(reason));
+export function innerToken(sent: string): string {
+  if (sent.length <= PLAIN_LENGTH_MAX || !sent.startsWith(PREFIX)) return sent;
   try {
-    const inner = read(read(Buffer.from(text.slice(PREFIX.length), 'base64url')).bytes(3)).text(1);
-    return inner.startsWith(PREFIX) ? inner : text;
+    const inner = envelope.decode(Buffer.from(sent.slice(PREFIX.length), 'base64url')).signed?.token;
+    return inner?.startsWith(PREFIX) ? inner : sent;
   } catch (error) {
-    if (error instanceof NoEnvelope) return text;
+    if (error instanceof MalformedMessageError) return sent;
     throw error;
   }
 }

@@ -1,3 +1,3 @@
-export { encodeMessage } from './encode-message.ts';
-export type { Field } from './encode-message.ts';
-export { ProtobufMessage } from './protobuf-message.ts';
+export * from './field-types.ts';
+export * from './message.ts';
+export * from './timestamp.ts';

@@ -1,7 +1,7 @@
 /** What a secrets engine or auth method serves. `data` and `internalData` are JSON text, and never empty. */
-import { nothing, seconds, textMap, texts, timestampMs } from './common-types.ts';
+import { bytes, flag, integer, map, message, repeated, text, timestampMs } from '@coffer/protobuf';
+import { nothing, seconds, textMap, texts } from './common-types.ts';
 import { alias } from './identity-messages.ts';
-import { bytes, flag, integer, map, message, repeated, text } from './message.ts';
 import { service } from './rpc.ts';
 
 export const BACKEND_TYPES = { secret: 1, auth: 2 } as const;

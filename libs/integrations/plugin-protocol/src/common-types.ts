@@ -1,7 +1,7 @@
 /** Field types that several services use. */
 import { isRawJson } from '@coffer/kernel';
-import { converted, double, flag, integer, map, message, optional, repeated, text } from './message.ts';
-import type { FieldType } from './message.ts';
+import { converted, double, flag, integer, map, message, optional, repeated, text } from '@coffer/protobuf';
+import type { FieldType } from '@coffer/protobuf';
 
 export const nothing = message({});
 export const texts = repeated(text);
@@ -16,22 +16,16 @@ export const seconds = converted(
   (value) => value * NANOSECONDS,
 );
 
-/** `google.protobuf.Timestamp`, in milliseconds since 1970. */
-export const timestampMs = converted(
-  message({ seconds: [1, integer], nanoseconds: [2, integer] }),
-  (time) => (time ? time.seconds * 1000 + Math.floor(time.nanoseconds / 1e6) : 0),
-  (ms) => ({ seconds: Math.floor(ms / 1000), nanoseconds: (ms - Math.floor(ms / 1000) * 1000) * 1e6 }),
-);
+const JSON_VALUE = 'JsonValue';
 
 /** `google.protobuf.Value`. It contains itself, so its parts are declared after it. */
 const jsonValue: FieldType<unknown> = {
-  wire: nothing.wire,
-  empty: () => null,
-  read(reader) {
-    const { number, string, boolean, object, list } = valueMessage.decode(reader.bytes());
-    return number ?? string ?? boolean ?? object ?? list?.values ?? null;
+  typeName: JSON_VALUE,
+  read(decoded) {
+    const value = valueMessage.read(decoded);
+    return value?.number ?? value?.string ?? value?.boolean ?? value?.object ?? value?.list?.values ?? null;
   },
-  write: (writer, tag, value) => valueMessage.write(writer, tag, oneOf(value)),
+  write: (value) => valueMessage.write(oneOf(value)),
 };
 
 /** `google.protobuf.Struct`, as a JSON object. Its numbers are doubles. */
@@ -41,14 +35,17 @@ export const jsonObject: FieldType<Readonly<Record<string, unknown>>> = converte
   (members) => ({ members }),
 );
 
-const valueMessage = message({
-  none: [1, integer],
-  number: [2, optional(double)],
-  string: [3, optional(text)],
-  boolean: [4, optional(flag)],
-  object: [5, optional(jsonObject)],
-  list: [6, message({ values: [1, repeated(jsonValue)] })],
-});
+const valueMessage = message(
+  {
+    none: [1, integer],
+    number: [2, optional(double)],
+    string: [3, optional(text)],
+    boolean: [4, optional(flag)],
+    object: [5, optional(jsonObject)],
+    list: [6, message({ values: [1, repeated(jsonValue)] })],
+  },
+  JSON_VALUE,
+);
 
 function oneOf(value: unknown): Parameters<typeof valueMessage.encode>[0] {
   if (value === null || value === undefined) return { none: 0 };

@@ -1,5 +1,5 @@
-import { jsonObject, nothing, texts, timestampMs } from './common-types.ts';
-import { bytes, flag, integer, message, text } from './message.ts';
+import { bytes, flag, integer, message, text, timestampMs } from '@coffer/protobuf';
+import { jsonObject, nothing, texts } from './common-types.ts';
 import { service } from './rpc.ts';
 
 /** By their numbers on the wire. */

@@ -1,8 +1,8 @@
 /** What a host serves to each mount of a plugin, on a socket of the mount's own. */
+import { bytes, flag, integer, message, repeated, text } from '@coffer/protobuf';
 import { wrapInfo } from './backend-service.ts';
 import { jsonObject, nothing, seconds, texts } from './common-types.ts';
 import { entity, group } from './identity-messages.ts';
-import { bytes, flag, integer, message, repeated, text } from './message.ts';
 import { service } from './rpc.ts';
 
 const entry = message({ key: [1, text], value: [2, bytes] });

@@ -1,5 +1,5 @@
+import { flag, message, repeated, text } from '@coffer/protobuf';
 import { textMap } from './common-types.ts';
-import { flag, message, repeated, text } from './message.ts';
 
 export const alias = message({
   mountType: [1, text],

@@ -1,6 +1,6 @@
 /** What the process of any plugin serves. */
+import { bytes, flag, integer, message, text } from '@coffer/protobuf';
 import { nothing } from './common-types.ts';
-import { bytes, flag, integer, message, text } from './message.ts';
 import { service } from './rpc.ts';
 
 /** The gRPC metadata key that says which mount or connection of a multiplexed process a call is for. */

@@ -2,21 +2,9 @@ import { systemClock, systemRandom } from '@coffer/kernel';
 import { secret } from './backend-service.ts';
 import { DATABASE } from './database-service.ts';
 import { parseHandshake } from './handshake.ts';
-import { flag, integer, message, text } from './message.ts';
 import { newTlsIdentity } from './tls-identity.ts';
 
 describe('a message', () => {
-  const sample = message({ count: [1, integer], name: [2, text], on: [3, flag] });
-
-  it('has the bytes of the Protocol Buffers encoding', () => {
-    expect(sample.encode({ count: 150, name: 'ab' }).toString('hex')).toBe('08960112026162');
-    expect(sample.decode(Buffer.from('08ffffffffffffffffff01', 'hex'))).toEqual({ count: -1, name: '', on: false });
-  });
-
-  it('skips unknown fields, and those of another wire type', () => {
-    expect(sample.decode(Buffer.from('7a01610a01611801', 'hex'))).toEqual({ count: 0, name: '', on: true });
-  });
-
   it('rejects truncated bytes', () => {
     expect(() => secret.decode(Buffer.from('0a0508', 'hex'))).toThrow();
   });

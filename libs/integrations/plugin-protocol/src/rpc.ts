@@ -1,9 +1,9 @@
 /** Declares, calls and serves gRPC methods, over Unix sockets with mutual TLS. */
+import type { Message, Received, Sent } from '@coffer/protobuf';
 import { Client, Metadata, Server, ServerCredentials, credentials, status } from '@grpc/grpc-js';
 import type { ClientDuplexStream, ClientReadableStream, MethodDefinition } from '@grpc/grpc-js';
 import type { ServerDuplexStream, handleUnaryCall } from '@grpc/grpc-js';
 import type { MaybePromise } from '@coffer/kernel';
-import type { Message, Received, Sent } from './message.ts';
 import type { TlsPeers } from './tls-identity.ts';
 
 type AnyMessage = Message<unknown, never>;

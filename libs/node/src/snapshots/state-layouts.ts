@@ -1,14 +1,14 @@
 import { NO_MEMBERS, PAGE_RECORDS, decodeSnapshot, encodeSnapshot } from '@coffer/cluster';
 import type { StateRecord } from '@coffer/cluster';
 import { ByteWriter } from '@coffer/kernel';
-import { ProtobufMessage, encodeMessage } from '@coffer/protobuf';
+import { MalformedMessageError, bytes as bytesField, message, text } from '@coffer/protobuf';
 import type { ArchiveMeta } from '@coffer/snapshot';
 import { StorageError } from '@coffer/storage';
 
 type Pages = AsyncIterable<readonly StateRecord[]>;
 
 /** An entry is a message of protocol buffers with these two fields, behind its length. */
-const [KEY, VALUE] = [1, 2];
+const entryMessage = message({ key: [1, text], value: [2, bytesField] });
 
 /** A damaged length must not ask for the memory of the machine; `max_entry_size` allows no larger value. */
 const ENTRY_BYTES_MAX = 72 << 20;
@@ -20,14 +20,17 @@ const damaged = (reason: string): StorageError => new StorageError('corrupt', `a
 export async function* encodeEntries(pages: Pages): AsyncGenerator<Uint8Array> {
   for await (const page of pages) {
     const piece = new ByteWriter(4096);
-    for (const [key, value] of page)
-      piece.bytes(
-        encodeMessage([
-          [KEY, key],
-          [VALUE, value],
-        ]),
-      );
+    for (const [key, value] of page) piece.bytes(entryMessage.encode({ key, value }));
     yield piece.view();
+  }
+}
+
+function decodeEntry(bytes: Uint8Array): StateRecord {
+  try {
+    const { key, value } = entryMessage.decode(bytes);
+    return [key, value];
+  } catch (error) {
+    throw error instanceof MalformedMessageError ? damaged('is malformed') : error;
   }
 }
 
@@ -56,8 +59,7 @@ async function* decodeEntries(contents: AsyncIterable<Uint8Array>): Pages {
     let at = 0;
     let next = entryAt(bytes, at);
     for (; next && next.end <= bytes.length; next = entryAt(bytes, at)) {
-      const entry = new ProtobufMessage(bytes.subarray(next.start, next.end), damaged);
-      page.push([entry.text(KEY), entry.bytes(VALUE)]);
+      page.push(decodeEntry(bytes.subarray(next.start, next.end)));
       at = next.end;
       if (page.length < PAGE_RECORDS) continue;
       yield page;

@@ -1,4 +1,5 @@
-import type { ProtobufMessage } from '@coffer/protobuf';
+import { bytes, message, repeated, text } from '@coffer/protobuf';
+import type { Received } from '@coffer/protobuf';
 import { readMessage } from './message.ts';
 import { openGcm } from './open-gcm.ts';
 import { SourceError } from './source-error.ts';
@@ -10,34 +11,47 @@ export interface SourceSeal {
   decrypt(ciphertext: Uint8Array): Promise<Uint8Array>;
 }
 
-/** Fields of the message in which Vault stores a value that a seal has encrypted. */
-const BLOB = { ciphertext: 1, nonce: 2, keyInfo: 5 } as const;
-const KEY_INFO = { keyId: 3, wrappedKey: 5 } as const;
-/** A value with a generation (field 1, a number) has one such message for each seal, in field 2. */
+/** The message in which Vault stores a value that a seal has encrypted. */
+const blobMessage = message({
+  ciphertext: [1, bytes],
+  nonce: [2, bytes],
+  keyInfo: [5, message({ keyId: [3, text], wrappedKey: [5, bytes] })],
+});
+type SealedBlob = Received<typeof blobMessage>;
+
+/** A value that begins with a generation (field 1, a number) has one blob for each seal. */
 const GENERATION_TAG = 0x08;
+const generationMessage = message({ blobs: [2, repeated(blobMessage)] });
 
-type Unwrap = (blob: ProtobufMessage, seal: SourceSeal) => Promise<Uint8Array>;
+/** Returns the blob of a stored value, or that of its first seal. @throws SourceError `unreadable` */
+export function readBlob(stored: Uint8Array): SealedBlob {
+  if (stored[0] !== GENERATION_TAG) return readMessage(blobMessage, stored);
+  const [first] = readMessage(generationMessage, stored).blobs;
+  if (!first) throw new SourceError('unreadable', 'the stored root key has no ciphertext');
+  return first;
+}
 
-const directly: Unwrap = (blob, seal) => seal.decrypt(blob.bytes(BLOB.ciphertext));
+type Unwrap = (blob: SealedBlob, seal: SourceSeal) => Promise<Uint8Array>;
+
+const directly: Unwrap = (blob, seal) => seal.decrypt(blob.ciphertext);
 
 /** The KMS decrypts a data key, which decrypts the value. Early releases had the KMS encrypt the value itself. */
 const byDataKey =
   (ciphertextOf: (wrappedKey: Buffer, keyId: string) => Uint8Array): Unwrap =>
   async (blob, seal) => {
-    const info = blob.message(BLOB.keyInfo);
-    const wrappedKey = info?.bytes(KEY_INFO.wrappedKey);
-    if (!info || !wrappedKey?.length) return directly(blob, seal);
-    const dataKey = await seal.decrypt(ciphertextOf(wrappedKey, info.text(KEY_INFO.keyId)));
-    const plain = openGcm(Buffer.concat([blob.bytes(BLOB.nonce), blob.bytes(BLOB.ciphertext)]), dataKey);
+    const { keyInfo } = blob;
+    if (!keyInfo?.wrappedKey.length) return directly(blob, seal);
+    const dataKey = await seal.decrypt(ciphertextOf(Buffer.from(keyInfo.wrappedKey), keyInfo.keyId));
+    const plain = openGcm(Buffer.concat([blob.nonce, blob.ciphertext]), dataKey);
     if (!plain) throw new Error('the data key does not decrypt the root key');
     return plain;
   };
 
 /** Azure needs the key's version. The wrapped key is stored as bytes or as base64 text, which RSA output never is. */
 function azureCiphertext(wrappedKey: Buffer, version: string): Uint8Array {
-  const text = wrappedKey.toString('latin1');
-  const bytes = /^[\w+/-]+=*$/.test(text) ? Buffer.from(text, 'base64') : wrappedKey;
-  return Buffer.from(`${version}:${bytes.toString('base64url')}`);
+  const stored = wrappedKey.toString('latin1');
+  const key = /^[\w+/-]+=*$/.test(stored) ? Buffer.from(stored, 'base64') : wrappedKey;
+  return Buffer.from(`${version}:${key.toString('base64url')}`);
 }
 
 const UNWRAP: ReadonlyMap<string, Unwrap> = new Map([
@@ -71,12 +85,11 @@ export async function unwrapBySeal(
       'wrong-keys',
       `${uses}, and recovery keys cannot decrypt its data. Run "coffer operator import" with -seal-config and a file that has its seal "${type}" block, or import from the running server`,
     );
-  const record = readMessage(stored);
-  const blob = stored[0] === GENERATION_TAG ? (record.messages(2)[0] ?? record) : record;
+  const blob = readBlob(stored);
   try {
     return await unwrap(blob, seal);
   } catch (cause) {
-    const text = `seal "${type}" failed to decrypt the source's root key: ${(cause as Error).message}`;
-    throw new SourceError('wrong-keys', text, { cause });
+    const reason = `seal "${type}" failed to decrypt the source's root key: ${(cause as Error).message}`;
+    throw new SourceError('wrong-keys', reason, { cause });
   }
 }

@@ -1,7 +1,6 @@
 import { combine } from '@coffer/barrier';
-import { unwrapBySeal } from './auto-unseal.ts';
+import { readBlob, unwrapBySeal } from './auto-unseal.ts';
 import type { SourceSeal } from './auto-unseal.ts';
-import { readMessage } from './message.ts';
 import { openGcm } from './open-gcm.ts';
 import { SourceError } from './source-error.ts';
 import { parseEntry } from './unpack.ts';
@@ -100,8 +99,8 @@ async function rootKeyOf(
   const unsealKey = combined(shares);
   // Without stored keys, which came with Vault 1.3, people share the root key itself.
   if (!stored) return unsealKey;
-  // A message whose first field is `nonce ‖ ciphertext ‖ tag`.
-  const plain = openGcm(readMessage(stored).bytes(1), unsealKey);
+  // The ciphertext of this blob is `nonce ‖ ciphertext ‖ tag`.
+  const plain = openGcm(readBlob(stored).ciphertext, unsealKey);
   if (!plain) throw wrongKeys(kind);
   return firstKey(plain);
 }

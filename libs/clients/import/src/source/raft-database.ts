@@ -1,10 +1,13 @@
 import { existsSync } from 'node:fs';
 import { open, readFile } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
+import { integer, message } from '@coffer/protobuf';
 import { BoltFile } from './bolt-file.ts';
 import { readMessage } from './message.ts';
 import { SourceError } from './source-error.ts';
 import type { StoredEntries } from './stored-entries.ts';
+
+const latestIndexes = message({ index: [2, integer] });
 
 const LOCKS = '/proc/locks';
 
@@ -19,7 +22,7 @@ export async function openRaftDatabase(path: string): Promise<StoredEntries> {
     const applied = (await bolt.bucket('config')).get('latest_indexes');
     return {
       keys: [...extents.keys()].sort(),
-      ...(applied && { index: readMessage(await bolt.read(applied)).number(2) }),
+      ...(applied && { index: readMessage(latestIndexes, await bolt.read(applied)).index }),
       read: async (key) => {
         const extent = extents.get(key);
         return extent && bolt.read(extent);

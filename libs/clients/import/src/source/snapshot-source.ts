@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ArchiveError, readArchive } from '@coffer/snapshot';
 import type { SourceSeal } from './auto-unseal.ts';
-import { readMessage } from './message.ts';
+import { readMessage, stateEntry } from './message.ts';
 import { KEYRING, OldBarrier } from './old-barrier.ts';
 import type { AskShare } from './old-barrier.ts';
 import { SourceError } from './source-error.ts';
@@ -83,7 +83,7 @@ export class SnapshotSource implements Source {
     if (!place) return undefined;
     const entry = Buffer.alloc(place.length);
     await this.#state.read(entry, 0, place.length, place.at);
-    return readMessage(entry).bytes(2);
+    return readMessage(stateEntry, entry).value;
   }
 
   close(): Promise<void> {

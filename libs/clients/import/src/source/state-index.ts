@@ -1,4 +1,4 @@
-import { readMessage } from './message.ts';
+import { readMessage, stateEntry } from './message.ts';
 import { SourceError } from './source-error.ts';
 
 /** Where an entry lies in the state, in bytes. */
@@ -25,7 +25,7 @@ export class StateIndex {
     for (;;) {
       const length = lengthAt(bytes, start);
       if (!length || length.end + length.value > bytes.length) break;
-      const key = readMessage(bytes.subarray(length.end, length.end + length.value)).text(1);
+      const { key } = readMessage(stateEntry, bytes.subarray(length.end, length.end + length.value));
       this.#places.set(key, { at: this.#at + length.end, length: length.value });
       start = length.end + length.value;
     }

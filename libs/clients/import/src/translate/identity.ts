@@ -1,9 +1,9 @@
-import type { ProtobufMessage } from '@coffer/protobuf';
 import { policyReferences } from '../go-values.ts';
 import { uuidOf } from '../uuid-of.ts';
 import type { Entries } from './entries.ts';
 import type { Claim, Found, Step } from './found.ts';
-import { ENTITIES, GROUPS, itemsIn, localAliases, namespaceOfEntity, namespaceOfGroup } from './identity-buckets.ts';
+import { entitiesIn, groupsIn, localAliases, namespaceOfEntity, namespaceOfGroup } from './identity-buckets.ts';
+import type { SourceAlias, SourceEntity, SourceGroup } from './identity-messages.ts';
 import type { MountTranslator } from './mount.ts';
 import type { Moved } from './moved.ts';
 import { openid } from './openid.ts';
@@ -17,8 +17,8 @@ const withoutNamespace = (what: string): Found => ({
   remedy: 'create them again in their namespaces',
 });
 
-export const leftMember = (group: ProtobufMessage): Found => ({
-  left: `members of the group ${group.text(2)}`,
+export const leftMember = (group: SourceGroup): Found => ({
+  left: `members of the group ${group.name}`,
   why: "they do not exist in the group's namespace or an ancestor, so they lose its policies",
   remedy: 'grant these policies in their own namespace',
 });
@@ -30,16 +30,16 @@ export const identity: MountTranslator = {
   async *translate(entries, _, moved, server) {
     const local = await localAliases(entries);
     const entityIds = new Set<string>();
-    for await (const entity of itemsIn(entries, ENTITIES)) {
+    for await (const entity of entitiesIn(entries)) {
       if (namespaceOfEntity(entity) !== 'root') {
         if (!moved.namespaceIds.has(namespaceOfEntity(entity))) yield withoutNamespace('entities');
         continue;
       }
-      entityIds.add(entity.text(2));
-      yield* entityOf(entity, local.get(entity.text(2)) ?? [], moved, server);
+      entityIds.add(entity.id);
+      yield* entityOf(entity, local.get(entity.id) ?? [], moved, server);
     }
-    const groups: ProtobufMessage[] = [];
-    for await (const group of itemsIn(entries, GROUPS)) {
+    const groups: SourceGroup[] = [];
+    for await (const group of groupsIn(entries)) {
       // Its policy names mean something else in the root.
       if (namespaceOfGroup(group) === 'root') groups.push(group);
       else if (!moved.namespaceIds.has(namespaceOfGroup(group))) yield withoutNamespace('groups');
@@ -54,11 +54,11 @@ export const identity: MountTranslator = {
 };
 
 /** An alias of an entity or group. */
-export const aliasOf = (alias: ProtobufMessage, moved: Moved): Readonly<Record<string, unknown>> => ({
-  ...(alias.text(1) !== '' && { id: uuidOf(alias.text(1)) }),
-  mount_accessor: moved.idOf(alias.text(4)),
-  name: alias.text(7),
-  creation_time: timeText(alias.milliseconds(8)),
+export const aliasOf = (alias: SourceAlias, moved: Moved): Readonly<Record<string, unknown>> => ({
+  ...(alias.id !== '' && { id: uuidOf(alias.id) }),
+  mount_accessor: moved.idOf(alias.mountAccessor),
+  name: alias.name,
+  creation_time: timeText(alias.createdMs),
 });
 
 const leftAlias = (owners: string): Found => ({
@@ -69,10 +69,10 @@ const leftAlias = (owners: string): Found => ({
 });
 
 /** An alias that was not imported with its entity or group is added to that, if its auth method follows later. */
-export function lateAlias(kind: 'entity' | 'group', owner: string, alias: ProtobufMessage, moved: Moved): Found {
-  const followsWith = moved.lateMounts.get(alias.text(4));
+export function lateAlias(kind: 'entity' | 'group', owner: string, alias: SourceAlias, moved: Moved): Found {
+  const followsWith = moved.lateMounts.get(alias.mountAccessor);
   if (followsWith === undefined) return leftAlias(kind === 'entity' ? 'entities' : 'groups');
-  const body = { name: alias.text(7), mount_accessor: alias.text(4), canonical_id: owner };
+  const body = { name: alias.name, mount_accessor: alias.mountAccessor, canonical_id: owner };
   let hasOther = false;
   const isThere = (data: Readonly<Record<string, unknown>>): boolean => {
     const present = [data.aliases ?? data.alias ?? []].flat() as readonly { readonly mount_accessor?: string }[];
@@ -84,7 +84,7 @@ export function lateAlias(kind: 'entity' | 'group', owner: string, alias: Protob
     restricts: true,
     id: `identity/${kind}/id/${owner} alias ${body.name} of ${body.mount_accessor}`,
     path: `identity/${kind}-alias`,
-    body: kind === 'entity' ? { ...body, custom_metadata: alias.pairs(12) } : body,
+    body: kind === 'entity' ? { ...body, custom_metadata: alias.customMetadata } : body,
     seen: { path: `identity/${kind}/id/${owner}`, isThere, ignore: 'all' },
     refusal: () => (hasOther ? 'the group has got another alias in Coffer' : undefined),
     dependsOn: [followsWith],
@@ -94,31 +94,31 @@ export function lateAlias(kind: 'entity' | 'group', owner: string, alias: Protob
 
 /** @param server the root namespace's entries @param base reads an entity, with its UUID appended */
 export async function* entityOf(
-  entity: ProtobufMessage,
-  local: readonly ProtobufMessage[],
+  entity: SourceEntity,
+  local: readonly SourceAlias[],
   moved: Moved,
   server?: Entries,
   base = 'identity/entity/id/',
 ): AsyncGenerator<Found> {
-  const id = uuidOf(entity.text(2));
-  const own = entity.messages(1);
-  const all = [...own, ...local.filter((alias) => !own.some((other) => other.text(1) === alias.text(1)))];
-  const aliases = all.filter((alias) => moved.hasMount(alias.text(4)));
+  const id = uuidOf(entity.id);
+  const own = entity.aliases;
+  const all = [...own, ...local.filter((alias) => !own.some((other) => other.id === alias.id))];
+  const aliases = all.filter((alias) => moved.hasMount(alias.mountAccessor));
   for (const alias of all) if (!aliases.includes(alias)) yield lateAlias('entity', id, alias, moved);
-  const name = entity.text(3);
+  const name = entity.name;
   const body = {
     id,
     name,
-    metadata: entity.pairs(4),
-    policies: policyReferences(entity.texts(8)),
-    disabled: entity.flag(11),
-    merged_entity_ids: entity.texts(7).map(uuidOf),
-    creation_time: timeText(entity.milliseconds(5)),
+    metadata: entity.metadata,
+    policies: policyReferences(entity.policies),
+    disabled: entity.disabled,
+    merged_entity_ids: entity.mergedIds.map(uuidOf),
+    creation_time: timeText(entity.createdMs),
     aliases: aliases.map((alias) => ({
       ...aliasOf(alias, moved),
-      metadata: alias.pairs(6),
-      custom_metadata: alias.pairs(12),
-      ...(alias.texts(10).length > 0 && { merged_from_canonical_ids: alias.texts(10).map(uuidOf) }),
+      metadata: alias.metadata,
+      custom_metadata: alias.customMetadata,
+      ...(alias.mergedFromIds.length > 0 && { merged_from_canonical_ids: alias.mergedFromIds.map(uuidOf) }),
     })),
   };
   yield {
@@ -133,26 +133,26 @@ export async function* entityOf(
 }
 
 function* groupOf(
-  group: ProtobufMessage,
+  group: SourceGroup,
   members: Members,
   entityIds: ReadonlySet<string>,
   moved: Moved,
 ): Generator<Found> {
-  const id = group.text(1);
-  const isExternal = group.text(12) === 'external';
-  const within = (members.get(id) ?? []).map((member) => member.text(1));
-  const alias = group.message(11);
-  const hasAlias = alias !== undefined && moved.hasMount(alias.text(4));
+  const id = group.id;
+  const isExternal = group.type === 'external';
+  const within = (members.get(id) ?? []).map((member) => member.id);
+  const alias = group.alias;
+  const hasAlias = alias !== undefined && moved.hasMount(alias.mountAccessor);
   if (alias && !hasAlias) yield lateAlias('group', id, alias, moved);
-  for (const member of isExternal ? [] : group.texts(5)) if (!entityIds.has(member)) yield leftMember(group);
+  for (const member of isExternal ? [] : group.entityIds) if (!entityIds.has(member)) yield leftMember(group);
   const body = {
     id,
-    name: group.text(2),
-    type: group.text(12),
-    policies: policyReferences(group.texts(3)),
-    metadata: group.pairs(6),
-    creation_time: timeText(group.milliseconds(7)),
-    member_entity_ids: group.texts(5).filter((member) => entityIds.has(member)),
+    name: group.name,
+    type: group.type,
+    policies: policyReferences(group.policies),
+    metadata: group.metadata,
+    creation_time: timeText(group.createdMs),
+    member_entity_ids: group.entityIds.filter((member) => entityIds.has(member)),
     ...(!isExternal && { member_group_ids: within }),
     ...(hasAlias && { alias: aliasOf(alias, moved) }),
   };
@@ -193,7 +193,7 @@ const isFromLogin = ({ name, aliases, policies, metadata, disabled }: Readonly<R
 function replacing(
   kind: 'entity' | 'group',
   body: { readonly name: string },
-  aliases: readonly ProtobufMessage[],
+  aliases: readonly SourceAlias[],
   moved: Moved,
   holder = `identity/${kind}/id/`,
 ): Pick<Step, 'replace' | 'claims' | 'dependsOn'> {
@@ -203,9 +203,9 @@ function replacing(
     holder,
   });
   const ofAliases = aliases.map((alias) =>
-    claim(`the alias "${alias.text(7)}"`, {
-      alias_name: alias.text(7),
-      alias_mount_accessor: moved.idOf(alias.text(4)),
+    claim(`the alias "${alias.name}"`, {
+      alias_name: alias.name,
+      alias_mount_accessor: moved.idOf(alias.mountAccessor),
     }),
   );
   return {
@@ -214,17 +214,17 @@ function replacing(
       claim(`the name "${body.name}"`, { name: body.name }),
       ...ofAliases.map((each) => ({ ...each, ...(kind === 'entity' && { isLeftover: isFromLogin }) })),
     ],
-    dependsOn: moved.mountIds(aliases.map((alias) => alias.text(4))),
+    dependsOn: moved.mountIds(aliases.map((alias) => alias.mountAccessor)),
   };
 }
 
 /** The groups that are members, by the id of the group that has them. */
-export type Members = ReadonlyMap<string, readonly ProtobufMessage[]>;
+export type Members = ReadonlyMap<string, readonly SourceGroup[]>;
 
-export function membersOf(groups: readonly ProtobufMessage[]): Members {
-  const members = new Map<string, ProtobufMessage[]>();
+export function membersOf(groups: readonly SourceGroup[]): Members {
+  const members = new Map<string, SourceGroup[]>();
   for (const group of groups)
-    for (const parent of new Set(group.texts(4))) {
+    for (const parent of new Set(group.parentIds)) {
       const known = members.get(parent);
       if (known) known.push(group);
       else members.set(parent, [group]);
@@ -233,11 +233,11 @@ export function membersOf(groups: readonly ProtobufMessage[]): Members {
 }
 
 /** A group can only have members that are there. */
-export function membersFirst(groups: readonly ProtobufMessage[], members: Members): readonly ProtobufMessage[] {
+export function membersFirst(groups: readonly SourceGroup[], members: Members): readonly SourceGroup[] {
   const begun = new Set<string>();
-  const sorted: ProtobufMessage[] = [];
-  const add = (group: ProtobufMessage): void => {
-    const id = group.text(1);
+  const sorted: SourceGroup[] = [];
+  const add = (group: SourceGroup): void => {
+    const id = group.id;
     if (begun.has(id)) return;
     begun.add(id);
     for (const member of members.get(id) ?? []) add(member);

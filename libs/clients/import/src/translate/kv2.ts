@@ -1,10 +1,11 @@
 import { createHash } from 'node:crypto';
-import type { ProtobufMessage } from '@coffer/protobuf';
 import { readMessage } from '../source/message.ts';
 import { parseEntry } from '../source/unpack.ts';
 import type { Entries } from './entries.ts';
 import { unlessSet } from './found.ts';
 import type { Found, Step } from './found.ts';
+import { configMessage, dataMessage, metadataMessage } from './kv2-messages.ts';
+import type { KvAuthor, KvConfig, KvMetadata } from './kv2-messages.ts';
 import { apiPath } from './mount.ts';
 import type { MountTranslator } from './mount.ts';
 
@@ -21,12 +22,18 @@ export const kv2Translate: MountTranslator['translate'] = async function* (all, 
   const base = apiPath(mount);
   const config = await entries.bytes('config');
   if (config)
-    yield { what: 'settings', path: `${base}config`, body: configOf(readMessage(config)), seen: unlessSet, remove: [] };
+    yield {
+      what: 'settings',
+      path: `${base}config`,
+      body: configOf(readMessage(configMessage, config)),
+      seen: unlessSet,
+      remove: [],
+    };
   const salt = Buffer.from((await entries.bytes('salt')) ?? []).toString('utf8');
   for (const key of entries.keys('metadata/')) {
     const stored = await entries.bytes(key);
     if (!stored) continue;
-    yield* secretOf(entries, base, salt, readMessage(stored));
+    yield* secretOf(entries, base, salt, readMessage(metadataMessage, stored));
   }
 };
 
@@ -34,36 +41,30 @@ export const kv2Translate: MountTranslator['translate'] = async function* (all, 
 const timesOf = (times: Readonly<Record<string, number>>): Readonly<Record<string, string>> =>
   Object.fromEntries(Object.entries(times).flatMap(([name, time]) => (time === 0 ? [] : [[name, timeText(time)]])));
 
-const configOf = (config: ProtobufMessage): Readonly<Record<string, unknown>> => ({
-  max_versions: config.number(1),
-  cas_required: config.flag(2),
-  delete_version_after: `${String(config.milliseconds(3) / 1000)}s`,
-  metadata_cas_required: config.flag(400),
+const configOf = (config: KvConfig): Readonly<Record<string, unknown>> => ({
+  max_versions: config.maxVersions,
+  cas_required: config.casRequired,
+  delete_version_after: `${String(config.deleteAfterMs / 1000)}s`,
+  metadata_cas_required: config.metadataCasRequired,
 });
 
 /** A secret with more data than this is sent version by version, since a request has a limited size. */
 const BYTES_PER_REQUEST = 1024 * 1024;
 
-async function* secretOf(
-  entries: Entries,
-  base: string,
-  salt: string,
-  metadata: ProtobufMessage,
-): AsyncGenerator<Found> {
-  const name = metadata.text(1);
+async function* secretOf(entries: Entries, base: string, salt: string, metadata: KvMetadata): AsyncGenerator<Found> {
+  const name = metadata.name;
   const path = `${base}import/${name}`;
   const versions: Record<string, unknown> = {};
   let bytes = 0;
-  for (const pair of metadata.messages(2).toSorted((a, b) => a.number(1) - b.number(1))) {
-    const [number, version] = [pair.number(1), pair.message(2)];
-    const created = { created_time: timeText(version?.milliseconds(1) ?? 0) };
+  for (const { number, version } of metadata.versions.toSorted((a, b) => a.number - b.number)) {
+    const created = { created_time: timeText(version?.createdMs ?? 0) };
     const state = {
       ...created,
-      deletion_time: timeText(version?.milliseconds(2) ?? 0),
-      created_by: authorOf(version?.message(4)),
-      deleted_by: authorOf(version?.message(5)),
+      deletion_time: timeText(version?.deletionMs ?? 0),
+      created_by: authorOf(version?.createdBy),
+      deleted_by: authorOf(version?.deletedBy),
     };
-    const isDestroyed = version?.flag(3) ?? false;
+    const isDestroyed = version?.destroyed ?? false;
     const json = isDestroyed ? undefined : await dataOf(entries, salt, name, number);
     if (!json) {
       if (!isDestroyed) yield missingVersion(name, number);
@@ -101,20 +102,20 @@ const missingVersion = (name: string, version: number): Found => ({
   remedy: 'Import a newer snapshot, or write the secret again.',
 });
 
-const authorOf = (author: ProtobufMessage | undefined): Body | undefined =>
-  author && { actor: author.text(1), operation: author.text(2), client_id: author.text(4) };
+const authorOf = (author: KvAuthor | undefined): Body | undefined =>
+  author && { actor: author.actor, operation: author.operation, client_id: author.clientId };
 
-const metadataOf = (metadata: ProtobufMessage): Body => ({
-  ...timesOf({ created_time: metadata.milliseconds(5), updated_time: metadata.milliseconds(6) }),
-  last_updated_by: authorOf(metadata.message(11)),
-  current_version: metadata.number(3),
-  oldest_version: metadata.number(4),
-  max_versions: metadata.number(7),
-  cas_required: metadata.flag(8),
-  delete_version_after: metadata.milliseconds(9) / 1000,
-  custom_metadata: metadata.pairs(10),
-  metadata_cas_required: metadata.flag(400),
-  current_metadata_version: metadata.number(401),
+const metadataOf = (metadata: KvMetadata): Body => ({
+  ...timesOf({ created_time: metadata.createdMs, updated_time: metadata.updatedMs }),
+  last_updated_by: authorOf(metadata.updatedBy),
+  current_version: metadata.currentVersion,
+  oldest_version: metadata.oldestVersion,
+  max_versions: metadata.maxVersions,
+  cas_required: metadata.casRequired,
+  delete_version_after: metadata.deleteAfterMs / 1000,
+  custom_metadata: metadata.customMetadata,
+  metadata_cas_required: metadata.metadataCasRequired,
+  current_metadata_version: metadata.currentMetadataVersion,
 });
 
 /** The JSON of a version. */
@@ -123,5 +124,5 @@ async function dataOf(entries: Entries, salt: string, name: string, version: num
     .update(`${salt}${name}|${String(version)}`)
     .digest('hex');
   const stored = await entries.bytes(`versions/${hash.slice(0, 3)}/${hash.slice(3)}`, { isReferenced: true });
-  return stored && readMessage(stored).bytes(1);
+  return stored && readMessage(dataMessage, stored).json;
 }

@@ -1,19 +1,18 @@
 import { assert } from '@coffer/kernel';
-import type { ProtobufMessage } from '@coffer/protobuf';
 import { policyReferences } from '../go-values.ts';
 import { uuidOf } from '../uuid-of.ts';
 import type { CoreTranslator } from './core.ts';
 import type { Entries } from './entries.ts';
 import type { Found } from './found.ts';
 import {
-  ENTITIES,
-  GROUPS,
+  entitiesIn,
+  groupsIn,
   identityEntries,
-  itemsIn,
   localAliases,
   namespaceOfEntity,
   namespaceOfGroup,
 } from './identity-buckets.ts';
+import type { SourceAlias, SourceEntity, SourceGroup } from './identity-messages.ts';
 import { GROUP_ACTIVITY, aliasOf, entityOf, lateAlias, leftMember, membersFirst, membersOf } from './identity.ts';
 import type { Members } from './identity.ts';
 import type { Moved } from './moved.ts';
@@ -27,14 +26,14 @@ interface SourceNamespace {
 export type Lineage = readonly SourceNamespace[];
 
 interface SourceIdentity {
-  readonly entities: readonly ProtobufMessage[];
+  readonly entities: readonly SourceEntity[];
   readonly entityIds: ReadonlySet<string>;
-  readonly groups: readonly ProtobufMessage[];
+  readonly groups: readonly SourceGroup[];
   readonly members: Members;
 }
 
 interface Stored extends Pick<SourceIdentity, 'entities' | 'groups'> {
-  readonly aliases: ReadonlyMap<string, readonly ProtobufMessage[]>;
+  readonly aliases: ReadonlyMap<string, readonly SourceAlias[]>;
 }
 
 /** Every descendant asks for those of the root. */
@@ -46,8 +45,8 @@ async function storedIn(all: Entries): Promise<Stored> {
   if (known) return known;
   const entries = await identityEntries(all);
   const stored = {
-    entities: await Array.fromAsync(itemsIn(entries, ENTITIES)),
-    groups: await Array.fromAsync(itemsIn(entries, GROUPS)),
+    entities: await Array.fromAsync(entitiesIn(entries)),
+    groups: await Array.fromAsync(groupsIn(entries)),
     aliases: await localAliases(entries),
   };
   stores.set(all, stored);
@@ -65,7 +64,7 @@ async function identityOf(lineage: Lineage): Promise<SourceIdentity> {
   const own = namespace === root ? undefined : await storedIn(entries);
   const entities = shared.entities.filter((entity) => namespaceOfEntity(entity) === id).concat(own?.entities ?? []);
   const groups = shared.groups.filter((group) => namespaceOfGroup(group) === id).concat(own?.groups ?? []);
-  const entityIds = new Set(entities.map((entity) => entity.text(2)));
+  const entityIds = new Set(entities.map((entity) => entity.id));
   const identity = { entities, entityIds, groups, members: membersOf(groups) };
   identities.set(entries, identity);
   return identity;
@@ -88,28 +87,28 @@ export class SourceGroups {
   }
 
   /** Of this namespace and its ancestors. */
-  subgroupsOf(group: ProtobufMessage): readonly ProtobufMessage[] {
-    return this.#lineage.flatMap(({ members }) => members.get(group.text(1)) ?? []);
+  subgroupsOf(group: SourceGroup): readonly SourceGroup[] {
+    return this.#lineage.flatMap(({ members }) => members.get(group.id) ?? []);
   }
 
   /** Of this namespace and, for an internal group, its ancestors. */
-  entityIdsOf(group: ProtobufMessage): readonly string[] {
+  entityIdsOf(group: SourceGroup): readonly string[] {
     const homes = isExternal(group) ? [this.own] : this.#lineage;
-    return group.texts(5).filter((id) => homes.some(({ entityIds }) => entityIds.has(id)));
+    return group.entityIds.filter((id) => homes.some(({ entityIds }) => entityIds.has(id)));
   }
 
   /** Whether it loses an entity, also through a subgroup. */
-  losesMembers(group: ProtobufMessage): boolean {
+  losesMembers(group: SourceGroup): boolean {
     const reached = new Set([group]);
     for (const each of reached) {
-      if (!isExternal(each) && this.entityIdsOf(each).length < each.texts(5).length) return true;
+      if (!isExternal(each) && this.entityIdsOf(each).length < each.entityIds.length) return true;
       for (const subgroup of this.subgroupsOf(each)) reached.add(subgroup);
     }
     return false;
   }
 }
 
-const isExternal = (group: ProtobufMessage): boolean => group.text(12) === 'external';
+const isExternal = (group: SourceGroup): boolean => group.type === 'external';
 
 /** The entities of a child namespace, with their aliases. They precede its groups. */
 export const namespaceEntities = (lineage: Lineage): CoreTranslator => ({
@@ -121,7 +120,7 @@ export const namespaceEntities = (lineage: Lineage): CoreTranslator => ({
     const root = lineage[0]?.entries ?? all;
     const stored = [await storedIn(root), await storedIn(all)];
     for (const entity of (await identityOf(lineage)).entities) {
-      const local = stored.flatMap(({ aliases }) => aliases.get(entity.text(2)) ?? []);
+      const local = stored.flatMap(({ aliases }) => aliases.get(entity.id) ?? []);
       yield* entityOf(entity, local, moved, root, 'identity/entity/import/');
     }
   },
@@ -139,22 +138,22 @@ export const namespaceGroups = (lineage: Lineage): CoreTranslator => ({
   },
 });
 
-function* groupOf(group: ProtobufMessage, source: SourceGroups, moved: Moved): Generator<Found> {
-  const alias = group.message(11);
-  const hasAlias = alias !== undefined && moved.hasMount(alias.text(4));
-  if (alias && !hasAlias) yield lateAlias('group', uuidOf(group.text(1)), alias, moved);
+function* groupOf(group: SourceGroup, source: SourceGroups, moved: Moved): Generator<Found> {
+  const alias = group.alias;
+  const hasAlias = alias !== undefined && moved.hasMount(alias.mountAccessor);
+  if (alias && !hasAlias) yield lateAlias('group', uuidOf(group.id), alias, moved);
   const entityIds = source.entityIdsOf(group);
-  for (let lost = group.texts(5).length - entityIds.length; lost > 0; lost--) yield leftMember(group);
+  for (let lost = group.entityIds.length - entityIds.length; lost > 0; lost--) yield leftMember(group);
   const path = 'identity/group/import';
   const body = {
-    id: uuidOf(group.text(1)),
-    name: group.text(2),
-    type: group.text(12),
-    policies: policyReferences(group.texts(3)),
-    metadata: group.pairs(6),
-    creation_time: new Date(group.milliseconds(7)).toISOString(),
+    id: uuidOf(group.id),
+    name: group.name,
+    type: group.type,
+    policies: policyReferences(group.policies),
+    metadata: group.metadata,
+    creation_time: new Date(group.createdMs).toISOString(),
     member_entity_ids: entityIds.map(uuidOf),
-    ...(!isExternal(group) && { member_group_ids: source.subgroupsOf(group).map((member) => uuidOf(member.text(1))) }),
+    ...(!isExternal(group) && { member_group_ids: source.subgroupsOf(group).map((member) => uuidOf(member.id)) }),
     ...(hasAlias && { alias: aliasOf(alias, moved) }),
   };
   yield {
@@ -169,6 +168,6 @@ function* groupOf(group: ProtobufMessage, source: SourceGroups, moved: Moved): G
       ignore: [...GROUP_ACTIVITY, ...(isExternal(group) ? ['member_entity_ids'] : [])],
     },
     replace: [{ path, body: { ...body, replace: true } }],
-    dependsOn: moved.mountIds(hasAlias ? [alias.text(4)] : []),
+    dependsOn: moved.mountIds(hasAlias ? [alias.mountAccessor] : []),
   };
 }

@@ -28,7 +28,7 @@ export const namespaceRestrictions = (lineage: Lineage): CoreTranslator => ({
       policyReferences(policies).some((name) => denying.has(name.toLowerCase()));
     const source = await SourceGroups.read(lineage);
     for (const group of source.own.groups)
-      if (denies(group.texts(3)) && source.losesMembers(group))
-        yield unsupported('restricted groups', `identity/group/name/${group.text(2)}`);
+      if (denies(group.policies) && source.losesMembers(group))
+        yield unsupported('restricted groups', `identity/group/name/${group.name}`);
   },
 });

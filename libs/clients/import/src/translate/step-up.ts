@@ -4,6 +4,7 @@ import { policyMfaMethods } from '../policy-mfa-methods.ts';
 import { readMessage } from '../source/message.ts';
 import type { Entries } from './entries.ts';
 import type { Found, Left } from './found.ts';
+import { methodMessage } from './mfa-messages.ts';
 import type { Moved } from './moved.ts';
 import { factorMethods } from './second-factors.ts';
 
@@ -48,7 +49,7 @@ export async function readStepUp(
     const missing = new Set(below.filter((use) => use.path === path && !resolved.has(use)).map(({ name }) => name));
     const loginMethodNames = await Array.fromAsync(
       path === '' && methods?.size ? entries.keys(factorMethods.prefix) : [],
-      async (key) => readMessage((await entries.bytes(key)) ?? new Uint8Array()).text(2),
+      async (key) => readMessage(methodMessage, (await entries.bytes(key)) ?? new Uint8Array()).name,
     );
     found.set(path, { methods, missing: [...missing], loginMethodNames });
   }
