@@ -77,7 +77,16 @@ export type CloudAccess = {
       /** Gets a token in several steps. */
       readonly fetchToken: (send: SendTokenRequest) => Promise<AccessToken>;
     }
+  | {
+      /** A token that cannot be renewed. Secret. */
+      readonly fixedToken: string;
+    }
 );
+
+/** A response of the service, with the token that the request carried. No error may quote that token. */
+export interface CloudResponse extends HttpAnswer {
+  readonly token: string;
+}
 
 /** Asks a cloud's service by its REST interface, with a token that is renewed in time. */
 export class CloudClient {
@@ -121,6 +130,11 @@ export class CloudClient {
     });
   }
 
+  /** Returns the response whatever its status, for a caller with errors of its own. @throws as `token` */
+  send(call: CloudCall): Promise<CloudResponse> {
+    return asRequest(() => this.#authorized(call));
+  }
+
   /** The access token itself. @throws as `call` */
   token(signal: AbortSignal): Promise<string> {
     return asRequest(() => this.#tokenText(signal));
@@ -131,22 +145,17 @@ export class CloudClient {
     return asRequest(() => this.#chainToken(this.#clock.nowMs(), signal));
   }
 
-  /** For a caller of `token` whose request was rejected with status 401. */
-  discardToken(): void {
-    this.#token = undefined;
-  }
-
   close(): void {
     this.#token = undefined;
     this.#client.close();
     this.#directClient.close();
   }
 
-  async #authorized(call: CloudCall): Promise<HttpAnswer> {
+  async #authorized(call: CloudCall): Promise<CloudResponse> {
     const response = await this.#send(call);
     // The metadata service may have been down only briefly, so the next request tries it again.
     if (response.status === FORBIDDEN && this.usesFallback) this.#token = undefined;
-    if (response.status !== UNAUTHORIZED) return response;
+    if (response.status !== UNAUTHORIZED || 'fixedToken' in this.#access) return response;
     // The token was revoked before it expired.
     this.#token = undefined;
     return this.#send(call);
@@ -159,18 +168,12 @@ export class CloudClient {
     headers: more,
     idempotent = true,
     signal,
-  }: CloudCall): Promise<HttpAnswer> {
-    const headers = { ...more, authorization: `Bearer ${await this.#tokenText(signal)}` };
-    if (!body) return this.#client.send({ url, method, headers, idempotent, signal });
-    return this.#client.send({
-      url,
-      method,
-      headers: { ...headers, 'content-type': 'application/json' },
-      body: JSON.stringify(body),
-      idempotent,
-      retriesRateLimit: true,
-      signal,
-    });
+  }: CloudCall): Promise<CloudResponse> {
+    const token = await this.#tokenText(signal);
+    const headers = { ...more, authorization: `Bearer ${token}`, ...(body && { 'content-type': 'application/json' }) };
+    const content = body && { body: JSON.stringify(body), retriesRateLimit: true };
+    const response = await this.#client.send({ url, method, headers, idempotent, signal, ...content });
+    return { ...response, token };
   }
 
   async #tokenText(signal: AbortSignal): Promise<string> {
@@ -214,18 +217,27 @@ export class CloudClient {
   }
 
   async #newToken(access: CloudAccess, nowMs: number, signal: AbortSignal): Promise<AccessToken> {
+    if ('fixedToken' in access) return { text: access.fixedToken, endMs: Infinity };
     const client = access.isOfMachine ? this.#directClient : this.#client;
     const what = `the token for ${access.service}`;
     let last: HttpAnswer | undefined;
+    let sendError: unknown;
     const send: SendTokenRequest = async (request) => {
       last = undefined;
-      return (last = await client.send({ idempotent: true, ...request, signal }));
+      sendError = undefined;
+      try {
+        last = await client.send({ idempotent: true, ...request, signal });
+        return last;
+      } catch (error) {
+        sendError = error;
+        throw error;
+      }
     };
     if ('fetchToken' in access)
       return access.fetchToken(send).catch((error: unknown) => {
         if (last && last.status > 299) throw this.#refusal(last.status, parseObject(last.body), what, access);
-        // No cause: a library's error holds the request, and the credentials in it.
-        throw new Error(`${what}: ${(error as Error).message}`);
+        // The library's error must not be the cause: it holds the request, and the credentials in it.
+        throw new Error(`${what}: ${(error as Error).message}`, { cause: sendError });
       });
     const answer = this.#read(await send(await access.tokenRequest(nowMs)), what);
     // Azure's machines write the number as text.

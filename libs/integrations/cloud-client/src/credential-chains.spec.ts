@@ -64,9 +64,8 @@ describe('the fallback of a metadata service', () => {
   it('never replaces an identity that is in use', async () => {
     const client = open(200);
     expect(await client.token(NEVER_ABORTED)).toBe('machine');
-    client.discardToken();
     status = 0;
-    await expect(client.token(NEVER_ABORTED)).rejects.toThrow('unreachable');
+    await expect(client.issueToken(NEVER_ABORTED)).rejects.toThrow('unreachable');
   });
 
   it('gives way to the machine once it was denied', async () => {

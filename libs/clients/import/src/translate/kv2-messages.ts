@@ -1,4 +1,4 @@
-/** The fields that the import reads of the messages of KV version 2. Those from 400 on are OpenBao's. */
+/** The fields that the import reads of the messages of KV version 2. */
 import { bytes, durationMs, flag, integer, message, repeated, text, timestampMs } from '@coffer/protobuf';
 import type { Received } from '@coffer/protobuf';
 import { textMap } from '../source/message.ts';

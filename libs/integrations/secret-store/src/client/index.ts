@@ -1,5 +1,5 @@
 export * from './errors.ts';
 export * from './network-rules.ts';
-export * from './rest-client.ts';
+export * from './store-client.ts';
 export * from './tags.ts';
 export * from './validation.ts';

@@ -5,7 +5,7 @@ import { SecretBusy, enabledVersion, isDuring } from '@coffer/secret-store';
 import type { AzureDestination, ListedSecret, ReadableStore } from '@coffer/secret-store';
 import {
   OWNER_TAG,
-  RestClient,
+  StoreClient,
   checkTags,
   hasReason,
   ignoring,
@@ -14,7 +14,7 @@ import {
   whileBusy,
   withBackoff,
 } from '@coffer/secret-store/client';
-import type { RestRequest, Tags } from '@coffer/secret-store/client';
+import type { StoreRequest, Tags } from '@coffer/secret-store/client';
 import { SERVICE, TAGS, credentialsOf, vaultUrl } from './azure-settings.ts';
 
 const QUERY = '?api-version=7.4';
@@ -40,12 +40,12 @@ export const azureStore = (settings: AzureDestination, access: StoreAccess): Rea
 
 class AzureStore implements ReadableStore {
   readonly #url: string;
-  readonly #client: RestClient;
+  readonly #client: StoreClient;
 
   constructor(settings: AzureDestination, access: StoreAccess) {
     checkTags(TAGS, settings.custom_tags);
     this.#url = vaultUrl(settings);
-    this.#client = new RestClient(SERVICE, credentialsOf(settings, access), access);
+    this.#client = new StoreClient(SERVICE, credentialsOf(settings, access), access);
   }
 
   async describe(name: string, signal: AbortSignal): Promise<RemoteSecret | undefined> {
@@ -176,7 +176,7 @@ class AzureStore implements ReadableStore {
     return this.#client.text(secret, 'id').split('/').at(-1) ?? '';
   }
 
-  #send(path: string, signal: AbortSignal, request?: RestRequest): Promise<JsonObject> {
+  #send(path: string, signal: AbortSignal, request?: StoreRequest): Promise<JsonObject> {
     return this.#client.send(`${this.#url}/${path}${QUERY}`, signal, request);
   }
 }

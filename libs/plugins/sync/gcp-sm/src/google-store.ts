@@ -8,7 +8,7 @@ import { SecretBusy, enabledVersion, isDuring } from '@coffer/secret-store';
 import type { GoogleDestination, ListedSecret, ReadableStore } from '@coffer/secret-store';
 import {
   OWNER_TAG,
-  RestClient,
+  StoreClient,
   checkTags,
   hasReason,
   listedSecret,
@@ -17,7 +17,7 @@ import {
   undoIfRejected,
   withBackoff,
 } from '@coffer/secret-store/client';
-import type { RestRequest, Tags } from '@coffer/secret-store/client';
+import type { StoreRequest, Tags } from '@coffer/secret-store/client';
 import { SERVICE, TAGS, accountOf, checkedProject, endpointOf } from './google-settings.ts';
 import { checkReplication, replicationOf } from './replication.ts';
 import type { Replication } from './replication.ts';
@@ -63,7 +63,7 @@ export const googleStore = (settings: GoogleDestination, access: StoreAccess): R
 class GoogleStore implements ReadableStore {
   readonly #url = endpointOf('secretmanager');
   readonly #replication: Replication | undefined;
-  readonly #client: RestClient;
+  readonly #client: StoreClient;
   #project: string | undefined;
 
   constructor(settings: GoogleDestination, access: StoreAccess) {
@@ -71,7 +71,7 @@ class GoogleStore implements ReadableStore {
     const { credentials, project } = accountOf(settings, access);
     this.#replication = replicationOf(settings);
     this.#project = project;
-    this.#client = new RestClient(SERVICE, credentials, access);
+    this.#client = new StoreClient(SERVICE, credentials, access);
   }
 
   async describe(name: string, signal: AbortSignal): Promise<RemoteSecret | undefined> {
@@ -243,7 +243,7 @@ class GoogleStore implements ReadableStore {
     return this.#client.text(resource, 'name').split('/').at(-1) ?? '';
   }
 
-  async #send(path: string, signal: AbortSignal, request?: RestRequest): Promise<JsonObject> {
+  async #send(path: string, signal: AbortSignal, request?: StoreRequest): Promise<JsonObject> {
     this.#project ??= checkedProject(await machineProject('project_id', process.env, signal));
     return this.#client.send(`${this.#url}/v1/projects/${this.#project}/secrets${path}`, signal, request);
   }

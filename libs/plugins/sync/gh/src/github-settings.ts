@@ -39,11 +39,12 @@ export function secretsPath(settings: GithubDestination): string {
   return `orgs/${segment('organization_name', settings.organization_name)}/actions/secrets`;
 }
 
-export function credentialsOf(settings: GithubDestination, { app }: StoreAccess): CloudAccess | string {
+export function credentialsOf(settings: GithubDestination, { app }: StoreAccess): CloudAccess {
   if (!app) {
     rejectFields(settings, ['installation_id'], 'without app_name');
     if (!settings.access_token) throw badRequest('access_token or app_name is required');
-    return required('access_token', settings.access_token.trim(), /^[!-~]+$/, 'a token without spaces');
+    const token = required('access_token', settings.access_token.trim(), /^[!-~]+$/, 'a token without spaces');
+    return { service: SERVICE, secrets: [], fixedToken: token };
   }
   rejectFields(settings, ['access_token'], 'with app_name');
   const id = required('installation_id', settings.installation_id?.toString(), /^[1-9]\d*$/, 'a positive number');

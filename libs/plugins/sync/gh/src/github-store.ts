@@ -4,7 +4,7 @@ import { RequestError, badRequest, rejectInFipsMode } from '@coffer/sdk';
 import type { RemoteSecret, SecretStore, SecretWrite, StoreAccess, UncertainWrite, WrittenSecret } from '@coffer/sdk';
 import { isDuring } from '@coffer/secret-store';
 import type { GithubDestination } from '@coffer/secret-store';
-import { RestClient, afterWrite, ignoring } from '@coffer/secret-store/client';
+import { StoreClient, afterWrite, ignoring } from '@coffer/secret-store/client';
 import { SERVICE, apiUrl, credentialsOf, secretsPath } from './github-settings.ts';
 import { estimatedSecret, secretAt, updatedMsOf } from './timestamps.ts';
 
@@ -18,14 +18,14 @@ export const githubStore = (settings: GithubDestination, access: StoreAccess): S
 class GithubStore implements SecretStore {
   readonly #settings: GithubDestination;
   readonly #url: string;
-  readonly #client: RestClient;
+  readonly #client: StoreClient;
   readonly #repositoryIds = new Map<string, unknown>();
 
   constructor(settings: GithubDestination, access: StoreAccess) {
     rejectInFipsMode('sync to GitHub (X25519 and XSalsa20)', 'let workflows log in with the JWT auth method');
     this.#settings = settings;
     this.#url = `${apiUrl(settings)}/${secretsPath(settings)}`;
-    this.#client = new RestClient(SERVICE, credentialsOf(settings, access), access);
+    this.#client = new StoreClient(SERVICE, credentialsOf(settings, access), access);
   }
 
   async describe(name: string, signal: AbortSignal): Promise<RemoteSecret | undefined> {

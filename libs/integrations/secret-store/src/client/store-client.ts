@@ -1,7 +1,7 @@
 import { CloudClient, CloudFailure, objectOf, textOf } from '@coffer/cloud-client';
 import type { CloudAccess, JsonObject } from '@coffer/cloud-client';
 import { httpClient, membersIn, readJson } from '@coffer/http-client';
-import type { HttpAnswer, HttpClient } from '@coffer/http-client';
+import type { HttpAnswer } from '@coffer/http-client';
 import { systemClock } from '@coffer/kernel';
 import { retryAfterMs } from '@coffer/outbound';
 import { RequestError } from '@coffer/sdk';
@@ -10,7 +10,9 @@ import { StoreError } from '../store-errors.ts';
 import { quoted, statusError } from './errors.ts';
 import { networkRefusal, restrictedClient } from './network-rules.ts';
 
-export interface RestRequest {
+const JSON_HEADERS = { accept: 'application/json', 'content-type': 'application/json' };
+
+export interface StoreRequest {
   readonly method?: string;
   readonly body?: JsonObject;
   /** What no error may quote. */
@@ -27,33 +29,31 @@ export const ignoring =
     if (!hasReason(error, ...reasons)) throw error;
   };
 
-/** Calls a store's JSON API with a bearer token, and throws the errors that `SecretStore` prescribes. */
-export class RestClient {
+/** Wraps a `CloudClient`, to apply the network rules and to throw the errors that `SecretStore` prescribes. */
+export class StoreClient {
   /** The store's time at its latest response, in milliseconds since 1970, but with whole seconds. */
   storeTimeMs = 0;
   readonly #service: string;
-  readonly #http: HttpClient;
-  readonly #tokens: CloudClient | string;
+  readonly #client: CloudClient;
 
-  /** @param credentials a source of tokens, or a fixed token */
-  constructor(service: string, credentials: CloudAccess | string, access: StoreAccess) {
+  constructor(service: string, credentials: CloudAccess, access: StoreAccess) {
     this.#service = service;
-    this.#http = restrictedClient(access);
     // `direct` marks the node's metadata service, whose address no user chooses.
-    this.#tokens =
-      typeof credentials === 'string'
-        ? credentials
-        : new CloudClient(credentials, systemClock, (options) => (options.direct ? httpClient(options) : this.#http));
+    this.#client = new CloudClient(credentials, systemClock, (options) =>
+      options.direct ? httpClient(options) : restrictedClient(access),
+    );
   }
 
-  async send(url: string, signal: AbortSignal, request: RestRequest = {}): Promise<JsonObject> {
-    try {
-      return await this.#attempt(url, signal, request);
-    } catch (error) {
-      if (!hasReason(error, 401) || typeof this.#tokens === 'string') throw error;
-      this.#tokens.discardToken();
-      return this.#attempt(url, signal, request);
-    }
+  async send(url: string, signal: AbortSignal, request: StoreRequest = {}): Promise<JsonObject> {
+    const { method = 'GET', body, secret } = request;
+    const response = await this.#client
+      .send({ url, method, body, headers: JSON_HEADERS, idempotent: method === 'GET', signal })
+      .catch((error: unknown) => {
+        throw error instanceof CloudFailure ? tokenError(error) : (networkRefusal(error) ?? error);
+      });
+    this.storeTimeMs = timeOf(response);
+    if (response.status > 299) throw this.#errorOf(response, [response.token, secret]);
+    return response.status !== 200 && response.body.length === 0 ? {} : readJson(response, this.#service);
   }
 
   /** A member without which a response is not the store's. */
@@ -64,37 +64,7 @@ export class RestClient {
   }
 
   close(): void {
-    this.#http.close();
-    if (typeof this.#tokens !== 'string') this.#tokens.close();
-  }
-
-  async #attempt(url: string, signal: AbortSignal, { method = 'GET', body, secret }: RestRequest): Promise<JsonObject> {
-    const token = await this.#token(signal);
-    const headers = {
-      authorization: `Bearer ${token}`,
-      accept: 'application/json',
-      'content-type': 'application/json',
-    };
-    const response = await this.#http.send({
-      url,
-      method,
-      headers,
-      signal,
-      ...(body && { body: JSON.stringify(body) }),
-    });
-    this.storeTimeMs = timeOf(response);
-    if (response.status > 299) throw this.#errorOf(response, [token, secret]);
-    return response.status !== 200 && response.body.length === 0 ? {} : readJson(response, this.#service);
-  }
-
-  async #token(signal: AbortSignal): Promise<string> {
-    if (typeof this.#tokens === 'string') return this.#tokens;
-    return this.#tokens.token(signal).catch((error: unknown) => {
-      if (!(error instanceof CloudFailure)) throw networkRefusal(error) ?? error;
-      const status = statusOf(error.cloudStatus, error.message);
-      // OAuth servers reject credentials with 400, and GitHub an unknown installation with 404.
-      throw statusError([400, 403, 404].includes(status) ? 401 : status, error.message);
-    });
+    this.#client.close();
   }
 
   #errorOf(response: HttpAnswer, secrets: readonly (string | undefined)[]): StoreError {
@@ -107,6 +77,13 @@ export class RestClient {
     const reason = textOf(objectOf(details.innererror).code) || textOf(details.code) || textOf(details.status);
     return Object.assign(error, { httpStatus: status, reason });
   }
+}
+
+/** Converts the failure of a request for a token. */
+function tokenError({ cloudStatus, message }: CloudFailure): StoreError {
+  const status = statusOf(cloudStatus, message);
+  // OAuth servers reject credentials with 400, and GitHub an unknown installation with 404.
+  return statusError([400, 403, 404].includes(status) ? 401 : status, message);
 }
 
 /** GitHub also reports rate limits, and a block after failed logins, with 403. */
