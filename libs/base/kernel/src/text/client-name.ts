@@ -15,7 +15,7 @@ const CREATED = /^token(?:-|$)/;
 /** What a token, an audit entry or a stored author says about a client. */
 export interface ClientFacts {
   readonly displayName: string;
-  /** Of the login that issued the token or its first creator. Absent before 0.5.0, and in imported tokens. */
+  /** Of the login that issued the token or its first creator. Optional in stored and imported tokens. */
   readonly loginName?: string | undefined;
   /** The path that issued the token. */
   readonly path?: string | undefined;

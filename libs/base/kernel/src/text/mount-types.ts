@@ -51,6 +51,6 @@ export function pluginInstallHint(kind: Table | 'database', name: string, versio
 /** The data format with which the types of `wasExternalType` became built-in. */
 export const CLOUD_ENGINES_FORMAT = 7;
 
-/** Whether earlier releases ran this built-in type as an external plugin. A registered one still takes precedence. */
+/** Whether a stored catalog may hold an external plugin of this built-in type, which then takes precedence. */
 export const wasExternalType = (table: string, name: string): boolean =>
   table === 'secret' && (name === 'azure' || name === 'gcp');

@@ -54,6 +54,6 @@ export function parseWarningHeader(value: string | readonly string[] | null | un
     .map((part) => part.replace(/(?:%[0-9A-F]{2})+/g, decode));
 }
 
-/** Unlike `decodeURIComponent` it never throws: releases up to 0.5.0 do not encode `%`. */
+/** Unlike `decodeURIComponent` it never throws: a malformed warning must not fail its request. */
 const decode = (escapes: string): string =>
   new TextDecoder().decode(Uint8Array.from(escapes.slice(1).split('%'), (hex) => parseInt(hex, 16)));
