@@ -43,7 +43,7 @@ describe('an activation', () => {
     const nowMs = world.clock.nowMs();
     const request = { ...c.capacity, clusterAddresses: [], apiAddress: '', clusterId: 'd', certificate: 'd', nowMs };
     const activate = (more: object): unknown =>
-      activated(a.records, invitation.identity.certificate, { ...request, ...more }, nowMs);
+      activated(a.records, invitation.identity.certificate, { ...request, hasCopy: false, ...more }, nowMs);
     expect(() => activate({ nowMs: nowMs - 3_600_000 })).toThrow(/clocks of the two clusters differ by 3600 s/);
     await enable(c, invitation);
     expect(() => activate({})).toThrow(/has been used/);

@@ -45,7 +45,12 @@ describe('a primary', () => {
   it('admits no secondary with its own cluster ID', async () => {
     const { certificate } = (await world.invite(a, 'c')).identity;
     const activate = (clusterId: string) => () =>
-      activated(a.records, certificate, { ...infoOf(c), clusterId, certificate: 'new' }, world.clock.nowMs());
+      activated(
+        a.records,
+        certificate,
+        { ...infoOf(c), clusterId, certificate: 'new', hasCopy: false },
+        world.clock.nowMs(),
+      );
     expect(activate('a')).toThrow('cannot be its own secondary');
     expect(activate('c')).not.toThrow();
   });
