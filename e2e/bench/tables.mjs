@@ -1,6 +1,7 @@
 /** Figures of a benchmark as tables in Markdown. */
 
-const digits = (value) =>
+/** A figure with about three digits, or nothing if it is not finite. */
+export const digits = (value) =>
   !Number.isFinite(value) ? '' : value >= 100 ? value.toFixed(0) : value >= 10 ? value.toFixed(1) : value.toFixed(2);
 const times = (ratio) => (Number.isFinite(ratio) && ratio > 0 ? `${ratio.toFixed(2)} ×` : '');
 

@@ -1,4 +1,4 @@
-// Clusters with a fleet's data. They are removed when the benchmark exits.
+// The clusters of a benchmark. They are removed when the benchmark exits.
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
@@ -19,13 +19,19 @@ export function installedPeers() {
   return ['vault', 'bao'].flatMap((name) => folders.map((each) => join(each, name)).find(existsSync) ?? []);
 }
 
-/** @returns {Promise<{cluster: FleetCluster, pods: object[]}>} */
-export async function startServer(program, { nodes, apps, env, port }) {
+/** An empty cluster, without the audit device and the rate limit. @returns {Promise<FleetCluster>} */
+export async function startCluster(program, { nodes, env, port }) {
   const index = clusters.length;
   const cluster = new FleetCluster(program, join(folder, String(index)), env);
   clusters.push(cluster);
-  console.error(`starting ${cluster.version} on ${nodes} nodes with ${apps} applications`);
+  console.error(`starting ${cluster.version} on ${nodes} nodes`);
   await cluster.start(nodes, port ? port + index * 20 : await freePorts([...Array(nodes * 2).keys()]));
+  return cluster;
+}
+
+/** A cluster with the data of `apps` applications. @returns {Promise<{cluster: FleetCluster, pods: object[]}>} */
+export async function startServer(program, { apps, ...settings }) {
+  const cluster = await startCluster(program, settings);
   const pods = await fill(cluster, apps);
   await cluster.harden();
   return { cluster, pods };

@@ -14,22 +14,28 @@ export const tally = (counts, name, more = 1) => void (counts[name] = (counts[na
 export const agentOf = (secureContext, more) =>
   new Agent({ secureContext, keepAlive: true, maxCachedSessions: 0, ...more });
 
-/** One request, without retries. Resolves with the body; rejects from status 300 on. */
-export function send({ url, agent, token, timeoutMs }, method, path, body) {
+/**
+ * One request, without retries. A body that is no Buffer is sent as JSON.
+ *
+ * @returns {Promise<Buffer>} the response's body
+ * @throws Error with `status`, from 300 on
+ */
+export function send({ url, agent, token, timeoutMs, headers: ownHeaders }, method, path, body) {
   let timer;
   return new Promise((resolve, reject) => {
-    const headers = token ? { 'X-Vault-Token': token } : {};
+    const headers = token ? { 'X-Vault-Token': token, ...ownHeaders } : ownHeaders;
     const fail = (error) => reject(new Error(error.code ?? error.message));
     const sent = request(`${url}/v1/${path}`, { method, headers, agent }, (response) => {
       const chunks = [];
       response.on('data', (chunk) => chunks.push(chunk)).on('error', fail);
       response.on('end', () => {
         const bytes = Buffer.concat(chunks);
-        if (response.statusCode < 300) resolve(bytes);
-        else reject(new Error(`${response.statusCode} ${bytes.toString('utf8', 0, 140).trim()}`));
+        const status = response.statusCode;
+        if (status < 300) resolve(bytes);
+        else reject(Object.assign(new Error(`${status} ${bytes.toString('utf8', 0, 300).trim()}`), { status }));
       });
     });
     timer = setTimeout(() => sent.destroy(new Error(`no response in ${timeoutMs / 1000} s`)), timeoutMs);
-    sent.on('error', fail).end(body && JSON.stringify(body));
+    sent.on('error', fail).end(Buffer.isBuffer(body) ? body : JSON.stringify(body));
   }).finally(() => clearTimeout(timer));
 }

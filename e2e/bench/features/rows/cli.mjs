@@ -1,0 +1,98 @@
+/** The command line. Each server is used with its own program's. */
+import assert from 'node:assert/strict';
+import { createMany } from '../data.mjs';
+import { LOGIN_POLICY, passwordUser, smallSecret, wideFolder } from './fixtures.mjs';
+
+const NO_SUCH_COMMAND = 'Vault has no such command';
+
+/** Writes 1,000 secrets of one key each into `kv/settings/`. @returns {Promise<string[]>} their values */
+async function settingsFolder(server, data) {
+  await server.once(smallSecret);
+  return createMany(data.size(1000), async (index) => {
+    const secret = data.secret(`setting-${index}`, 1);
+    await server.write(`kv/data/settings/setting-${index}`, { data: secret });
+    return Object.values(secret)[0];
+  });
+}
+
+function assertAllPresent(expected, found) {
+  const values = new Set(found);
+  assert.ok(expected.every((value) => values.has(value)));
+}
+
+/** @type {import('../rows.mjs').Row[]} */
+export const rows = [
+  {
+    name: 'cli-kv-get',
+    runs: 9,
+    floor: 'floor-node-start',
+    async prepare(server) {
+      const password = await server.once(smallSecret);
+      return async () => assert.equal(await server.command(['kv', 'get', '-field=password', 'kv/small']), password);
+    },
+  },
+  {
+    name: 'cli-kv-list-10000',
+    runs: 5,
+    async prepare(server) {
+      const count = await server.once(wideFolder);
+      return async () => assert.equal((await server.command(['kv', 'list', 'kv/wide'])).match(/^app-/gm).length, count);
+    },
+  },
+  {
+    name: 'cli-login',
+    runs: 5,
+    floor: 'floor-node-start-and-hash',
+    async prepare(server) {
+      const { username, password } = await server.once(passwordUser);
+      const args = ['login', '-method=userpass', `username=${username}`, `password=${password}`];
+      return async () => assert.ok((await server.command(args)).includes(LOGIN_POLICY));
+    },
+  },
+  {
+    name: 'cli-run-small',
+    runs: 9,
+    floor: 'floor-node-start',
+    cofferOnly: NO_SUCH_COMMAND,
+    async prepare(server) {
+      const password = await server.once(smallSecret);
+      return async () => assert.ok((await server.command(['run', '-path=kv/small', '--', 'env'])).includes(password));
+    },
+  },
+  {
+    name: 'cli-run-1000-secrets',
+    runs: 3,
+    goalMs: 500,
+    cofferOnly: NO_SUCH_COMMAND,
+    async prepare(server) {
+      const values = await server.once(settingsFolder);
+      return async () => {
+        const environment = await server.command(['run', '-path=kv/settings', '--', 'env']);
+        assertAllPresent(values, environment.match(/(?<==).*/g));
+      };
+    },
+  },
+  {
+    name: 'cli-kv-export-1000-secrets',
+    runs: 3,
+    goalMs: 500,
+    cofferOnly: NO_SUCH_COMMAND,
+    async prepare(server) {
+      const values = await server.once(settingsFolder);
+      return async () => {
+        const exported = await server.command(['kv', 'export', '-target=json', 'kv/settings']);
+        assertAllPresent(values, Object.values(JSON.parse(exported)));
+      };
+    },
+  },
+  {
+    name: 'cli-kv-search-10000',
+    runs: 3,
+    cofferOnly: NO_SUCH_COMMAND,
+    async prepare(server, data) {
+      await server.once(wideFolder);
+      const word = data.word(1);
+      return async () => assert.ok((await server.command(['kv', 'search', word])).includes(`wide/app-${word}`));
+    },
+  },
+];
