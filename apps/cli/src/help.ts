@@ -27,18 +27,21 @@ function outputFlags(command: Command): readonly FlagSpec[] {
   return command.output === 'field' ? [field, format] : [format];
 }
 
+/** Help texts write each example for `vault`, after a prompt, a pipe or a quote. This names the program that was run. */
+export const withProgram = (help: string, program: string): string =>
+  help.replaceAll(/(?<=[$|] |")vault(?= )/g, () => program);
+
 /** @param subcommands of a command that has some, as `agent` */
 export function commandHelp(program: string, command: Command, subcommands: readonly Listed[] = []): string {
   const parts = [
     `Usage: ${program} ${command.name} ${command.usage}`.trimEnd(),
-    indent(command.help.replaceAll('$ vault ', `$ ${program} `)),
+    indent(withProgram(command.help, program)),
   ];
-  const http = command.http ? HTTP_FLAGS : [];
-  if (http.length > 0) parts.push(`HTTP Options:\n\n${describeFlags(http)}`);
-  const output = outputFlags(command);
-  if (output.length > 0) parts.push(`Output Options:\n\n${describeFlags(output)}`);
   const own = ownFlags(command);
   if (own.length > 0) parts.push(`Command Options:\n\n${describeFlags(own)}`);
+  const output = outputFlags(command);
+  if (output.length > 0) parts.push(`Output Options:\n\n${describeFlags(output)}`);
+  if (command.http) parts.push(`HTTP Options:\n\n${describeFlags(HTTP_FLAGS)}`);
   if (subcommands.length > 0) parts.push(describeSubcommands(command, subcommands));
   return parts.join('\n\n');
 }
@@ -77,7 +80,7 @@ const indent = (text: string): string =>
 
 /** A word that only has commands below it. */
 export function groupHelp(program: string, group: CommandGroup, commands: readonly (Command | CommandGroup)[]): string {
-  return `Usage: ${program} ${group.name} <subcommand> [options] [args]\n\n${indent(group.help.replaceAll('vault ', `${program} `))}\n\n${describeSubcommands(group, commands)}`;
+  return `Usage: ${program} ${group.name} <subcommand> [options] [args]\n\n${indent(withProgram(group.help, program))}\n\n${describeSubcommands(group, commands)}`;
 }
 
 type Listed = Command | CommandGroup;

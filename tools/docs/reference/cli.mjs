@@ -1,7 +1,7 @@
 /** docs/reference/cli.md, from the declarations that also parse the command line and print its help. */
 import { COMMANDS } from '../../../apps/cli/src/commands/index.ts';
 import { ENVIRONMENT } from '../../../apps/cli/src/environment.ts';
-import { flagsOf } from '../../../apps/cli/src/help.ts';
+import { flagsOf, withProgram } from '../../../apps/cli/src/help.ts';
 import { HTTP_FLAGS } from '../../../apps/cli/src/http-flags.ts';
 import { GENERATED, code, inline, page, table } from './markdown.mjs';
 
@@ -23,8 +23,7 @@ const flagTable = (flags) =>
 
 /** Indented lines of a help text are examples. */
 const helpBlocks = (help) =>
-  help
-    .replaceAll('$ vault ', '$ coffer ')
+  withProgram(help, 'coffer')
     .split(/((?:^ {2,}.*\n?)+)/m)
     .flatMap((part, index) =>
       index % 2 ? `\`\`\`text\n${part.replace(/^ {2,4}/gm, '').trimEnd()}\n\`\`\`` : part.split('\n\n').map(inline),

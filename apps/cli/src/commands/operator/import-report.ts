@@ -88,6 +88,6 @@ export function showResults(context: CommandContext, results: readonly NamedResu
   if (rejected.length > 0)
     print.error(
       '\nFix the causes and run the import again: it retries what was rejected or held back. To accept a component ' +
-        `as it is, for example after you rewrote its policies, first run: vault write ${journal} part="COMPONENT"`,
+        `as it is, for example after you rewrote its policies, first run: ${context.program} write ${journal} part="COMPONENT"`,
     );
 }
