@@ -80,3 +80,15 @@ for (const own of [undefined, 'exit 0'])
     assert.equal(spawnSync(policy).status, own ? 0 : null);
     assert.deepEqual(fs.readdirSync(presets), []);
   });
+
+it('npm run build installs the packages of a fresh clone first', () => {
+  const root = join(import.meta.dirname, '../..');
+  for (const name of ['set-up', 'install-packages', 'node-runtime', 'npm-download', 'build', 'release/platforms'])
+    fs.cpSync(join(root, `tools/${name}.mjs`), join(folder, `tools/${name}.mjs`));
+  fs.cpSync(join(root, 'package-lock.json'), join(folder, 'package-lock.json'));
+  program('bin/npm', 'echo "npm was run: $1"; exit 7');
+  const { scripts } = JSON.parse(fs.readFileSync(join(root, 'package.json'), 'utf8'));
+  const { status, stderr } = spawnSync('sh', ['-c', scripts.build], { cwd: folder, encoding: 'utf8' });
+  assert.match(stderr, /^Installing packages.*\nnpm was run: ci\nInstalling packages.* failed: exit code 7.*\n$/);
+  assert.equal(status, 1);
+});
