@@ -6,6 +6,7 @@ import { ESLint } from 'eslint';
 import tseslint from 'typescript-eslint';
 import { git, hasCommit } from '../../tools/git.mjs';
 import { tidy } from '../../tools/tidy/config.mjs';
+import { errorText } from '../../tools/tidy/error-text.mjs';
 import { groupOrder } from '../../tools/tidy/group-order.mjs';
 import { BASELINE, newFileRules } from '../../tools/tidy/new-files.mjs';
 import { root } from '../harness/program.mjs';
@@ -68,6 +69,21 @@ it('rejects imports from a higher group of libraries', async () => {
   assert.deepEqual(
     messages.map(({ line }) => line),
     [2, 3, 4],
+  );
+});
+
+it('rejects decisions by the text of an error', async () => {
+  const overrideConfig = { plugins: { tidy: { rules: { errorText } } }, rules: { 'tidy/errorText': 'error' } };
+  const eslint = new ESLint({ cwd: root, overrideConfigFile: true, overrideConfig });
+  const text = `print(error.message.trim(), error.errors.join('; '), error.has('sealed'));
+    error.message.startsWith('a');
+    /a/.test(error?.errors.join());
+    errors.some((text) => text === 'a');
+    messageOf(error).includes('a');`;
+  const [{ messages }] = await eslint.lintText(text, { filePath: 'sample.mjs' });
+  assert.deepEqual(
+    messages.map(({ line }) => line),
+    [2, 3, 4, 5],
   );
 });
 

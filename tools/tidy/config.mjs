@@ -4,6 +4,7 @@
  * mending some, correct the list with `node_modules/node/bin/node tools/test/lint.mjs --prune-suppressions`.
  */
 import { engineName } from './engine-name.mjs';
+import { errorText } from './error-text.mjs';
 import { groupOrder } from './group-order.mjs';
 import { oneDecision } from './one-decision.mjs';
 import { plainComment } from './plain-comment.mjs';
@@ -13,6 +14,7 @@ const plugins = {
   tidy: {
     rules: {
       'engine-name': engineName,
+      'error-text': errorText,
       'group-order': groupOrder,
       'one-decision': oneDecision,
       'plain-comment': plainComment,
@@ -65,6 +67,12 @@ export const tidy = [
     files: ['libs/{core,http,node,plugins}/**/src/**/*.ts', 'apps/server/src/**/*.ts'],
     ignores: [...tests, 'libs/core/{authorizer,policies}/**', '!libs/core/policies/**/*.path.ts'],
     rules: { 'tidy/one-decision': 'error' },
+  },
+  {
+    files: ['{apps/{cli,ui,operator,injector,csi-provider},libs/clients/*}/src/**/*.{ts,tsx}'],
+    // These map the texts of other programs to codes.
+    ignores: [...tests, 'libs/clients/api-client/src/{response-codes,transmit}.ts'],
+    rules: { 'tidy/error-text': 'error' },
   },
   {
     // These enforce or record the decision on the request itself.
