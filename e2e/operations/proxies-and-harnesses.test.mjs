@@ -99,8 +99,7 @@ describe('harnesses', () => {
     );
     const agent = new ServerProcess([vault, 'agent', `-config=${config}`], join(folder, 'agent.log'));
     t.after(() => agent.end());
-    await eventually('the agent has started', () => agent.log.includes('==> Vault agent started!'));
-    assert.match(agent.log, /==> Vault Agent started!/);
+    await eventually('the agent has started', () => agent.log.includes('==> Vault Agent started!'));
     await assertNamesRuntime(agent.log, `http://${address}/agent/v1/metrics`);
     const twice = Array(2).fill(`X-Vault-Token: ${token}`);
     assert.equal(await statusOf('GET /v1/auth/token/lookup-self', twice, '', `http://${address}`), 200);

@@ -9,7 +9,7 @@ export interface ShownPath {
   readonly isSecret: boolean;
   /** The server of the page: `http://127.0.0.1:8200`. */
   readonly origin: string;
-  /** `team/app`, or '' for the root; undefined for the API, and for a page URL from before 0.4.0. */
+  /** `team/app`, or '' for the root; undefined for the API, and for a page URL that names none. */
   readonly namespace: string | undefined;
 }
 

@@ -27,7 +27,7 @@ export interface CaBundleWatch {
 
 /**
  * Restores the injector's CA whenever the webhook configuration loses it, until the signal aborts. It polls while it
- * cannot watch: the roles of earlier releases allow only `get` and `patch`. Never rejects.
+ * cannot watch: a role may allow only `get` and `patch`. Never rejects.
  */
 export async function watchCaBundle(watch: CaBundleWatch, signal: AbortSignal): Promise<void> {
   const { webhookName, repair, clock, log } = watch;

@@ -14,7 +14,6 @@ import { WorkLoop } from './cluster/work-loop.ts';
 import { Subscriptions } from './synced-secret/subscriptions.ts';
 import { SYNCED_SECRET } from './synced-secret/synced-secret.ts';
 import { SyncedSecrets } from './synced-secret/synced-secrets.ts';
-import { defaultRepository } from './vault-service/default-image.ts';
 import { VAULT_SERVICE } from './vault-service/vault-service.ts';
 import { VaultServices } from './vault-service/vault-services.ts';
 
@@ -24,9 +23,8 @@ const TIMEOUT_MS = 30_000;
 const SETTINGS = {
   namespace: { help: 'Watch only this namespace.', variables: ['WATCH_NAMESPACE'] },
   image: {
-    help:
-      'Coffer image to use for resources that specify a Vault image. ' +
-      `Default: localhost/coffer:${COFFER_VERSION}, or coffer:${COFFER_VERSION} if the operator runs that name.`,
+    help: 'Coffer image to use for resources that specify a Vault image.',
+    default: `localhost/coffer:${COFFER_VERSION}`,
     variables: ['COFFER_IMAGE'],
   },
   'lease-namespace': {
@@ -56,17 +54,13 @@ export const operator: Program<keyof typeof SETTINGS> = {
     const leadership = new Leadership(cluster, place, identity, clock, log);
     const stopHealth = await serveHealth(settings['health-addr'], '/health/ready', () => true);
     const events = new Events(cluster, clock, log);
-    const [, given, tag = COFFER_VERSION] = /^(.+):([^:/]+)$/.exec(settings.image) ?? [];
-    if (settings.image !== '' && given === undefined)
+    const [, repository, tag] = /^(.+):([^:/]+)$/.exec(settings.image) ?? [];
+    if (repository === undefined || tag === undefined)
       throw new Error(`-image: expected NAME:VERSION, got "${settings.image}"`);
-    let repository = given;
     const services = new VaultServices({
       cluster,
       events,
-      image: async () => {
-        repository ??= await defaultRepository(cluster, { namespace: place.namespace, name: hostname() }, log);
-        return { repository, tag };
-      },
+      image: { repository, tag },
       clock,
       random: systemRandom,
       log: log.named('vaultservice'),

@@ -27,12 +27,10 @@ export async function runAgent(kind: AgentKind, context: CommandContext): Promis
   const metrics = new AgentMetrics(kind, config.telemetry, systemClock);
   const agent = await told(kind, () => new Agent(config, worldOf(context, config, { log, metrics })));
   if (config.pidFile !== undefined) keepPidFile(config.pidFile);
-  // Scripts wait for this line. Vault capitalizes the kind, and earlier releases did not.
-  const names =
-    context.program === 'vault'
-      ? [kind === 'agent' ? 'Vault Agent' : 'Vault Proxy', `Vault ${kind}`]
-      : [`Coffer ${kind}`];
-  const started = names.map((name) => `==> ${name} started! Log data will stream in below:\n`).join('');
+  // Scripts wait for this line.
+  const vaultName = kind === 'agent' ? 'Vault Agent' : 'Vault Proxy';
+  const name = context.program === 'vault' ? vaultName : `Coffer ${kind}`;
+  const started = `==> ${name} started! Log data will stream in below:\n`;
   const runtime = `Node.js: ${process.versions.node}\nOpenSSL: ${process.versions.openssl}\n`;
   tellNotes(config.notes, log);
   for (const warning of config.warnings) log.warn(warning);

@@ -9,7 +9,6 @@ it.each([
   [true, ['a site is behind'], 'Success!'],
   [false, [], 'not recorded'],
   [undefined, [], 'Success!'],
-  [undefined, ['from an older server'], 'not recorded'],
 ])('reports an approval with counted=%s and the warnings %j', async (counted, warnings, expected) => {
   const send = ({ headers }: ApiRequest) =>
     Promise.resolve({ data: { approved: true, ...(headers?.['X-Coffer-Details'] && { counted }) }, warnings });

@@ -98,7 +98,7 @@ const approve: Command = {
   ...BY_ACCESSOR,
   async run(context) {
     const review = await send(context, 'review', {}, NEVER_HELD).catch((error: unknown) => {
-      // Older servers have no reviews, and a policy may forbid them. Approving reports any other problem.
+      // Vault has no reviews, and a policy may forbid them. Approving reports any other problem.
       if (error instanceof ApiError && error.status < 500) return undefined;
       throw failure('Error reading the request', error);
     });
@@ -109,9 +109,8 @@ const approve: Command = {
       send(context, 'authorize', {}, DETAILS_HEADERS),
     );
     const data = response?.data as Data<'POST sys/control-group/authorize'> | null | undefined;
-    // Before 0.5.0, a warning is the only sign of an approval that does not count.
-    if (!data || !(data.counted ?? !response?.warnings?.length))
-      throw new CommandError('Your approval was not recorded.');
+    // Vault does not say whether an approval counts.
+    if (!data || data.counted === false) throw new CommandError('Your approval was not recorded.');
     const next = data.approved
       ? 'The requester can now collect it. Until then, nothing changes.'
       : 'It needs further approvals.';
@@ -166,7 +165,6 @@ const resend: Command = {
   output: 'field',
   async run(context) {
     const failed = 'Error sending the request again';
-    // An older server would ignore "resend", and apply a request that is still valid.
     const review = await withErrorPrefix(failed, send(context, 'review'));
     if (!review?.data?.outdated) throw new CommandError(`${failed}: it is not known to be out of date`);
     const response = await withErrorPrefix(failed, send(context, 'run', { resend: true }));

@@ -5,18 +5,14 @@ import { copiesSection } from './synced-copies.ts';
 type Rows = readonly Readonly<Record<string, string | number | boolean | null | undefined>>[];
 
 /** What `sys/incidents/report` and `sys/incidents/respond` return, as far as the CLI reads it. */
-export type IncidentReport = Omit<Report, Newer> &
-  Partial<Pick<Report, Newer>> & {
-    /** The CLI sets it if no secondary confirmed the response. */
-    readonly unconfirmed?: boolean;
-    /** The CLI sets it to the warnings about sites where revoked access may still work. */
-    readonly other_sites?: readonly string[];
-  };
+export type IncidentReport = Report & {
+  /** The CLI sets it if no secondary confirmed the response. */
+  readonly unconfirmed?: boolean;
+  /** The CLI sets it to the warnings about sites where revoked access may still work. */
+  readonly other_sites?: readonly string[];
+};
 
 type Report = Data<'POST sys/incidents/report'>;
-
-/** A server of release 0.3 lacks these. */
-type Newer = 'contained' | 'still_exposed' | 'credentials';
 
 /** A heading and a table. @param columns the member that each column shows, by its title */
 function section(title: string, rows: Rows, columns: Readonly<Record<string, string>>): string {
@@ -32,7 +28,6 @@ function section(title: string, rows: Rows, columns: Readonly<Record<string, str
 const withoutCopies = (row: Report['secrets'][number]): Rows[number] => ({ ...row, synced_copies: undefined });
 
 function exposedText({ still_exposed: rows, complete }: IncidentReport): string {
-  if (!rows) return 'Still exposed: unknown, since the server is of an older release';
   if (rows.length === 0 && !complete) return 'Still exposed: unknown, since the report is incomplete';
   const shown = rows.map((row) => ({ ...row, type: row.operation ?? row.type, id: row.token_label ?? row.id }));
   const columns = { Type: 'type', Path: 'path', ID: 'id', Status: 'status', 'What to do': 'remedy' };
@@ -59,9 +54,7 @@ export function summaryText(report: IncidentReport): string {
       ...{ Name: 'name', Issued: 'issue_time', Status: 'status' },
     }),
     section('Leases', report.leases, { Lease: 'lease_id', Token: 'token_label', Status: 'status' }),
-    ...(report.credentials
-      ? [section('Credentials', report.credentials, { Type: 'type', Path: 'path', ID: 'id', Status: 'status' })]
-      : []),
+    section('Credentials', report.credentials, { Type: 'type', Path: 'path', ID: 'id', Status: 'status' }),
     section('Static roles', report.static_roles.map(withoutCopies), read),
     section('Secrets', report.secrets.map(withoutCopies), read),
     ...copiesSection([...report.static_roles, ...report.secrets]),

@@ -3,7 +3,7 @@ import type { CommandContext } from '../command.ts';
 import { incidentCommands } from './incident.ts';
 
 const ENTITY = { type: 'entity', status: 'needs-review' };
-const LISTS = { warnings: [], tokens: [], leases: [], static_roles: [], secrets: [] };
+const LISTS = { warnings: [], tokens: [], leases: [], credentials: [], static_roles: [], secrets: [] };
 const REPORT = { ...LISTS, complete: true, contained: false, still_exposed: [ENTITY] };
 
 function respond(send: () => Promise<unknown>, print: object = { value: () => true }) {

@@ -32,7 +32,7 @@ export async function initProject(context: CommandContext): Promise<number> {
     namespace: withoutSlashes(client.settings.namespace ?? '') || undefined,
     login: method && { method, path: flags.text('login-path'), role: flags.text('role') },
     resolve_references: flags.boolOr('resolve-references'),
-    // The older defaults exist only to keep the values of existing project files.
+    // Optional in project files, and off there by default.
     ...(isOfProject && { recursive: true, reference_scope: 'environment', export_resolves_references: true }),
     default_environment: [...environments.keys()][0],
     environments: Object.fromEntries(environments),

@@ -59,7 +59,7 @@ class World {
       setStatus: (_: Kind, __: Place, status: object) => Promise.resolve(Object.assign(this.status, status)),
     } as unknown as Cluster;
     const events = { tell: () => Promise.resolve() } as unknown as Events;
-    const image = () => Promise.resolve({ repository: 'coffer', tag: '0.1.0' });
+    const image = { repository: 'coffer', tag: '0.1.0' };
     const world = { cluster, events, image, clock: new ManualClock(), random: systemRandom, log: silentLog };
     await new VaultServices(world).look(PLACE);
     return Object.fromEntries((this.status.conditions ?? []).map(({ type, reason }) => [type, reason]));

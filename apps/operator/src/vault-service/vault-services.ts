@@ -37,7 +37,7 @@ const BUSY_MS = 2000;
 export interface VaultServicesWorld {
   readonly cluster: Cluster;
   readonly events: Events;
-  readonly image: () => Promise<OwnImage>;
+  readonly image: OwnImage;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
@@ -82,7 +82,7 @@ export class VaultServices {
   async #follow(service: Stored<VaultService>): Promise<number> {
     const { cluster } = this.#world;
     const place = placeOf(service);
-    const plan = readPlan(service.spec, await this.#world.image(), await cluster.isOpenShift());
+    const plan = readPlan(service.spec, this.#world.image, await cluster.isOpenShift());
     const current = await cluster.read<V1StatefulSet>(STATEFUL_SET, place);
     const tls = await readServerTls(cluster, place.namespace, plan.tls);
     const schedule = await readSchedule(cluster, place.namespace, plan.backup);

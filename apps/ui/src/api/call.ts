@@ -70,7 +70,7 @@ export async function callText(method: Method, path: string, options: CallOption
   // The dialogs of entities, groups and aliases close on success, so they cannot show warnings themselves.
   if (method !== 'GET' && /^identity\/(entity|group)/.test(path) && text !== '')
     showWarnings((JSON.parse(text) as { readonly warnings?: readonly string[] | null }).warnings ?? []);
-  // Only an active node of an older release holds a request unasked.
+  // A response that is wrapped unasked has no data, and must not pass for a success.
   if (options.isWrapped !== true && hasWrapInfo(text))
     throw new ApiError(202, 'The request requires approval. Send it with the CLI, which returns the token to unwrap');
   return text;

@@ -21,8 +21,7 @@ const parseNamespace = (text: string): string => trimNamespace(text.trim()).repl
 export const isWithin = (path: string, ancestor: string): boolean =>
   ancestor === '' || `${path}/`.startsWith(`${ancestor}/`);
 
-/** Sessions that began before 0.4.0 have it in their tab. */
-const lastSignIn = (): string | null => localStorage.getItem(SIGN_IN_KEY) ?? sessionStorage.getItem(SIGN_IN_KEY);
+const lastSignIn = (): string | null => localStorage.getItem(SIGN_IN_KEY);
 
 /** The namespace that the user signed in to. Requests about the session go there. */
 export const signInNamespace = (): string => lastSignIn() ?? '';

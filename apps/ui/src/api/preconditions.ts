@@ -24,7 +24,7 @@ let current: Precondition | undefined;
 /** Of the last check's reads that took an approval or an MFA code, by resource. */
 const etags = new Map<string, string>();
 
-/** Also a 404 may have one. None during an upgrade, or from an external plugin. */
+/** Also a 404 may have one. An external plugin's response has none. */
 export function etagOf(result: unknown): string | undefined {
   if (result instanceof ApiError) return result.etag;
   return (result instanceof Response && result.headers.get('x-coffer-etag')) || undefined;

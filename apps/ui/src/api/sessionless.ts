@@ -1,5 +1,5 @@
 /**
- * Older nodes without the UI do not serve `/ui/v1/`, a proxy may not pass it, and a browser may block cookies. The
+ * A proxy may not pass `/ui/v1/`, and a browser may block cookies. The
  * authorization page then calls `/v1/`, and keeps its token in memory for one login.
  */
 let mode: 'off' | 'allowed' | 'on' = 'off';

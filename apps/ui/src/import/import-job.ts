@@ -16,7 +16,6 @@ export type ReportTable = Omit<NonNullable<ImportJob['verification']>['tables'][
   readonly omitted?: number;
 };
 
-/** `sys/import-job`. An active node of an earlier release leaves the optional fields out. */
 export type ImportJob = Data<'GET sys/import-job'>;
 
 const OVER: ReadonlySet<ImportState> = new Set(['none', 'done', 'verified', 'failed']);

@@ -14,7 +14,9 @@ it('words a removed condition as a gain, and an added one as a loss', () => {
 it('says that nothing changes only if that is known', () => {
   expect(summaryOf(SAME)).toBe('Nothing changes for the 3 tokens with this policy.');
   expect(summaryOf({ ...SAME, changes: [CHANGE] })).not.toContain('Nothing');
-  const { unknown, ...older } = SAME;
-  for (const trial of [older, { ...SAME, tokens: 0, complete: false }, { ...SAME, unknown: [...unknown, 'Why.'] }])
+  for (const trial of [
+    { ...SAME, tokens: 0, complete: false },
+    { ...SAME, unknown: ['Why.'] },
+  ])
     expect([summaryOf(trial), unknownsOf(trial).length]).toEqual(['The preview is incomplete.', 1]);
 });

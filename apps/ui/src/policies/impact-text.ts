@@ -25,7 +25,7 @@ export const effectsOf = (changes: readonly Change[]): readonly Effect[] =>
 
 export const unknownsOf = ({ complete, unknown }: Trial): readonly string[] => [
   ...(complete ? [] : ['There are more tokens than were checked.']),
-  ...(unknown ?? ['This server is too old to compare templated rules and all conditions.']),
+  ...unknown,
 ];
 
 /** Undefined if the list of holders says all. */

@@ -3240,7 +3240,7 @@ type SysWritePoliciesTrialAclByNameResult = Envelope & {
     }[];
     readonly tokens: number;
     readonly complete: boolean;
-    readonly unknown?: readonly string[];
+    readonly unknown: readonly string[];
   };
   readonly auth: null;
 };

@@ -125,7 +125,7 @@ function obstacleTo(project: Project, settings: StoredSettings, force = false): 
     return `A newer release wrote the project ${project.name}: upgrade this client.`;
   // Vault Community has no approvals. Only Coffer sends ETags, and they need no further rights.
   if (settings.found.etag === undefined && project.environments.some(({ isProtected }) => isProtected))
-    return 'To protect an environment, the server must be Coffer 0.5.0 or later.';
+    return 'To protect an environment, the server must be Coffer.';
   return undefined;
 }
 

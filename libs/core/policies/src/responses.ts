@@ -81,5 +81,5 @@ export const trialResponse = returns.data({
     .optional(),
   tokens: schema.int('Number of tokens with the policy.'),
   complete: schema.bool('Whether all tokens were examined.'),
-  unknown: schema.strings('Effects that could not be evaluated. Absent before 0.5.0.').optional(),
+  unknown: schema.strings('Effects that could not be evaluated.'),
 });

@@ -36,15 +36,3 @@ describe('kv copy', () => {
     expect(await run(...argv)).toEqual([code, asked]);
   });
 });
-
-it.each([
-  [{}, [expect.stringContaining('deletes the synced copies')]],
-  [{ dependents: [] }, []],
-])('kv move warns if the server is too old to keep synced copies: %j', async (data, expected) => {
-  const warnings: string[] = [];
-  const print = { value: () => true, warn: (texts: string[]) => warnings.push(...texts) };
-  const { flags } = parseFlags(['-dry-run'], transferFlags);
-  const client = { send: () => Promise.resolve({ data: { secrets: [], ...data } }) };
-  await move?.run({ args: ['a', 'b'], flags, client, print } as unknown as CommandContext);
-  expect(warnings).toEqual(expected);
-});

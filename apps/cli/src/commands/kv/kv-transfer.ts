@@ -10,8 +10,6 @@ import type { Data } from '@coffer/api-types';
 /** Lines that a preview shows at most. */
 const SHOWN_MAX = 50;
 
-const OLDER_SERVER = 'The active node is older than 0.6.0, so a move deletes the synced copies of a secret, if any.';
-
 export type Transferred = Data<'POST sys/secrets/copy'>['secrets'][number];
 
 export const transferFlags: readonly FlagSpec[] = [
@@ -21,10 +19,9 @@ export const transferFlags: readonly FlagSpec[] = [
 
 type Kind = 'copy' | 'move';
 
-async function ask({ args, client, print }: CommandContext, kind: Kind, more: object): Promise<readonly Transferred[]> {
+async function ask({ args, client }: CommandContext, kind: Kind, more: object): Promise<readonly Transferred[]> {
   const [from, to] = args;
   const answer = await client.send({ method: 'POST', path: `sys/secrets/${kind}`, body: { from, to, ...more } });
-  if (kind === 'move' && answer?.data && !answer.data.dependents) print.warn([OLDER_SERVER]);
   return (answer?.data?.secrets ?? []) as readonly Transferred[];
 }
 

@@ -3,12 +3,12 @@ import type { Printer } from '../../output/printer.ts';
 import { checkDiskReserve, printDiskReserve } from './disk-reserve-check.ts';
 import type { ConnectToNode } from './disk-reserve-check.ts';
 
-/** Free space and reserve in MiB. A release before 0.4.0 has no reserve. */
+/** Free space and reserve in MiB. A node may not report its reserve. */
 const SPACE: Record<string, readonly number[]> = {
   roomy: [60, 50],
   short: [48, 50],
   off: [1, 0],
-  old: [48],
+  silent: [48],
   large: [512],
   learner: [1, 50],
   down: [],
@@ -36,11 +36,11 @@ it('names the voters that fall below the disk reserve, and those that could not 
     roomy: 'ok',
     short: 'below',
     off: 'ok',
-    old: 'at_risk',
+    silent: 'unknown',
     large: 'ok',
     down: 'unknown',
   });
   let out = '';
   printDiskReserve(report, { line: (text: string) => void (out += text) } as unknown as Printer);
-  expect(out).toMatch(/512 MiB.*Node short is below.*Node old will be below .* 144 MiB.*Not checked: refused/s);
+  expect(out).toMatch(/512 MiB.*Node short is below.*Not checked: refused/s);
 });

@@ -15,10 +15,9 @@ export type ConnectToNode = (address?: string) => Pick<ApiClient, 'send'>;
 
 interface NodeSpace {
   readonly node_id: string;
-  /** `at_risk`: a release before 0.4.0 reports neither a reserve nor the size of its volume, and little is free. */
-  readonly status: 'ok' | 'below' | 'at_risk' | 'unknown';
+  readonly status: 'ok' | 'below' | 'unknown';
   readonly free_bytes?: number;
-  readonly reserve_bytes?: number | undefined;
+  readonly reserve_bytes?: number;
 }
 
 /** Both lists are empty for storage other than Raft. */
@@ -28,7 +27,7 @@ export interface DiskReserveReport {
 }
 
 /** Whether the node would make the cluster reject writes. */
-export const lacksSpace = ({ status }: NodeSpace): boolean => status === 'below' || status === 'at_risk';
+export const lacksSpace = ({ status }: NodeSpace): boolean => status === 'below';
 
 const read = async <R extends keyof Responses>(client: ReturnType<ConnectToNode>, request: R): Promise<Responses[R]> =>
   (await client.send({ method: 'GET', path: request.slice('GET '.length) })) as Responses[R];
@@ -66,9 +65,10 @@ async function spaceOf(connect: ConnectToNode, address: string | undefined): Pro
   const { data } = await read(client, 'GET sys/storage/raft/status');
   const { Gauges = [] } = await read(client, 'GET sys/metrics');
   const reserve = Gauges.find(({ Name }) => RESERVE_GAUGE.test(Name))?.Value;
-  const ifShort = reserve === undefined ? 'at_risk' : 'below';
-  const status = data.disk_free_bytes < (reserve ?? RESERVE_BYTES_MAX) ? ifShort : 'ok';
-  return { node_id: data.node_id, status, free_bytes: data.disk_free_bytes, reserve_bytes: reserve };
+  const { node_id, disk_free_bytes: free } = data;
+  // Metrics may be filtered. No default reserve is above the maximum.
+  if (reserve === undefined) return { node_id, status: free < RESERVE_BYTES_MAX ? 'unknown' : 'ok', free_bytes: free };
+  return { node_id, status: free < reserve ? 'below' : 'ok', free_bytes: free, reserve_bytes: reserve };
 }
 
 const inMib = (bytes: number | undefined): string => (bytes === undefined ? '-' : `${(bytes / MIB).toFixed(0)} MiB`);
@@ -80,10 +80,7 @@ export function printDiskReserve({ nodes, errors }: DiskReserveReport, print: Pr
   print.line(`The default is ${inMib(RESERVE_BYTES_MAX)}, or a third of a smaller volume.\n`);
   const rows = nodes.map((node) => [node.node_id, inMib(node.free_bytes), inMib(node.reserve_bytes), node.status]);
   if (rows.length > 0) print.line(titledTable(['Node', 'Free', 'Reserve', 'Status'], rows));
-  for (const { node_id: id, status, free_bytes: free = 0 } of nodes.filter(lacksSpace)) {
-    const finding =
-      status === 'below' ? 'is below its reserve' : `will be below it if its volume is larger than ${inMib(3 * free)}`;
-    print.line(`\nNode ${id} ${finding}: free some space, or lower min_free_space.`);
-  }
+  for (const { node_id: id } of nodes.filter(lacksSpace))
+    print.line(`\nNode ${id} is below its reserve: free some space, or lower min_free_space.`);
   for (const error of errors) print.line(`\nNot checked: ${error}`);
 }

@@ -25,7 +25,7 @@ export const nonceFlag: FlagSpec = {
   help: 'Nonce of the attempt. Get it from the operator who started the attempt.',
 };
 
-/** What is sent to cancel an attempt. Vault reads the nonce from the body, and earlier releases from the query. */
+/** What is sent to cancel an attempt. A rekey's nonce is read from the body, and all others from the query. */
 export function nonceQuery({ flags }: Pick<CommandContext, 'flags'>): {
   readonly query?: Record<string, string>;
   readonly body?: Record<string, string>;
@@ -34,7 +34,7 @@ export function nonceQuery({ flags }: Pick<CommandContext, 'flags'>): {
   return nonce === '' ? {} : { query: { nonce }, body: { nonce } };
 }
 
-/** The response to a client whose token may not do this; older servers respond 405 to one without a token. */
+/** The responses to a client whose token may not do this, or that has none. */
 const NOT_HOLDER: ReadonlySet<number> = new Set([403, 405]);
 
 /** As `withErrorPrefix`, with a word on what a server wants that refuses. */

@@ -32,7 +32,7 @@ const state: Command = {
   },
 };
 
-/** Older releases and Vault omit fields. */
+/** Vault omits fields. */
 type State = Partial<Data<'GET sys/storage/raft/autopilot/state'>>;
 type Server = Partial<Required<State>['servers'][string]>;
 type Fields = Readonly<Record<string, unknown>>;

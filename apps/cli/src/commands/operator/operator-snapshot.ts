@@ -137,13 +137,9 @@ const restore: Command = {
       query.skip_seal_check = 'true';
     }
     if (flags.bool('take-over')) query.take_over = 'true';
-    // An older server would ignore the parameter, and restore without a hold.
-    if (query.hold) await requireHoldStatus(client);
-    if (flags.bool('repeat-revocations')) {
-      if (!(await readHold(client))?.can_repeat_revocations)
-        throw new CommandError('-repeat-revocations needs Raft storage, and Coffer 0.6.0 or later.', 2);
-      query.repeat_revocations = 'true';
-    } else if (flags.has('repeat-revocations')) query.repeat_revocations = 'false';
+    if (flags.has('repeat-revocations')) query.repeat_revocations = String(flags.bool('repeat-revocations'));
+    // Vault would ignore these parameters, and restore all the same.
+    if (flags.bool('hold') || flags.bool('repeat-revocations')) await requireHoldStatus(client);
     const { body } = await withErrorPrefix(
       'Error installing the snapshot',
       client
@@ -191,7 +187,7 @@ async function requireHoldStatus(client: ApiClient): Promise<Record<'isHeld' | '
   if (typeof status?.held === 'boolean')
     return { isHeld: status.held, awaitsTakeover: status.takeover_pending === true };
   throw new CommandError(
-    'The server cannot quarantine a restore: that needs Raft storage, and Coffer 0.5.0 or later.',
+    'The server cannot quarantine a restore or repeat revocations: that needs Coffer with Raft storage.',
     2,
   );
 }

@@ -2,14 +2,14 @@ import { coffer, fileWith, scriptedServer } from '../../cli.fixture.ts';
 
 const server = await scriptedServer();
 const [HOLD, RESTORE] = ['GET sys/storage/raft/restore-hold', 'POST sys/storage/raft/snapshot'];
-const CURRENT = { data: { held: false, can_repeat_revocations: true } };
+const CURRENT = { data: { held: false } };
 const FILE = fileWith('backup.snap', 'snapshot');
 
 it.each([
   ['-repeat-revocations', CURRENT, { data: { complete: true } }, 0, [{ repeat_revocations: 'true' }]],
   ['-repeat-revocations', CURRENT, { data: { complete: false } }, 3, [{ repeat_revocations: 'true' }]],
   ['-repeat-revocations', CURRENT, [204], 3, [{ repeat_revocations: 'true' }]],
-  ['-repeat-revocations', { data: { held: false } }, [204], 2, []],
+  ['-repeat-revocations', [404, { errors: [] }], [204], 2, []],
   ['-yes', CURRENT, [204], 0, [{}]],
   ['-yes', CURRENT, { data: { complete: false } }, 3, [{}]],
   ['-repeat-revocations=false', CURRENT, [204], 0, [{ repeat_revocations: 'false' }]],

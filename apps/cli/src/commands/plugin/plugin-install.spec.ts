@@ -37,7 +37,7 @@ it.each([
   ['another checksum', `-sha256=${'0'.repeat(64)}`, checked(), 2, 'does not match -sha256'],
   ['a node that fails', '-force', failing('failed', 'file'), 2, 'n2: checksums did not match. Copy the file'],
   ['a node that names no problem', '-force', failing('failed'), 2, "Check that this node's plugin_directory"],
-  ['a node that is unknown', '-force', failing('unknown'), 2, 'Start, unseal or upgrade'],
+  ['a node that is unknown', '-force', failing('unknown'), 2, 'Start or unseal'],
   ['a held check', '', HELD, 2, ''],
   ['another registration', '', DIFFERENT, 2, 'differs in: sha256'],
   ['the same registration', '', checked({ registered: true }), 0, 'already installed'],

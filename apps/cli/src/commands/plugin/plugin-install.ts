@@ -22,7 +22,7 @@ async function checksumOf(file: string, expected: string | undefined): Promise<s
 }
 
 function remedyOf({ status, problem }: Check['nodes'][number], command: string): string {
-  if (status === 'unknown') return 'Start, unseal or upgrade this node.';
+  if (status === 'unknown') return 'Start or unseal this node.';
   if (problem === 'directory') return "Correct this node's plugin_directory, and restart it.";
   if (problem === 'file') return `Copy the file to this node's plugin_directory as "${command}", with mode 0755.`;
   return "Check that this node's plugin_directory has a plugin for its platform, and check -type, -args and -env.";

@@ -1,14 +1,13 @@
 import { trialText } from './policy-trial.ts';
 
-const OLDER = { warnings: [], changes: [], holders: [], tokens: 3, complete: true };
-const SAME = { ...OLDER, unknown: [] };
+const SAME = { warnings: [], changes: [], holders: [], tokens: 3, complete: true, unknown: [] };
 const CHANGE = { path: 'db/prod', gained: [], lost: [], restrictions: true };
 
 it('prints a removed condition under Gains, and an added one under Loses', () => {
   const read = (description: string) => [{ condition: '', operations: ['read'], indirect: false, description }];
   const changes = [{ ...CHANGE, loosened: read('without approval'), tightened: read('only with MFA') }];
   expect(trialText({ ...SAME, changes })).toMatch(/prod +may read without approval +-\n.*prod +- +may read only with/);
-  expect(trialText({ ...OLDER, changes: [CHANGE] })).toMatch(/prod +unknown: conditions change +unknown/);
+  expect(trialText({ ...SAME, changes: [CHANGE] })).toMatch(/prod +unknown: conditions change +unknown/);
 });
 
 it('lists the roles without a token', () => {
@@ -18,6 +17,9 @@ it('lists the roles without a token', () => {
 
 it('says that nothing changes only if that is known', () => {
   expect(trialText(SAME)).toBe('Nothing changes');
-  for (const trial of [OLDER, { ...SAME, complete: false }, { ...SAME, unknown: ['Why.'] }])
+  for (const trial of [
+    { ...SAME, complete: false },
+    { ...SAME, unknown: ['Why.'] },
+  ])
     expect(trialText(trial)).toMatch(/^\nThe preview is incomplete:\n {2}\w/);
 });

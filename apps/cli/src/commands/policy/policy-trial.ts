@@ -50,10 +50,7 @@ export function trialText({ changes, holders, idle = [], complete, unknown }: Tr
     ),
     ...idle.flatMap((login) => rowsOf(`${login.name} (next login)`, login.changes)),
   ];
-  const gaps = [
-    ...(complete ? [] : ['There are more tokens than were checked.']),
-    ...(unknown ?? ['This server is too old to compare templated rules and all conditions.']),
-  ];
+  const gaps = [...(complete ? [] : ['There are more tokens than were checked.']), ...unknown];
   const parts = [
     ...(rows.length > 0 ? [titledTable(['Who', 'Path', 'Gains', 'Loses'], rows)] : []),
     ...(gaps.length > 0 ? [['The preview is incomplete:', ...gaps].join('\n  ')] : []),

@@ -26,7 +26,7 @@ function versionsText({ secret, versions, current_version: current }: Review): s
         : `Compared with version ${String(current)}.`;
   if (versions.length === 0) return 'It affects no version that has data.';
   const named = `${versions.length === 1 ? 'version' : 'versions'} ${versions.join(', ')}`;
-  // Release 0.4.0 did not record the action.
+  // Optional in stored requests: the action.
   if (!secret) return `It affects ${named}.`;
   if (secret.action === 'undelete') return `It restores ${named}.`;
   return secret.action === 'delete' ? `It deletes ${named}, which can be undone.` : `It destroys ${named} for good.`;

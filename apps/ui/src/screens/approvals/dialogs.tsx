@@ -25,9 +25,7 @@ export function Approve({ request, close }: DialogProps): ReactElement {
   const done = useDone('approvals');
   const approve = async (): Promise<void> => {
     const { data, warnings } = await ask('POST sys/control-group/authorize', { accessor: request.accessor });
-    // An older leader only warns of an approval that does not count.
-    if (!(data.counted ?? !warnings?.length))
-      throw new ApiError(400, warnings?.join('. ') ?? 'Your approval was not recorded');
+    if (!data.counted) throw new ApiError(400, warnings?.join('. ') ?? 'Your approval was not recorded');
     const next = data.approved ? 'The requester can now run the request.' : 'It needs further approvals.';
     done(['Approved.', next, ...(warnings ?? [])].join(' '));
   };

@@ -33,10 +33,7 @@ function EnablePrimary({ done }: FormProps): ReactElement {
   return (
     <section aria-label="Primary">
       <h2>Make this cluster the primary</h2>
-      <p className="read">
-        It keeps serving clients, but by default it waits for its secondaries after an outage. Older releases cannot
-        open its data afterwards.
-      </p>
+      <p className="read">It keeps serving clients, but by default it waits for its secondaries after an outage.</p>
       <ActForm action="Enable as primary" act={enable}>
         <AddressField value={address} set={setAddress} />
       </ActForm>

@@ -117,7 +117,7 @@ export function Versions({ place, secret, metadata }: VersionsProps): ReactEleme
   );
 }
 
-/** Versions that older releases wrote may have no author. */
+/** Optional in stored versions: the author. */
 const By = ({ author }: { readonly author: Metadata['last_updated_by'] }): ReactElement | null =>
   author && (
     <small>

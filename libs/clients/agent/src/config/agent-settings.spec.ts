@@ -60,15 +60,6 @@ describe("Vault's settings of an agent and a proxy", () => {
     expect([config.sinks[0]?.mode, config.templates[0]?.mode, config.warnings.length]).toEqual([mode, mode, warnings]);
   });
 
-  it('reads every mode as octal with COFFER_COMPATIBILITY=0.3', () => {
-    process.env.COFFER_COMPATIBILITY = '0.3';
-    try {
-      expect(loaded(template('perms = 420')).templates[0]?.mode).toBe(0o420);
-    } finally {
-      delete process.env.COFFER_COMPATIBILITY;
-    }
-  });
-
   it('takes perms = 0 for none, and the digits of socket_mode for octal', () => {
     expect(loaded(template('perms = 0')).templates[0]?.mode).toBeUndefined();
     expect(loaded('listener "unix" { address = "s" socket_mode = 440 }').listeners[0]?.socketMode).toBe(0o440);

@@ -94,12 +94,11 @@ export function fileMode(file: FileReader, reader: BlockReader, name: string): n
 }
 
 /**
- * Releases up to 0.3 read every mode as octal. `440` stays so: as a decimal it lets other users write, and grants all
+ * `440` is meant as octal: as a decimal it lets other users write, and grants all
  * that 0440 does. `436` (0664) and `511` (0777) are decimals.
  */
 function isMeantAsOctal(text: string): boolean {
   if (!/^[0-7]{3}$/.test(text)) return false;
-  if (process.env.COFFER_COMPATIBILITY === '0.3') return true;
   const [decimal, octal] = [Number(text), Number.parseInt(text, 8)];
   return decimal !== PERMISSIONS && (decimal & WRITABLE_BY_OTHERS) !== 0 && (octal & ~decimal) === 0;
 }

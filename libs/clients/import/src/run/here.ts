@@ -68,8 +68,7 @@ export class Here {
   static async ask(client: ApiClient, source: string, journal: Journal): Promise<Here> {
     const record = await read(client, `sys/import/${source}`);
     const { parts = {}, pending = {}, pages, interrupted = [] } = record;
-    if (pages === undefined)
-      throw new ImportError('old-server', 'the server is older than this command: upgrade all its nodes first');
+    if (pages === undefined) throw new ImportError('not-coffer', 'the target of an import must be a Coffer server');
     const { mounts = [], cut_overs: cutOvers = {} } = await read(client, 'sys/import-hold');
     const status = (await client.send({ method: 'GET', path: 'sys/seal-status' })) as Data | undefined;
     const staged = mounts as readonly { readonly source: string; readonly accessor: string }[];

@@ -4,7 +4,7 @@ import type { Conflict } from './report.ts';
 export class ImportError extends Error {
   override readonly name = 'ImportError';
   readonly code:
-    'conflicts' | 'other-source' | 'older-source' | 'superseded' | 'cut-over' | 'not-staged' | 'old-server';
+    'conflicts' | 'other-source' | 'older-source' | 'superseded' | 'cut-over' | 'not-staged' | 'not-coffer';
   readonly conflicts: readonly Conflict[];
 
   constructor(code: ImportError['code'], message: string, conflicts: readonly Conflict[] = []) {

@@ -49,7 +49,7 @@ export type JournalEvent =
       readonly parts: readonly string[];
       readonly index: number | undefined;
       readonly refused?: readonly string[];
-      /** Set by `append`. Its CLI records `refused` at the start of each run, which that of 0.5 does not. */
+      /** Set by `append`. Optional in stored events: without it, a missing `refused` means unknown. */
       readonly recordsRefused?: true;
     }
   | { readonly finished: true };
@@ -58,20 +58,20 @@ export const keyOf = ({ namespace, id }: Pick<JournalRecord, 'namespace' | 'id'>
 
 /** A page is closed once it has this many characters, well below the limits on requests. */
 const PAGE_LENGTH = 128 * 1024;
-/** Locks out the CLI of 0.5, which finds no objects in `azure` and `gcp` mounts, and would delete imported ones. */
+/** Of a journal with `azure` or `gcp` mounts. The server rejects a page with a lower version than the last. */
 const CLOUD_LOG_VERSION = 2;
 
 /** The objects that were imported from one source, stored in the target as an append-only log of events. */
 export class Journal {
   /** By `keyOf`, in the order of their first import. */
   readonly records = new Map<string, JournalRecord>();
-  /** The parts whose objects are tracked. Earlier releases recorded whole parts only. */
+  /** The parts whose objects are tracked. A stored journal may record others only as a whole. */
   readonly parts = new Set<string>();
   /** The keys of the mounts that a cut-over has released. */
   readonly released = new Set<string>();
   /** The keys that an unfinished run has written since the cut-over. */
   readonly resumable = new Set<string>();
-  /** By part: the mounts that an older CLI has imported without their data. They count as not imported. */
+  /** By part: the mounts that the journal has without their data. They count as not imported. */
   readonly emptyParts = new Map<string, JournalRecord>();
   /** Identifies this run as the writer of its pages. */
   readonly run = randomUUID();
@@ -102,7 +102,7 @@ export class Journal {
     this.#forgetEmptyMounts();
   }
 
-  /** Whether a part had stayed behind at the first cut-over. Releases up to 0.5 recorded only those that had not. */
+  /** Whether a part had stayed behind at the first cut-over. A journal without `refused` has only those that had not. */
   leftBehind(part: string): boolean {
     return this.#partsAtCutOver !== undefined && (this.#refused?.includes(part) ?? !this.#partsAtCutOver.has(part));
   }
@@ -159,7 +159,7 @@ export class Journal {
     for (const [key, { generation }] of this.records) if (generation && this.owns(key)) this.released.add(key);
   }
 
-  /** The CLI of 0.5 and earlier finds `azure` and `gcp` in the catalog, and imports such mounts without their data. */
+  /** A journal without `refused` may have `azure` and `gcp` mounts whose data was not imported. */
   #forgetEmptyMounts(): void {
     if (this.#refused || this.#partsAtCutOver) return;
     for (const [part, [first, second]] of Map.groupBy(this.records.values(), (record) => record.part)) {
@@ -169,7 +169,7 @@ export class Journal {
     }
   }
 
-  /** For one of `emptyParts` that an external plugin serves: an older CLI does copy the data of those. */
+  /** For one of `emptyParts` that an external plugin serves: the data of those was copied. */
   keepEmptyMount(mount: JournalRecord): void {
     this.emptyParts.delete(mount.part);
     this.records.set(keyOf(mount), mount);

@@ -37,7 +37,7 @@ import type { Space } from './space.ts';
 import { Survey } from './survey.ts';
 import { TakeOver } from './take-over.ts';
 import type { NamedResult, RunSettings } from './take-over.ts';
-import { Reader, clusterWriter, dryWriter, unlessOlder } from './target.ts';
+import { Reader, clusterWriter, dryWriter } from './target.ts';
 import type { ScratchResponses } from './target.ts';
 
 /** What stays the same from the report to the run. */
@@ -135,10 +135,8 @@ export class Import {
   async checkPlugins(): Promise<readonly string[]> {
     const plugins = [...(this.#comparison?.survey.leftBehind.plugins ?? [])].join(',');
     if (plugins === '') return [];
-    const response = await this.#client
-      .send({ method: 'GET', path: 'sys/import-check', query: { plugins } })
-      .catch(unlessOlder);
-    return (response?.data?.problems ?? ['The server is too old to check the plugins.']) as readonly string[];
+    const response = await this.#client.send({ method: 'GET', path: 'sys/import-check', query: { plugins } });
+    return (response?.data?.problems ?? ['The check of the plugins gave no result.']) as readonly string[];
   }
 
   /** Lets a caller stop before it asks for a confirmation. @throws ImportError if `run` would, by the last survey */

@@ -180,7 +180,7 @@ function isLive(mount: OldMount, space: Space): boolean {
   const { here } = space;
   const present = here.counterpartOf(mount);
   if (here.cutOverAt !== undefined) return present ? !here.isStaged(present) : !isFollowing(mount, space);
-  // Up to 0.6, a first import with -yes staged nothing. A mount of Coffer's own gets no credentials: see `TakeOver`.
+  // A stored import may have staged nothing. A mount of Coffer's own gets no credentials: see `TakeOver`.
   return present !== undefined && here.mountAt(mount) === undefined && !here.isStaged(present);
 }
 
@@ -239,7 +239,7 @@ function partOf(space: Space, mount: OldMount, moved: Moved): Omit<Part, 'client
   };
 }
 
-/** Release 0.3 imported `generic` as `kv`, and the type of a mount cannot be changed. */
+/** A `generic` mount may be here as `kv` already, and the type of a mount cannot be changed. */
 function lostTypeName(mount: OldMount, here: Here): Left | undefined {
   const type = here.counterpartOf(mount)?.type;
   if (type === undefined || type === mount.type) return undefined;
@@ -266,7 +266,7 @@ function refusalOf(mount: OldMount, space: Space): Refusal | undefined {
   // Moving it would not free its accessor.
   if (known?.accessor === mount.accessor && here.journal.emptyParts.has(nameOf(mount, space)))
     return {
-      why: 'an older CLI imported it without its data',
+      why: 'an earlier import created it without its data',
       remedy:
         'only if it is still unused, disable it in Coffer, which deletes its configuration and revokes its leases ' +
         `(see secrets disable -dry-run); ${again}`,

@@ -85,7 +85,7 @@ const ACCEPTED = {
   remedy: 'fix the cause, and import again with -overwrite',
 };
 
-/** Whether an earlier release imported the part, or the operator excluded it: the journal lacks its objects. */
+/** Whether the journal lacks the objects of a part: it records the part as a whole, or the operator excluded it. */
 export const isUntracked = (part: Part, { here, journal, overwrite }: Planning): boolean =>
   (!overwrite || here.cutOverAt !== undefined) &&
   !journal.parts.has(part.name) &&
@@ -211,7 +211,7 @@ class PartPlanner {
     return isChanged;
   }
 
-  /** In the journal of an older release, a mount that the source has moved since looks like one that stayed behind. */
+  /** In a journal without `refused`, a mount that the source has moved since looks like one that stayed behind. */
   #wasReleased({ step }: SourceObject): boolean {
     const { journal, reader } = this.#planning;
     const generation = this.#part.isFollowing && step === this.#part.mount && generationOf(step, reader.digest);
@@ -297,7 +297,7 @@ class PartPlanner {
       action = 'replace';
       if (journal.owns(keyOf({ namespace, id: holder + found }))) continue;
       const { leftovers } = this.#plan;
-      // After an earlier release's import, it may be one of the source's.
+      // In an untracked part, it may be one of the source's.
       if (overwrite && isLeftover?.(data) && journal.parts.has(this.#part.name))
         leftovers.set(object.key, [...(leftovers.get(object.key) ?? []), holder + found]);
       if (overwrite) continue;

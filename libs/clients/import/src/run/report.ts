@@ -19,7 +19,7 @@ export interface PartReport {
   readonly name: string;
   /** When it was last imported without rejections, in RFC 3339. */
   readonly cameAt?: string;
-  /** An earlier release imported it, or the operator excluded it, so changes in the source are not applied. */
+  /** The journal lacks its objects (see `isUntracked`), so changes in the source are not applied. */
   readonly skipped?: true;
   /** How many objects the import writes and removes. Left out if there are none. */
   readonly changes?: { readonly create: number; readonly update: number; readonly delete: number };

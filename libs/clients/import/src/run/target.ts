@@ -15,7 +15,7 @@ export const PRESENT = 'present';
 const meansAbsent = (error: ApiError): boolean =>
   ABSENT_STATUSES.includes(error.status) || error.has('issuer-not-found');
 
-/** Fields that release 0.3 did not return, so the states that it recorded lack them. */
+/** Optional in stored states: a journal may have the digest of an object without these fields. */
 const ADDED_FIELDS: readonly (readonly [path: RegExp, fields: readonly string[]])[] = [
   [
     /^sys\/policies\/acl\//,
@@ -94,11 +94,6 @@ export interface Writer {
   recordLeftBehind(body: Data): Promise<void>;
 }
 
-/** Releases up to 0.5 lack the routes for what stays behind. @throws any other error */
-export function unlessOlder(error: unknown): undefined {
-  if (!(error instanceof ApiError) || error.status !== 404) throw error;
-}
-
 export function clusterWriter(root: ApiClient, source: string, reader: Reader, journal: Journal): Writer {
   // The server rejects these requests once another run, or the cut-over, has written to the journal.
   const headers = { 'X-Coffer-Import-Run': `${source}/${journal.run}` };
@@ -118,7 +113,7 @@ export function clusterWriter(root: ApiClient, source: string, reader: Reader, j
       await root.send({ method: 'POST', path: `sys/import/${source}`, body: { part, pending }, headers });
     },
     recordLeftBehind: async (body) => {
-      await root.send({ method: 'POST', path: `sys/import-left-behind/${source}`, body, headers }).catch(unlessOlder);
+      await root.send({ method: 'POST', path: `sys/import-left-behind/${source}`, body, headers });
     },
   };
 }

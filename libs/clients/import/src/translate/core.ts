@@ -6,7 +6,7 @@ import type { Moved } from './moved.ts';
 export interface CoreTranslator {
   /** In the report. */
   readonly name: string;
-  /** Its name in the journal, where earlier releases recorded it under another. */
+  /** Its name in the journal, if stored journals have it under another. */
   readonly formerName?: string;
   /** Whether it limits access, or holds credentials: see `AccessGuard`. */
   readonly access?: 'restricts' | 'grants';

@@ -17,6 +17,7 @@ it('exports every section, and keeps a formula as text', async () => {
   };
   const csv = await reviewCsv({
     path: 'kv/a',
+    rows_omitted: false,
     paths: [],
     generated_time: '',
     rows: [row],
