@@ -16,8 +16,6 @@ function write<T>(site: RunningTrial, path: string, body: object = {}): Promise<
   const { active, token } = site;
   return waitFor(`the nodes to accept ${path}`, site, async () => {
     const response = await active.request<T>({ method: 'POST', path: `sys/replication/${path}`, token, body });
-    // A new leader first has to learn the versions of its members.
-    if (response.errors.includes('may not support')) return undefined;
     if (response.status >= 300)
       throw new StartError(`sys/replication/${path} failed on ${active.id}: ${response.errors}`);
     return response.body;

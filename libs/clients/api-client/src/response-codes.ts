@@ -6,6 +6,8 @@ import type { IncomingHttpHeaders } from 'node:http';
 import { WARNING_HEADER, jsonObjectIn, parseWarningHeader } from '@coffer/kernel';
 
 const ERROR_TEXTS = {
+  'account-not-authorized': /not authorized/,
+  'audience-mismatch': /audience/,
   'cas-mismatch': /has changed since it was read/,
   'deadline-exceeded': /^deadline exceeded/,
   'https-required': /^Client sent an HTTP request to an HTTPS server/,
@@ -18,6 +20,7 @@ const ERROR_TEXTS = {
   'namespace-not-found': /^namespace not found$/,
   'no-active-node': /^(no active node|local node not active)/,
   'rate-limited': /rate limit/,
+  'role-not-found': /invalid role name|^role .*could not be found/,
   sealed: /Vault is sealed/,
   'unsupported-operation': /unsupported operation/,
   'unsupported-path': /unsupported path/,

@@ -4,6 +4,7 @@ export type ErrorDetail =
   | { readonly type: 'sealed' | 'no-active-node' | 'deadline-exceeded' | 'rate-limited' }
   | { readonly type: 'unsupported-path' | 'unsupported-operation' | 'namespace-not-found' | 'issuer-not-found' }
   | { readonly type: 'invalid-token' | 'invalid-accessor' | 'mfa-unavailable' }
+  | { readonly type: 'role-not-found' | 'audience-mismatch' | 'account-not-authorized' }
   | { readonly type: 'wrong-password' }
   | { readonly type: 'cas-mismatch' }
   | { readonly type: 'approval-required'; readonly approvers: string }

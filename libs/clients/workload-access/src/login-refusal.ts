@@ -3,14 +3,15 @@ import { AccessFailure } from './access-failure.ts';
 import type { AccessFailureKind } from './access-failure.ts';
 import type { WorkloadLogin } from './workload-login.ts';
 
-/** The time of the expressions below grows with the square: 100 KB of "role role …" take six seconds. */
+/** The message quotes the server, which may say a lot. */
 const SAID_LENGTH_MAX = 1000;
 
 /**
- * Says which of role, audience and reviewer kept somebody out, and what mends it. Servers tell by the text of their
- * answer; a bare "permission denied" comes after all that the token itself says was right.
+ * Says which of role, audience and reviewer kept somebody out, and what mends it. A bare
+ * "permission denied" comes after all that the token itself says was right.
  */
-export function loginRefusal({ status, errors, isMissing }: ApiError, login: WorkloadLogin): AccessFailure {
+export function loginRefusal(error: ApiError, login: WorkloadLogin): AccessFailure {
+  const { status, errors, isMissing } = error;
   const { workload, role, mountPath, audience, server } = login;
   const said = errors.join('; ').slice(0, SAID_LENGTH_MAX);
   const at = `auth/${mountPath}`;
@@ -19,16 +20,15 @@ export function loginRefusal({ status, errors, isMissing }: ApiError, login: Wor
       kind,
       `login of service account ${workload.namespace}/${workload.serviceAccount} at ${server.address}: ${why} (${String(status)}: ${said})`,
     );
-  if (/invalid role name|role .*could not be found/.test(said))
-    return refuse('mistake', `role not found: ${at}/role/${role} does not exist`);
-  if (/audience/.test(said)) {
+  if (error.has('role-not-found')) return refuse('mistake', `role not found: ${at}/role/${role} does not exist`);
+  if (error.has('audience-mismatch')) {
     const given = audience === '' ? 'for the API server, since no audience is set' : `for "${audience}"`;
     return refuse(
       'denied',
       `audience mismatch: the token is ${given}; set the audience that ${at}/role/${role} requires`,
     );
   }
-  if (/not authorized/.test(said))
+  if (error.has('account-not-authorized'))
     return refuse('denied', `not authorized: ${at}/role/${role} does not allow this service account`);
   if (isMissing) return refuse('mistake', `no auth method is enabled at ${at}`);
   if (status === 404) return refuse('unavailable', 'a proxy has no route to the server');

@@ -233,13 +233,13 @@ function subrequestOf({ request, verifiedMfa, token, principal, held }: CallerRu
 }
 
 /** Serves and audits a request of the active node itself. @returns why it was rejected @throws StorageError */
-export async function serveInternal(context: StageContext, request: Request): Promise<string | undefined> {
+export async function serveInternal(context: StageContext, request: Request): Promise<RequestError | undefined> {
   const run = newRun(request, context.clock.nowMs());
   const passage = await settle(run, serveAdmitted(run, context, identifyCaller));
   if (passage.kind === 'answered') return undefined;
   if (!('error' in passage)) throw new StorageError('not-active', 'this node is not the active node');
   if (passage.error instanceof AssertionFailure || isRetryable(passage.error)) throw passage.error;
-  return classify(passage.error).message;
+  return classify(passage.error);
 }
 
 /** Stages 1, 8 and `serveCaller`, for a request that follows from one which has passed the others. */

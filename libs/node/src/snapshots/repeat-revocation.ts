@@ -2,6 +2,7 @@ import { serveInternal } from '@coffer/core-pipeline';
 import type { StageContext } from '@coffer/core-pipeline';
 import type { Random, Secret } from '@coffer/kernel';
 import { NEVER_ABORTED } from '@coffer/sdk';
+import type { ErrorCode } from '@coffer/sdk';
 import type { PresentState } from '../replication/lost-writes/present-state.ts';
 import type { StoredObject } from '../replication/lost-writes/stored-report.ts';
 
@@ -13,13 +14,22 @@ export interface RepeatContext extends StageContext {
   readonly token: Secret<string>;
 }
 
+/** Why access is not withdrawn. Only that of a rejected request has a code. */
+export interface RepeatFailure {
+  readonly message: string;
+  readonly code?: ErrorCode;
+}
+
 /** Withdraws access again, unless that is done. @returns why it is not withdrawn @throws StorageError */
-export async function repeatRevocation(object: StoredObject, context: RepeatContext): Promise<string | undefined> {
+export async function repeatRevocation(
+  object: StoredObject,
+  context: RepeatContext,
+): Promise<RepeatFailure | undefined> {
   const { present, token, clock, random } = context;
   const { status, request, remedy, namespace: path } = await present.show(object);
   if (status === 'resolved') return undefined;
   const namespace = present.namespaces.find((one) => one.path === path);
-  let failure: string | undefined = remedy;
+  let failure: RepeatFailure | undefined = { message: remedy };
   if (request && namespace) {
     // The credential's own system must not delay serving, nor be called during a hold.
     const isQueued = object.type === 'lease' && !object.saltedTokenId;

@@ -10,6 +10,7 @@ import { withTemporaryRoot } from '../seed-progress.ts';
 import type { NodeServices } from '../services.ts';
 import { watchRecord } from '../watched-record.ts';
 import { repeatRevocation } from './repeat-revocation.ts';
+import type { RepeatFailure } from './repeat-revocation.ts';
 import { UndoneSummary } from './undone-summary.ts';
 
 const RETRY_MS = 1000;
@@ -80,17 +81,17 @@ export class RevocationRepeater {
         let present: PresentState | undefined;
         for await (const [key = ''] of keyPages(barrier, REPEAT_PLAN_PREFIX, 1)) {
           const page = (await barrier.getParsed(key, parseFrozen)) as readonly StoredObject[];
-          const reasons =
+          const causes: readonly (RepeatFailure | undefined)[] =
             failures < ATTEMPTS_MAX
               ? await this.#repeat(page, (present ??= await PresentState.of(this.#deps)))
-              : page.map(() => 'All attempts failed.');
+              : page.map(() => ({ message: 'All attempts failed.' }));
           // Giving up would bring the access back as soon as the device is repaired.
-          if (reasons.some((reason) => reason?.includes(AUDIT_CONDITION))) {
+          if (causes.some((cause) => cause?.code === 'audit-failed')) {
             this.#blocked.resolve(AUDIT_FAILS);
             throw new StorageError('deadline', AUDIT_FAILS);
           }
           await transactor.run((tx) => tx.delete(key));
-          page.forEach((object, at) => this.#record(object, reasons[at]));
+          page.forEach((object, at) => this.#record(object, causes[at]?.message));
           failures = 0;
         }
         return log.warn('finished repeating revocations');
@@ -104,7 +105,7 @@ export class RevocationRepeater {
   }
 
   /** @returns for each object, why it is not withdrawn */
-  #repeat(page: readonly StoredObject[], present: PresentState): Promise<(string | undefined)[]> {
+  #repeat(page: readonly StoredObject[], present: PresentState): Promise<(RepeatFailure | undefined)[]> {
     const { ha, clock, random, log } = this.#parts;
     const services = this.#services;
     // It has no replication gate: secondaries have diverged from a restored state, and would confirm nothing.
@@ -116,7 +117,7 @@ export class RevocationRepeater {
       haChange: (waitMs: number) => sleep(clock, waitMs),
     };
     return withTemporaryRoot(services, 'repeat-revocations', async (token) => {
-      const repeat = (object: StoredObject): Promise<string | undefined> =>
+      const repeat = (object: StoredObject): Promise<RepeatFailure | undefined> =>
         repeatRevocation(object, { node, clock, random, log, present, token });
       // Only revocations can share commits. Those that got in each other's way follow one by one, with the rest.
       const isDone = await Promise.all(page.map(async (one) => one.change === 'revoked' && !(await repeat(one))));

@@ -16,7 +16,7 @@ const LOW_ON_SPACE = {
   'sys/seal-status': { storage_type: 'raft' },
   'sys/storage/raft/configuration': { data: { config: { servers: [{ node_id: 'a', voter: true }] } } },
   'sys/storage/raft/status': { data: { node_id: 'a', disk_free_bytes: 48 << 20 } },
-  'sys/metrics': { Gauges: [] },
+  'sys/metrics': { Gauges: [{ Name: 'vault.raft_storage.disk.reserve_bytes', Value: 50 << 20 }] },
 };
 
 async function check(responses: Record<string, object>, format: 'table' | 'json' = 'table') {
@@ -45,7 +45,7 @@ describe('operator upgrade check', () => {
     [0, { ...EMPTY, 'sys/compatibility': { enabled: false } }, /No stored object/],
     [2, OVERDUE_CRL, /crl-overdue \(needs action\).*root +auth\/cert\/crls\/ca/s],
     [0, { ...OVERDUE_CRL, 'sys/seal-status': { version: '1.21.0+coffer.0.7.0' } }, /node already has.*crl-overdue/s],
-    [2, LOW_ON_SPACE, /Node a will be below/],
+    [2, LOW_ON_SPACE, /Node a is below/],
     [1, { ...EMPTY, 'sys/mounts': new Error('connection reset') }, /incomplete.*sys\/mounts +connection reset/s],
   ])('exits with %i (%#)', async (code, responses, text) => {
     expect(await check(responses)).toEqual({ code, out: expect.stringMatching(text) as string });

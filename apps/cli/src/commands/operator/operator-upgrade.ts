@@ -86,10 +86,9 @@ export const upgradeCheck: Command = {
   },
 };
 
-/** Releases before 0.5.0 lack the routes of `sys/upgrade`. */
 function upgradeFailure(what: string, error: unknown): never {
-  if (error instanceof ApiError && error.status === 404)
-    throw new CommandError(`${what}: expected the root namespace, and Coffer 0.5.0 or later on all nodes`, 2);
+  if (error instanceof ApiError && error.isMissing)
+    throw new CommandError(`${what}: expected the root namespace of a Coffer server`, 2);
   throw failure(what, error);
 }
 
@@ -111,7 +110,7 @@ export const upgradeStatus: Command = {
   },
 };
 
-/** An active node of an older release succeeds, but finalizes only its own format. @throws CommandError */
+/** An active node that is not upgraded succeeds, but finalizes only its own format. @throws CommandError */
 async function checkActiveRelease(probe: ApiClient, print: Printer): Promise<void> {
   const response = await probe
     .send({ method: 'GET', path: 'sys/ha-status', headers: NEVER_HELD })

@@ -22,7 +22,8 @@ export interface Door {
 /** By how much the clocks of cluster and node may differ, in seconds. */
 const LEEWAY_SECONDS = 60;
 
-const denied = (text?: string): RequestError => new RequestError('permission-denied', text);
+const denied = (text?: string, type?: 'audience-mismatch' | 'account-not-authorized'): RequestError =>
+  new RequestError('permission-denied', text, { detail: type && { type } });
 
 /**
  * Judges a token by its own claims, which costs nothing, and by the role. Nothing is proven yet.
@@ -40,15 +41,20 @@ export async function readToken(
   if (!config.disableIssValidation && config.issuer !== '' && claims.iss !== config.issuer)
     throw denied('invalid issuer (iss) claim');
   if (role.audience !== '' && !audiencesOf(claims).includes(role.audience))
-    throw denied('invalid audience (aud) claim: audience claim does not match any expected audience');
+    throw denied(
+      'invalid audience (aud) claim: audience claim does not match any expected audience',
+      'audience-mismatch',
+    );
   checkAccount(role, account);
   return [account, claims];
 }
 
 /** @throws RequestError 403 unless the role allows the name and, if it has no selector, the namespace */
 export function checkAccount(role: Role, account: ServiceAccount): void {
-  if (!matchesAny(role.names, account.name)) throw denied('service account name not authorized');
-  if (role.namespaceSelector === '' && !isListed(role, account)) throw denied(NAMESPACE_REFUSAL);
+  if (!matchesAny(role.names, account.name))
+    throw denied('service account name not authorized', 'account-not-authorized');
+  if (role.namespaceSelector === '' && !isListed(role, account))
+    throw denied(NAMESPACE_REFUSAL, 'account-not-authorized');
 }
 
 /** @throws RequestError 403 for a token that is not valid yet, or no longer */
@@ -109,7 +115,7 @@ export async function checkNamespaceLabels(
         namespace: account.namespace,
       },
     );
-  if (!wanted || !labels || !selects(wanted, labels)) throw denied(NAMESPACE_REFUSAL);
+  if (!wanted || !labels || !selects(wanted, labels)) throw denied(NAMESPACE_REFUSAL, 'account-not-authorized');
 }
 
 function refusalOf(review: Review, { namespace, name, uid }: ServiceAccount): string | undefined {

@@ -32,7 +32,8 @@ export const loginPath = definePath('login', {
       if (!name) throw badRequest('missing role');
       if (!jwt) throw badRequest('missing jwt');
       const role = await roles.get(view, name);
-      if (!role) throw badRequest(`invalid role name "${name}"`);
+      if (!role)
+        throw new RequestError('bad-request', `invalid role name "${name}"`, { detail: { type: 'role-not-found' } });
       const refusal = (): RequestError => new RequestError('permission-denied');
       const { parameters } = role;
       if (!isAllowedFrom(request.connection.remoteAddress, parameters.boundCidrs)) throw refusal();
