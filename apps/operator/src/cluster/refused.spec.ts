@@ -52,7 +52,7 @@ it('says which change of a cluster Kubernetes refuses, and leaves the configurat
   const { applied, told, world } = refusing('StatefulSet', { backend: { consul: {} } });
   const services = new VaultServices({
     ...world,
-    image: () => Promise.resolve({ repository: 'coffer', tag: '0.1.0' }),
+    image: { repository: 'coffer', tag: '0.1.0' },
     random: systemRandom,
   });
   await services.look(PLACE);

@@ -10,6 +10,13 @@ it('puts a refusal where the server found it', () => {
 });
 
 it('puts a finding at its line', () => {
-  const trial = { warnings: [{ line: 3, text: 'no effect' }], changes: [], holders: [], tokens: 0, complete: true };
+  const trial = {
+    warnings: [{ line: 3, text: 'no effect' }],
+    changes: [],
+    holders: [],
+    tokens: 0,
+    complete: true,
+    unknown: [],
+  };
   expect(policyMarks(trial, null)).toEqual([{ line: 3, column: 1, text: 'no effect', isWrong: false }]);
 });

@@ -4,7 +4,7 @@ import type { CommandContext } from '../../command.ts';
 import { parseFlags } from '../../flags.ts';
 import { kvTransferCommands, transferFlags } from './kv-transfer.ts';
 
-const [copy, move] = kvTransferCommands;
+const [copy] = kvTransferCommands;
 
 /** Asks a server that has the target already. @returns exit code, or the text of the error, and what was asked */
 async function run(...argv: readonly string[]): Promise<readonly [unknown, readonly unknown[]]> {
