@@ -789,6 +789,7 @@ tasks:
   plugins/soak: { tier: rotating, seconds: 330, needs: [go-plugins], run: e2e/plugins/soak.mjs }
 
   releases/changed-objects: { tier: core, seconds: 30, needs: [netns, openssl, releases, vault] }
+  releases/full-stop: { tier: rotating, seconds: 40, needs: [postgresql, releases] }
   releases/requests: { tier: rotating, seconds: 306, needs: [mariadb, netns, postgresql, releases, slapd] }
   releases/rollback: { tier: rotating, seconds: 140, needs: [postgresql, releases] }
   releases/rolling-upgrade: { tier: core, seconds: 18, cores: all, needs: [releases] }
