@@ -1,5 +1,4 @@
 import type { Rendered } from '@coffer/core-pipeline';
-import { FEATURE_FORMATS } from '@coffer/core-records';
 import type { HandlerDeps } from '@coffer/gateway';
 import type { Secret } from '@coffer/kernel';
 import type { CofferNode } from '@coffer/node';
@@ -32,8 +31,6 @@ export class SessionTracker {
     if (saltedId === undefined || this.#extending.has(saltedId)) return;
     this.#extending.add(saltedId);
     try {
-      // The request would raise the format, which a login must not do.
-      if ((await this.#node.formats.current()) < FEATURE_FORMATS.uiSessions) return;
       const { status } = await this.#send(request, token, 'update');
       // 403: the token has expired or was revoked.
       if (status >= 300 && status !== 403) this.#deps.log.warn('failed to extend a web UI session', { status });

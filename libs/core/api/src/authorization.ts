@@ -58,7 +58,7 @@ export interface Principal {
   readonly entity: ResolvedEntity;
   readonly acl: Acl;
   /** For what a path requires besides a capability. */
-  readonly router: Pick<Router, 'route' | 'isLegacy'>;
+  readonly router: Pick<Router, 'route'>;
   readonly connection: Pick<Connection, 'chrootNamespace'>;
 }
 

@@ -1,5 +1,5 @@
 import type { MaybePromise } from '@coffer/kernel';
-import type { FoldedPlaces, IsLegacy, MountContext, NamespaceRef, PathDeclaration } from '@coffer/sdk';
+import type { FoldedPlaces, MountContext, NamespaceRef, PathDeclaration } from '@coffer/sdk';
 import type { BuiltInTraits } from './built-in-mount.ts';
 import type { Transaction } from '@coffer/storage';
 import type { ExternalPlugin, MountType } from './external-plugins.ts';
@@ -141,8 +141,6 @@ export interface Route {
 export type BodyForm = 'parsed' | 'any-patch' | 'raw' | 'streamed';
 
 export interface Router {
-  /** The compatibility rules by which paths are authorized. `route` has applied `PathTraits.legacySudo` already. */
-  readonly isLegacy?: IsLegacy;
   /** The mount with the longest prefix, and the path within. Works while sealed for the system mount. */
   route(namespace: NamespaceRef, path: string): Route | undefined;
   mount(namespace: NamespaceRef, path: string): LiveMount | undefined;

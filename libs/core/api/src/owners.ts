@@ -29,7 +29,7 @@ export const OWNER = schema
   })
   .nullable();
 
-export const TAKE_OVER = field.bool('Become the owner.', { default: false, sinceFormat: 7 });
+export const TAKE_OVER = field.bool('Become the owner.', { default: false });
 
 export interface OwnedObject {
   readonly type: 'sync-association' | 'sync-destination' | 'webhook';

@@ -2,7 +2,7 @@ import type { Barrier } from '@coffer/barrier';
 import type { Clock, Log, Random } from '@coffer/kernel';
 import type { Meter } from '@coffer/metrics';
 import type { Transactor } from '@coffer/storage';
-import type { IsLegacy, ManagedKeyProviders, ReservedFolder } from '@coffer/sdk';
+import type { ManagedKeyProviders, ReservedFolder } from '@coffer/sdk';
 import type { ActiveNode } from './active-node.ts';
 import type { BuiltInMount } from './built-in-mount.ts';
 import type { DependentFinder } from './dependents.ts';
@@ -45,18 +45,11 @@ export interface PartContext {
   readonly log: Log;
   readonly meter: Meter;
   readonly settings: PartSettings;
-  readonly isLegacy: IsLegacy;
   readonly plugins: PluginSource;
   /** Mounts that are always there. */
   readonly builtIn: readonly BuiltInMount[];
   /** Those of all parts, once all are made. */
   readonly dependentFinders: readonly DependentFinder[];
-  /**
-   * Raises the data format for a write whose need of it depends on what is stored, so that `sinceFormat` cannot say it.
-   *
-   * @throws RequestError `bad-request` while a member is older, or holds the format
-   */
-  readonly requireFormat: (feature: string, format: number) => Promise<void>;
   /** Threads for work that no client asked for. */
   readonly offLoop: OffLoop;
   /** A thread for reading files whose disk may hang: nothing else waits behind them. */

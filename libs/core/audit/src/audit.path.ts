@@ -1,16 +1,9 @@
 import { badRequest, checkHeaderName, definePath, field, legacy200, returns } from '@coffer/sdk';
-import type { Infer, PathDeclaration, Response, SinceFormat } from '@coffer/sdk';
+import type { Infer, PathDeclaration, Response } from '@coffer/sdk';
 import type { AuditDeviceRecord } from '@coffer/core-api';
 import type { AuditService } from './audit-service.ts';
 import { devicesResponse, hashResponse } from './responses.ts';
 import type { deviceShape } from './responses.ts';
-
-/** Names of the process's own streams, other than those that earlier releases open. */
-const NEW_STREAMS = /^(?:stderr$|\/+proc\/|(?!\/dev\/(?:stdout|null)$)\/+dev\/+(?:std\w*|fd|null))/i;
-const NEWER_OPTIONS: SinceFormat = [
-  ...['file_path', 'path'].map((member) => ({ format: 5, member, value: NEW_STREAMS })),
-  ...['filter', 'fallback'].map((member) => ({ format: 5, member })),
-];
 
 function describe({ path, type, description, local, options }: AuditDeviceRecord): Infer<typeof deviceShape> {
   return { path, type, description, local, options };
@@ -37,7 +30,7 @@ export const auditPaths: readonly PathDeclaration<AuditService>[] = [
       path: field.name('Name of the device.'),
       type: field.string("Type of the device, such as 'file'."),
       description: field.string('Description of the device.', { default: '' }),
-      options: field.keyValues('Options of the device.', { sinceFormat: NEWER_OPTIONS }),
+      options: field.keyValues('Options of the device.'),
       local: field.bool('Not replicated to other clusters.', { default: false }),
     },
     help: { synopsis: 'Enables and disables an audit device.' },

@@ -60,7 +60,7 @@ export class PolicyAuthorizer implements Authorizer {
     const router = this.#deps.router();
     const route = router.route(access.namespace, access.path);
     if (!route?.path?.storedPaths) return undefined;
-    const lookUp = (transaction: Transaction) => lookUpStoredPaths(transaction, route, access, router.isLegacy);
+    const lookUp = (transaction: Transaction) => lookUpStoredPaths(transaction, route, access);
     const paths = await (tx ? lookUp(tx) : this.#deps.transactor.run(lookUp));
     return caller ? decisivePaths(caller, access, paths) : paths;
   }

@@ -1,5 +1,5 @@
 import { RequestError, coerceFields } from '@coffer/sdk';
-import type { IsLegacy, JsonObject, Operation, OrdinaryAccess } from '@coffer/sdk';
+import type { JsonObject, Operation, OrdinaryAccess } from '@coffer/sdk';
 import type { Access, Acl, Route, Router } from '@coffer/core-api';
 
 /**
@@ -11,7 +11,7 @@ export function ordinaryAccessDenial(
   acl: Acl,
   access: Access,
   route: Route,
-  router: Pick<Router, 'route' | 'isLegacy'>,
+  router: Pick<Router, 'route'>,
 ): string | undefined {
   const { wrapTtlSeconds } = access;
   for (const ordinary of ordinaryRequests(access, route, router)) {
@@ -36,10 +36,10 @@ export const accessWithOnly = (operation: Operation, path: string, data: JsonObj
 export function ordinaryRequests(
   access: Access,
   route: Route,
-  router: Pick<Router, 'route' | 'isLegacy'>,
+  router: Pick<Router, 'route'>,
 ): readonly Access[] {
   const { namespace } = access;
-  return ordinaryAccesses(access, route, router.isLegacy).map((ordinary) => {
+  return ordinaryAccesses(access, route).map((ordinary) => {
     const [wanted, relativePath, declared] = ordinary;
     const data = 'hasAllParameters' in ordinary ? declared : { ...access.data, ...declared };
     const path = route.mount.prefix + relativePath;
@@ -51,11 +51,10 @@ export function ordinaryRequests(
 function ordinaryAccesses(
   { operation, data = {} }: Access,
   { path, captures }: Route,
-  isLegacy: IsLegacy | undefined,
 ): readonly OrdinaryAccess[] {
   if (!path?.actsAs || operation === 'help') return [];
   try {
-    return path.actsAs(coerceFields(path.fields, captures, data, true, isLegacy).values, operation);
+    return path.actsAs(coerceFields(path.fields, captures, data, true).values, operation);
   } catch (error) {
     // The pipeline rejects the same invalid field before any handler runs.
     if (error instanceof RequestError) return [];

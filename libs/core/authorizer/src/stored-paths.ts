@@ -2,7 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import type { Access, Grant, Principal, Route } from '@coffer/core-api';
 import { isCorrupt } from '@coffer/kernel';
 import { RequestError, coerceFields } from '@coffer/sdk';
-import type { IsLegacy, OtherPath, PathLookup } from '@coffer/sdk';
+import type { OtherPath, PathLookup } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import { decide } from './decide.ts';
 import { isGrant } from './decision.ts';
@@ -20,13 +20,12 @@ export async function lookUpStoredPaths(
   transaction: Transaction,
   route: Route,
   { namespace, operation, data = {} }: Access,
-  isLegacy: IsLegacy | undefined,
 ): Promise<readonly OtherPath[]> {
   const { path, mount, captures } = route;
   if (!path?.storedPaths) return [];
   const lookup: CorePathLookup = { request: { namespace, operation, data }, view: mount.context.view, transaction };
   try {
-    const fields = coerceFields(path.fields, captures, data, true, isLegacy).values;
+    const fields = coerceFields(path.fields, captures, data, true).values;
     return await path.storedPaths(fields, lookup, mount.engine);
   } catch (error) {
     // The pipeline or the handler rejects the same invalid input, and only a caller who is authorized learns of it.

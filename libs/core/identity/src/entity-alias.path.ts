@@ -36,7 +36,7 @@ const aliasFields = {
   external_id: field.string(
     "The user's ID at an identity provider. For an issuer profile, it is matched against the token's claim.",
   ),
-  issuer: field.string('Identity provider that assigned `external_id`.', { sinceFormat: 4 }),
+  issuer: field.string('Identity provider that assigned `external_id`.'),
   mount_accessor: field.string('Accessor of the auth mount or issuer profile.'),
   canonical_id: field.string('ID of the entity that the alias belongs to. If omitted, an entity is created.', {
     aliases: ['entity_id'],
@@ -111,7 +111,7 @@ function namesOf(
 function refuseOtherOrigin(sent: Sent, alias: StoredAlias, context: RequestContext): void {
   if (sent.issuer && sent.issuer !== alias.issuer)
     throw badRequest('changes to issuer after alias creation are prohibited');
-  // Older releases kept the external id as the name.
+  // A stored alias without `externalId` may have it as its name.
   const isOther = sent.external_id && sent.external_id !== (alias.externalId ?? alias.name);
   if (isOther && !isOnIssuer(alias.mountAccessor, context))
     throw badRequest('changes to external_id after alias creation are prohibited');
@@ -192,18 +192,11 @@ async function change(
   return answer(target, alias);
 }
 
-/** In 0.3, `external_id` was another name for `name`. */
-const inEffect = (sent: Sent, { isLegacy }: RequestContext): Sent =>
-  sent.external_id && isLegacy?.('identity-writes')
-    ? { ...sent, name: sent.external_id, external_id: undefined }
-    : sent;
-
 async function save(
   deps: IdentityPathDeps,
-  given: Sent,
+  sent: Sent,
   context: RequestContext,
 ): Promise<ResponseOf<typeof savedAliasResponse> | undefined> {
-  const sent = inEffect(given, context);
   const transaction = transactionOf(context);
   const service = deps.service();
   checkCustomMetadata(sent.custom_metadata);

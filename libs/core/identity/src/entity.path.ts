@@ -35,8 +35,7 @@ export const entityFields = {
   }),
   disabled: field.bool("Reject all requests made with the entity's tokens, and revoke their leases."),
   external_id: field.string(
-    'ID of the entity in an external system. A write to `entity` without `id` looks up the entity by this value.',
-    { sinceFormat: 4 },
+    'ID of the entity in an external system. A write to `entity` without `id` looks up the entity by this value.'
   ),
   scim_client_id: scimClientField,
 };
@@ -51,7 +50,7 @@ export function changedEntity(start: StoredEntity, sent: EntityFields, context: 
     ...start,
     name: sent.name ? sent.name : start.name,
     metadata: metadataAfter(start.metadata, sent.metadata, context),
-    ...(sent.policies && storedPolicies(sent.policies, context)),
+    ...(sent.policies && storedPolicies(sent.policies)),
     ...(sent.external_id ? { externalId: sent.external_id } : {}),
     disabled: sent.disabled ?? start.disabled,
     updatedMs: context.nowMs,
@@ -88,7 +87,6 @@ async function save(
   if (!before) return { data: { aliases: null, id: entity.id, name: entity.name } };
   if (entity.disabled && !before.disabled)
     await deps.service().revokeLeasesWithDuplicates(transactionOf(context), entity);
-  if (context.isLegacy?.('write-statuses')) return undefined;
   // hvac reads the id from a 200. After a write by name Terraform would take it for that of a new entity.
   return sent.id === entity.id ? { data: { id: entity.id } } : { status: 200 };
 }

@@ -171,10 +171,7 @@ async function aliasesOf(
   return aliases;
 }
 
-const replaceField = field.bool('Replace it if it exists, and take its name and aliases from others that have them.', {
-  default: false,
-  sinceFormat: 4,
-});
+const replaceField = field.bool('Replace it if it exists, and take its name and aliases from others that have them.', { default: false });
 
 const entityPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
   definePath('entity/import', {
@@ -185,7 +182,7 @@ const entityPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
         { default: [] },
       ),
       merged_entity_ids: field.strings('Entities that were merged into it.', { itemsMax: IDS_MAX, default: [] }),
-      creation_time: field.time('When the entity was created.', { sinceFormat: 4 }),
+      creation_time: field.time('When the entity was created.'),
       replace: replaceField,
     },
     help: {
@@ -249,7 +246,6 @@ const importedGroupPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
     fields: { id: field.name('ID of the group, without its namespace suffix.') },
     help: { synopsis: 'Reads or deletes a group by the ID with which it was imported. Requires a root token.' },
     sudo: true,
-    sinceFormat: 5,
     read: {
       summary: 'Read an imported group',
       response: importedGroupResponse,
@@ -277,7 +273,6 @@ const importedEntityPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
     fields: { id: field.name('ID of the entity, without its namespace suffix.') },
     help: { synopsis: 'Reads or deletes an entity by the ID with which it was imported. Requires a root token.' },
     sudo: true,
-    sinceFormat: 6,
     read: {
       summary: 'Read an imported entity',
       response: entityResponse,
@@ -305,10 +300,9 @@ const groupPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
       }),
       member_group_ids: field.commaStrings('IDs of its member groups.', { itemsMax: IDS_MAX }),
       alias: field.map(
-        'Alias of an external group: `mount_accessor`, `name`, and optionally `id` and `creation_time`.',
-        { sinceFormat: 4 },
+        'Alias of an external group: `mount_accessor`, `name`, and optionally `id` and `creation_time`.'
       ),
-      creation_time: field.time('When the group was created.', { sinceFormat: 4 }),
+      creation_time: field.time('When the group was created.'),
       replace: replaceField,
     },
     help: {
@@ -317,7 +311,6 @@ const groupPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
         'An existing group is changed only with "replace". In a child namespace, IDs are sent without their namespace suffix.',
     },
     sudo: true,
-    sinceFormat: { format: 5, when: ({ namespace }) => namespace.path !== '' },
     update: {
       summary: 'Import a group',
       response: returns.empty,

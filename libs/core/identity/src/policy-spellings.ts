@@ -1,6 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
 import { badRequest, policyName, policyNames } from '@coffer/sdk';
-import type { RequestContext } from '@coffer/sdk';
 
 /** The policies of an entity or a group. */
 export interface WithPolicies {
@@ -13,11 +12,9 @@ export interface WithPolicies {
 /** What to store of a list of policies. @throws RequestError `bad-request` for `root` */
 export function storedPolicies(
   sent: readonly string[],
-  { isLegacy }: RequestContext,
 ): WithPolicies & { readonly policies: readonly string[] } {
   const policies = policyNames(sent);
   if (policies.includes('root')) throw badRequest('policies cannot contain root');
-  if (isLegacy?.('identity-writes')) return { policies, policySpellings: policies };
   const spellings = new Set(sent.map((name) => name.trim()).filter((name) => policyName(name) !== ''));
   return { policies, policySpellings: [...spellings].sort() };
 }

@@ -311,7 +311,7 @@ export class LeaseRevoker {
         },
         lease,
       );
-      await indexFailure(tx, lease);
+      indexFailure(tx, lease);
       if (isAway(error)) this.#away.note(tx, name);
     });
     this.#failing.add(roleKeyOf(name));

@@ -3,16 +3,7 @@ import type { MaybePromise, Secret } from '@coffer/kernel';
 import { ROOT_NAMESPACE, RequestError, badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import { decideLease, refuseUnlisted } from '@coffer/core-engine-host';
-import {
-  awaitsTakeover,
-  creatingCluster,
-  formatAllows,
-  idIn,
-  keyPages,
-  namespaceIdOf,
-  pauseOf,
-  rejectIfPaused,
-} from '@coffer/core-records';
+import { awaitsTakeover, creatingCluster, idIn, keyPages, namespaceIdOf, pauseOf, rejectIfPaused } from '@coffer/core-records';
 import { DueQueue } from '@coffer/core-scheduler';
 import { timed, ttlBucket } from '@coffer/metrics';
 import type {
@@ -73,8 +64,7 @@ const ID_CHARACTERS = 24;
 /** Leases that one transaction makes due: some milliseconds of the loop, in which requests wait. */
 const REVOKED_AT_ONCE = 32;
 
-async function storedBatchToken(tx: Transaction, token: TokenEntry): Promise<LeaseEntry['batchToken']> {
-  if (!(await formatAllows(tx, 'batchTokenLeases'))) return undefined;
+function storedBatchToken(token: TokenEntry): LeaseEntry['batchToken'] {
   const { saltedId, namespace, entityId, createdMs, ttlSeconds, keyVersion, issuer, generation, actorId } = token;
   const facts = { saltedId, namespace, entityId, createdMs, ttlSeconds, keyVersion, issuer, generation, actorId };
   return { ...facts, sources: token.sources };
@@ -155,7 +145,7 @@ export class LeaseService implements LeaseManager {
   registerSecret: LeaseManager['registerSecret'] = async (tx, grant, from) => {
     const { clock, meter, quotas } = this.#deps;
     const begunMs = clock.monotonicMs();
-    const batchToken = from.batchToken && (await storedBatchToken(tx, from.batchToken));
+    const batchToken = from.batchToken && (storedBatchToken(from.batchToken));
     const registered = this.#register(tx, grant, from, batchToken);
     meter?.took('expire.register', clock.monotonicMs() - begunMs);
     const { namespace, path, mountAccessor } = from;
@@ -237,15 +227,14 @@ export class LeaseService implements LeaseManager {
   }
 
   registerToken: LeaseManager['registerToken'] = async (tx, lease, counted) => {
-    const asRow = await formatAllows(tx, 'rows');
     const { namespace, path, mountAccessor } = lease;
-    const id = putToken(tx, lease, { asRow });
+    const id = putToken(tx, lease);
     if (lease.isWrapping) return undefined;
     return this.#deps.quotas().addLease(tx, { ...counted, namespace, path, mountAccessor, id });
   };
 
   renewToken(tx: Transaction, lease: TokenLease, previousExpiresMs: number): void {
-    const id = putToken(tx, lease, { renewedMs: this.#deps.clock.nowMs() });
+    const id = putToken(tx, lease, this.#deps.clock.nowMs());
     if (previousExpiresMs > 0 && previousExpiresMs !== lease.expiresMs)
       tx.delete(dueKey(previousExpiresMs, lease.namespace.id, id));
   }

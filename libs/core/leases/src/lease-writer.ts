@@ -1,7 +1,6 @@
 import { EMPTY } from '@coffer/core-scheduler';
 import type { TokenLease } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
-import { formatAllows } from '@coffer/core-records';
 import {
   TOKEN_LEASE_ROWS,
   awaitedKeys,
@@ -40,21 +39,21 @@ export function putLease(tx: Transaction, lease: StoredLease, before?: StoredLea
 /**
  * Writes the lease of a token, and when it is due.
  *
- * @param how a row is of a lease that was never renewed; see `FEATURE_FORMATS.rows`
+ * @param renewedMs undefined for a new lease, which is stored as a row
  * @returns its id
  */
-export function putToken(tx: Transaction, lease: TokenLease, how: { asRow: boolean } | { renewedMs: number }): string {
+export function putToken(tx: Transaction, lease: TokenLease, renewedMs?: number): string {
   const { namespace, expiresMs } = lease;
   const id = tokenLeaseId(lease.path, lease.saltedTokenId);
-  const plain = (): Uint8Array => encodeLease(leaseOfToken(lease, 'renewedMs' in how ? how.renewedMs : 0));
-  tx.put(idKey(namespace.id, id), 'asRow' in how && how.asRow ? TOKEN_LEASE_ROWS.encode(lease) : plain());
+  const record = renewedMs === undefined ? TOKEN_LEASE_ROWS.encode(lease) : encodeLease(leaseOfToken(lease, renewedMs));
+  tx.put(idKey(namespace.id, id), record);
   if (expiresMs > 0) tx.put(dueKey(expiresMs, namespace.id, id), EMPTY);
   return id;
 }
 
 /** Lists a lease that is being written with a `revokeError`. */
-export async function indexFailure(tx: Transaction, { secret, namespace, id }: StoredLease): Promise<void> {
-  if (secret && (await formatAllows(tx, 'failedRevocationIndex'))) tx.put(failingOf(namespace.id) + id, EMPTY);
+export function indexFailure(tx: Transaction, { secret, namespace, id }: StoredLease): void {
+  if (secret) tx.put(failingOf(namespace.id) + id, EMPTY);
 }
 
 /** Deletes a lease and its indexes. Quotas that count it are told by the caller. */

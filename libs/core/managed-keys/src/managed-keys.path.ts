@@ -76,7 +76,6 @@ const keyPath = (type: ManagedKeyType): Path =>
     fields: { ...KEY_TYPES[type].fields, ...((type === 'pkcs11' ? retryField : {}) as object), ...optionFields, name },
     help: { synopsis: `Configures a signing key in ${KEY_TYPES[type].title}.` },
     rootNamespaceOnly: false,
-    sinceFormat: 5,
     ...(type === 'pkcs11' && { sudo: ['create', 'update', 'delete'] as const }),
     read: {
       summary: 'Read a managed key',
@@ -120,7 +119,6 @@ const testPath = (type: ManagedKeyType): Path =>
     help: { synopsis: 'Signs random data and verifies the signature. Generates the key, if that is allowed.' },
     effect: 'ordinary',
     rootNamespaceOnly: false,
-    sinceFormat: 5,
     update: {
       summary: 'Test a managed key',
       response: returns.empty,

@@ -16,7 +16,7 @@ import { totpFields, totpMethodOf } from './totp-method.ts';
 /** Codes of a key that somebody else knows let him log in. */
 const DEED = 'bring ids and keys';
 
-const replace = field.bool('Replace it if it exists.', { default: false, sinceFormat: 4 });
+const replace = field.bool('Replace it if it exists.', { default: false });
 const description = 'An existing one is changed only with "replace".';
 
 const idField = field.name('ID of the method.');
@@ -67,7 +67,6 @@ export const importPaths: readonly PathDeclaration<MfaService>[] = [
       help: { synopsis: `Imports an MFA method of ${provider.title} with its ID.`, description },
       sudo: true,
       rootNamespaceOnly: true,
-      sinceFormat: 4,
       update: {
         summary: `Import a method of ${provider.title}`,
         handler: (service: MfaService, sent, context) =>
@@ -84,10 +83,7 @@ export const importPaths: readonly PathDeclaration<MfaService>[] = [
       entity_id: field.string('ID of the entity, without its namespace suffix.', { default: '' }),
       key: field.string('The key in base32.', { secret: true, default: '' }),
       replace,
-      remove: field.bool('Delete the key instead, if the method and the entity exist.', {
-        default: false,
-        sinceFormat: 4,
-      }),
+      remove: field.bool('Delete the key instead, if the method and the entity exist.', { default: false }),
     },
     help: {
       synopsis: 'Imports the TOTP key of an entity, with its settings.',

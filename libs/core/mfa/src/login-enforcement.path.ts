@@ -16,9 +16,7 @@ const ruleFields = {
   auth_method_types: field.commaStrings('Apply to logins on auth methods of these types.'),
   identity_group_ids: field.commaStrings('Apply to members of these groups.'),
   identity_entity_ids: field.commaStrings('Apply to these entities.', { itemsMax: IDS_MAX }),
-  import_id: field.string('ID to keep when migrating the enforcement from another server. Requires a root token.', {
-    sinceFormat: 4,
-  }),
+  import_id: field.string('ID to keep when migrating the enforcement from another server. Requires a root token.'),
 };
 type Sent = FieldValues<typeof ruleFields>;
 

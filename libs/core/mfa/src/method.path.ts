@@ -80,7 +80,6 @@ function pathsOf<F extends Named>(kind: MethodType<F>): readonly PathDeclaration
     definePath(`mfa/method/${type}`, {
       fields,
       help: { synopsis: `Creates or lists ${title} MFA methods.` },
-      ...(type !== OTPAUTH_TYPE && { sinceFormat: 4 }),
       storedPaths: async ({ method_name: name }, lookup) => (name ? pathsOfMethod('name', name, lookup) : []),
       target: (_: MfaService, { method_name: name }, context) => name && configOf(context),
       list: {
@@ -98,7 +97,6 @@ function pathsOf<F extends Named>(kind: MethodType<F>): readonly PathDeclaration
       fields: { ...fields, method_id: idField },
       help: { synopsis: `Reads, updates or deletes ${one} MFA method.`, description },
       storedPaths: ({ method_id: id }, lookup) => pathsOfMethod('id', id, lookup),
-      ...(type !== OTPAUTH_TYPE && { sinceFormat: 4 }),
       read: {
         summary: `Read ${one} method`,
         response: methodResponse,

@@ -73,7 +73,6 @@ function methodPath<F extends Fields>(
     },
     storedPaths: ({ name }, lookup) => pathsOfMethod('name', name, lookup),
     rootNamespaceOnly: false,
-    sinceFormat: 5,
     read: {
       summary: `Read a named ${title} method`,
       response: methodResponse,
@@ -183,7 +182,6 @@ export const namedMethodPaths: readonly PathDeclaration<MfaService>[] = [
     secretAnswer: true,
     effect: 'ordinary',
     rootNamespaceOnly: false,
-    sinceFormat: 5,
     read: generateOwn,
     update: generateOwn,
   }),
@@ -194,7 +192,6 @@ export const namedMethodPaths: readonly PathDeclaration<MfaService>[] = [
     secretAnswer: true,
     effect: 'ordinary',
     rootNamespaceOnly: false,
-    sinceFormat: 5,
     update: {
       summary: 'Generate a TOTP secret for an entity',
       response: enrollmentResponse,
@@ -207,7 +204,6 @@ export const namedMethodPaths: readonly PathDeclaration<MfaService>[] = [
     help: { synopsis: 'Deletes the TOTP secret of an entity, so that it can enroll again.' },
     storedPaths: pathsOfEntity,
     rootNamespaceOnly: false,
-    sinceFormat: 5,
     update: {
       summary: 'Delete the TOTP secret of an entity',
       response: returns.empty,

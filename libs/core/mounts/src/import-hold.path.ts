@@ -89,7 +89,6 @@ export const importHoldPaths: readonly PathDeclaration<MountService>[] = [
     },
     sudo: true,
     rootNamespaceOnly: true,
-    sinceFormat: 4,
     update: {
       summary: 'Cut over',
       runs: 'active',

@@ -1,5 +1,4 @@
 import { SerialQueue, sleep, VAULT_ONLY_PLUGINS, pluginInstallHint } from '@coffer/kernel';
-import { CLOUD_ENGINES_FORMAT, wasExternalType } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { ROOT_NAMESPACE, badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
@@ -61,8 +60,6 @@ export interface MountServiceDeps extends RunningMountsDeps {
   readonly removeAssociations?: (entry: MountEntry) => Promise<void>;
   /** See `checkMove` of `TenantQuotas`, `ManagedKeyRegistry` and `SecretsSync`. */
   readonly checkMove: (entry: MountEntry, to: NamespaceRef) => MaybePromise<void>;
-  /** See `PartContext`. */
-  readonly requireFormat: (feature: string, format: number) => Promise<void>;
   /** See `Identity.requireTokenKey`. */
   readonly requireTokenKey: (namespace: NamespaceRef, name: string) => Promise<void>;
   /** Takes the quotas of a mount along into the namespace that it has now. */
@@ -303,9 +300,6 @@ export class MountService implements Mounts {
     if (request.uuid !== undefined) await this.#refuseUsedUuid(table, request.uuid);
     const options = { ...request.options, ...implied };
     if (version === undefined) (await plugins.engine(table, request.type))?.checkOptions?.(options);
-    // The request cannot declare this format, since a plugin of the same name needs none.
-    if (version === undefined && wasExternalType(table, request.type))
-      await this.#deps.requireFormat(`the built-in ${request.type} secrets engine`, CLOUD_ENGINES_FORMAT);
     // Terraform replaces a mount whose type reads back differently. Only a shorthand for options is expanded.
     const typeName = (version === undefined && implied && plugin.names[0]) || request.type;
     const external =

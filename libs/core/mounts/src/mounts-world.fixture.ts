@@ -173,7 +173,6 @@ export function world() {
       systemTtl: { defaultSeconds: 3600, maxSeconds: 7200 },
       sendEvent: () => undefined,
       systemViewOf: () => ({}) as SystemView,
-      requireFormat: () => Promise.resolve(),
       requireTokenKey: () => Promise.resolve(),
       forgetLogins: (_, accessor) => void log.push(`forget ${accessor.replace(/_[^_]*$/, '')}`),
       checkMove: () => undefined,

@@ -98,7 +98,7 @@ export const mounts = definePart({
 const ALL_ADDRESSES = ['0.0.0.0/0', '::/0'];
 
 function systemView(
-  { barrier, settings, clusterId, apiAddress, isActive, isLegacy, effects }: PartContext,
+  { barrier, settings, clusterId, apiAddress, isActive, effects }: PartContext,
   entry: () => MountEntry,
   { passwords, router, identity }: { passwords: Passwords; router: Router; identity: Identity },
 ): SystemView {
@@ -111,7 +111,6 @@ function systemView(
     dataFormat: (view) => readDataFormat(MountView.storeOf(view)),
     apiAddress: () => apiAddress,
     isActive,
-    isLegacy,
     nodeIdentity: () => {
       if (entry().namespace.id === ROOT_NAMESPACE.id) return 'anywhere';
       return settings.namespacesUseNodeIdentity ? 'own-places' : 'never';

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { equalInConstantTime, mapInSlices, whenReady, withoutEndSlashes } from '@coffer/kernel';
 import type { MaybePromise, Random } from '@coffer/kernel';
-import { NAMESPACE_ID_LENGTH, formatAllows } from '@coffer/core-records';
+import { NAMESPACE_ID_LENGTH } from '@coffer/core-records';
 import { isNowhere, isWithin, namespacePathOf, nowhere } from '@coffer/core-router';
 import { EMPTY } from '@coffer/core-scheduler';
 import type { BuiltInMount, Located, Mounts, NamespaceTree, Router, TenantQuotas } from '@coffer/core-api';
@@ -251,7 +251,7 @@ export class NamespaceService implements NamespaceTree {
         throw badRequest(`namespace "${made.path}" was created by a concurrent request`);
       if (!(await this.#isFree(tx, id))) throw badRequest('the generated namespace ID is already in use; try again');
       const quota = await this.#deps.initialQuota(tx, parent);
-      const creator = creatorPath !== '' && (await formatAllows(tx, 'namespaceCreators')) && { creatorPath };
+      const creator = creatorPath !== '' && { creatorPath };
       tx.put(recordKey(parent, name), encode({ ...made, ...creator, quota }));
       tx.put(pathKey(id), encodePath(made.path));
     });

@@ -25,7 +25,7 @@ import type {
 import type { Barrier } from '@coffer/barrier';
 import type { Transactor } from '@coffer/storage';
 import type { MaybePromise, Secret } from '@coffer/kernel';
-import type { IsLegacy, Request, WriteEffect } from '@coffer/sdk';
+import type { Request, WriteEffect } from '@coffer/sdk';
 import type { Rendered } from './outcome.ts';
 import type { StateTokens } from './state-tokens.ts';
 
@@ -51,7 +51,6 @@ export interface CoreServices {
   readonly receipts: Receipts;
   readonly quotas: Pick<Quotas, 'judgeFoundRole' | 'roleForLease' | 'refuseKnownFull'>;
   readonly stateTokens: StateTokens;
-  readonly isLegacy: IsLegacy;
   /** What parts of the core do with every request. */
   readonly stages: PartStages;
   /** For work that requests need (`RequestContext.offLoop`). */
@@ -105,8 +104,6 @@ export interface ReplicationGate {
 export interface FormatGate {
   /** False once the cluster is known to use this program's format. */
   readonly isUpgrading: boolean;
-  /** The cluster's format, from this node's storage. @throws BarrierError `sealed` */
-  current(): Promise<number>;
   /** Whether all members are known to support a format, without asking them. */
   isSupported(format: number): boolean;
   /** @throws RequestError `bad-request`, which names the feature and the members that do not support its format */

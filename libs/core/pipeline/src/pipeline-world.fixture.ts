@@ -170,7 +170,6 @@ export function world() {
   /** For what handlers write beside. */
   const judged = new JudgedTransactor(transactor);
   const services: CoreServices = {
-    isLegacy: () => false,
     authorizer: new PolicyAuthorizer({
       tokens: () => services.tokens,
       policies: () => services.policies,

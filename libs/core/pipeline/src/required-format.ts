@@ -1,7 +1,5 @@
-import { FEATURE_FORMATS } from '@coffer/core-records';
 import { RequestError, coerce, isLeftOut, policyText } from '@coffer/sdk';
-import type { Field, FormatRule, IsLegacy, JsonObject, PathDeclaration, Request, SinceFormat } from '@coffer/sdk';
-import { IF_MATCH_HEADER } from './serve/conditional-write.ts';
+import type { Field, FormatRule, JsonObject, PathDeclaration, Request, SinceFormat } from '@coffer/sdk';
 
 /** A feature that a request uses. */
 export interface RequiredFormat {
@@ -17,13 +15,11 @@ export const formatRulesOf = (since: SinceFormat = []): readonly FormatRule[] =>
 export function requiredFormat(
   { sinceFormat, fields, operations }: PathDeclaration<unknown>,
   request: Request,
-  isLegacy: IsLegacy,
 ): RequiredFormat | undefined {
-  const used: RequiredFormat[] =
-    IF_MATCH_HEADER in request.headers ? [{ format: FEATURE_FORMATS.ifMatch, name: 'X-Coffer-If-Match' }] : [];
-  if (request.operation === 'delete' && (operations.update ?? operations.patch)) return used[0];
+  if (request.operation === 'delete' && (operations.update ?? operations.patch)) return undefined;
+  const used: RequiredFormat[] = [];
   const applying = (since: SinceFormat | undefined): readonly FormatRule[] =>
-    formatRulesOf(since).filter(({ when }) => when?.(request, isLegacy) ?? true);
+    formatRulesOf(since).filter(({ when }) => when?.(request) ?? true);
   for (const { format } of applying(sinceFormat)) used.push({ format, name: 'this endpoint' });
   for (const [key, field] of Object.entries(fields))
     for (const rule of applying(field.sinceFormat)) {

@@ -120,7 +120,6 @@ const typePath = definePath('plugins/catalog/:type', {
   help: { synopsis: 'The plugins of one type.' },
   sudo: true,
   rootNamespaceOnly: false,
-  sinceFormat: 4,
   read: {
     summary: 'Returns nothing: a plugin is read by type and name',
     handler: (_: PluginService, { type }): Response => {
@@ -179,14 +178,11 @@ async function describe(
   };
 }
 
-const SLASH_IN_NAME = /^sys\/plugins\/catalog\/[^/]+\/[^/]+\/./;
-
 const pluginPath = definePath('plugins/catalog/:type/:name+', {
   fields: { ...pluginFields, ...registrationFields },
   help: { synopsis: 'Registers, reads or deregisters a plugin in the catalog.' },
   sudo: true,
   rootNamespaceOnly: false,
-  sinceFormat: [4, { format: 5, when: ({ path }) => SLASH_IN_NAME.test(path) }],
   read: {
     summary: 'Read a plugin',
     response: pluginResponse,

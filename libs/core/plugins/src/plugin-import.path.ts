@@ -17,7 +17,6 @@ export const importPath = definePath('plugins/import', {
   },
   sudo: true,
   rootNamespaceOnly: false,
-  sinceFormat: 4,
   update: {
     summary: 'Import a storage entry',
     response: returns.empty,

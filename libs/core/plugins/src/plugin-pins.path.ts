@@ -37,14 +37,12 @@ const pinsPath = definePath('plugins/pins', {
 });
 
 const pinPath = definePath('plugins/pins/:type/:name', {
-  legacySudo: { rule: 'new-paths', operations: ['update', 'delete'] },
   fields: { ...pluginFields, version: field.string('The semantic version to pin.', { default: '' }) },
   help: {
     synopsis: 'The pinned version of an external plugin. Built-in plugins cannot be pinned.',
     description: 'Every mount of the plugin runs this version from its next start or reload.',
   },
   rootNamespaceOnly: false,
-  sinceFormat: 4,
   read: {
     summary: 'Read the pinned version',
     response: returns.data(pinShape),

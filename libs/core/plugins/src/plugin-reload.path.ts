@@ -98,8 +98,7 @@ async function reloadPlugin(
   const isDatabase = mayBeDatabase && (await readEntry(catalogView(context), DATABASE_KIND, name)).versions.length > 0;
   if (isDatabase) service.reloadDatabases(name, isRoot ? undefined : namespace);
   else if (entries.length === 0) {
-    const rejectsUnknown = wantsConfirmation(context.request) || context.isLegacy?.('error-statuses');
-    if (rejectsUnknown && !(await isInCatalog(service, name, context)))
+    if (wantsConfirmation(context.request) && !(await isInCatalog(service, name, context)))
       throw badRequest(`plugin not found in the catalog: "${name}"`);
     context.warn('no plugins were reloaded');
   }

@@ -51,7 +51,7 @@ const SHOWN_ORDER = [
 ] as const;
 
 /** What rules ask about paths. */
-export type NameRouter = Pick<Router, 'route' | 'foldsNames' | 'isLegacy'>;
+export type NameRouter = Pick<Router, 'route' | 'foldsNames'>;
 
 /**
  * Sets of folded places that are remembered: as many as there are declared paths with names, at each depth of mounts.
@@ -238,7 +238,7 @@ export class CompiledAcl implements Acl {
     this.#refresh();
     const [full, table] = this.#spelled(namespace, path);
     const isList = operation === 'list' || operation === 'scan';
-    const own = table.find(full, isList, this.#router.isLegacy);
+    const own = table.find(full, isList);
     return { path: full, own, bare: own && !isList ? table.findBare(full) : undefined, spell: table.spell };
   }
 
@@ -324,7 +324,7 @@ export class CompiledAcl implements Acl {
   #capabilitiesByAll(namespace: NamespaceRef, asked: string): readonly Capability[] {
     this.#refresh();
     const [path, table] = this.#spelled(namespace, asked.startsWith('/') ? asked.slice(1) : asked);
-    const permission = table.find(path, true, this.#router.isLegacy);
+    const permission = table.find(path, true);
     if (!permission || permission.denied) return ['deny'];
     const others = this.#variants.map((variant) => variant.#capabilitiesByAll(namespace, asked));
     const granted = [...permission.capabilities].filter((one) => others.every((other) => other.includes(one)));

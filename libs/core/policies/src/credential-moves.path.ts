@@ -13,7 +13,6 @@ export const credentialMovesPath = definePath('config/credential-moves', {
     description: 'allow_sudo is on in clusters initialized by 0.4.0 or later. Only a root token may turn it on.',
   },
   sudo: true,
-  sinceFormat: 5,
   read: {
     summary: 'Read the configuration',
     handler: async (_: unknown, _fields, context): Promise<Response> => ({

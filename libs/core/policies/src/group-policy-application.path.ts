@@ -12,7 +12,6 @@ export const groupPolicyApplicationPath = definePath('config/group-policy-applic
   },
   help: { synopsis: "Shows where the policies of a token's groups apply: in its namespace and the descendants." },
   effect: 'ordinary',
-  sinceFormat: 5,
   read: {
     summary: 'Read the mode',
     response: modeResponse,

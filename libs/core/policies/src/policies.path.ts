@@ -27,9 +27,8 @@ import { PolicyHistory } from './history/policy-history.ts';
 import type { PolicyService, PolicyWrite } from './policy-service.ts';
 import { policyResponse } from './responses.ts';
 
-const NEWER_RULES = /\b(?:mfa_methods|self_authorization)(?="?\s*[=:])|(?<=")recover(?=")/;
 /** Kept as it was sent, apart from base64. */
-const text = { spelling: 'policy-text', asWritten: true, sinceFormat: { format: 4, value: NEWER_RULES } } as const;
+const text = { spelling: 'policy-text', asWritten: true } as const;
 
 const policyFields = {
   name: field.name('Name of the policy.', { spelling: 'folded', asWritten: true }),

@@ -1,4 +1,3 @@
-import type { IsLegacy } from '@coffer/sdk';
 import { Reach } from './reach.ts';
 import { ruleBytes } from './rule-bytes.ts';
 import { permissionOf } from './rule.ts';
@@ -96,14 +95,12 @@ export class RuleTable {
    * rule without, the best pattern for the path without the slash, and only then the best pattern for the path with it.
    * Unlike in Vault, a deny for one spelling beats a rule of the same kind for the other (CVE-2026-63131).
    */
-  find(path: string, isList: boolean, isLegacy?: IsLegacy): Permission | undefined {
+  find(path: string, isList: boolean): Permission | undefined {
     const denied = (this.#base && this.#base.#findReach(path)) ?? this.#findReach(path);
     if (denied) return denied.permission;
     const exact = this.findExact(path);
     const trimmed = isList && path.endsWith('/') ? path.slice(0, -1) : undefined;
     if (trimmed === undefined) return exact ?? this.#findPattern(path);
-    if (isLegacy?.('list-rules'))
-      return exact ?? this.findExact(trimmed) ?? denyOrFirst(this.#findPattern(path), this.#findPattern(trimmed));
     return (
       denyOrFirst(exact, this.findExact(trimmed)) ?? denyOrFirst(this.#findPattern(trimmed), this.#findPattern(path))
     );

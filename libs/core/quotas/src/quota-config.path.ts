@@ -1,5 +1,5 @@
 import { coreContext } from '@coffer/core-authorizer';
-import { definePath, field, returns, unsetList } from '@coffer/sdk';
+import { definePath, field, returns } from '@coffer/sdk';
 import type { PathDeclaration } from '@coffer/sdk';
 import type { QuotaService } from './quota-service.ts';
 import { configResponse } from './responses.ts';
@@ -33,7 +33,7 @@ export const quotaConfigPath: PathDeclaration<QuotaService> = definePath('quotas
     response: configResponse,
     handler: async (quotas: QuotaService, _fields, context) => {
       const config = await quotas.config(coreContext(context).transaction);
-      const absolute = config.absolute_rate_limit_exempt_paths ?? unsetList(context.isLegacy);
+      const absolute = config.absolute_rate_limit_exempt_paths ?? null;
       return { data: { ...config, absolute_rate_limit_exempt_paths: absolute } };
     },
   },

@@ -1,6 +1,6 @@
 import { onceForEach } from '@coffer/kernel';
 import { PathTable } from '@coffer/sdk';
-import type { EngineType, IsLegacy, NamespaceRef, PathDeclaration, PathTraits } from '@coffer/sdk';
+import type { EngineType, NamespaceRef, PathTraits } from '@coffer/sdk';
 import type { BodyForm, LiveMount, Route, Router } from '@coffer/core-api';
 
 interface CompiledType {
@@ -30,17 +30,12 @@ const NO_CAPTURES: Readonly<Record<string, string>> = Object.freeze(Object.creat
  * the pair of namespace id and prefix, never their concatenation (a namespace may be called like a mount).
  */
 export class MountRouter implements Router {
-  readonly isLegacy: IsLegacy;
   readonly #byNamespace = new Map<string, Map<string, LiveMount>>();
   readonly #byAccessor = new Map<string, LiveMount>();
   /** Of all prefixes that there ever were. */
   #longestPrefix = 0;
   /** Accessors of the mounts that look at the certificates of clients. Asked for each connection. */
   readonly #wantCertificates = new Set<string>();
-
-  constructor(isLegacy: IsLegacy = () => false) {
-    this.isLegacy = isLegacy;
-  }
 
   add(mount: LiveMount): void {
     const { entry, prefix } = mount;
@@ -89,13 +84,8 @@ export class MountRouter implements Router {
     if (!match) return { mount, spelledPath: path, relativePath: asked, captures: NO_CAPTURES };
     const { relativePath, captures, folded } = match;
     const spelledPath = relativePath === asked ? path : mount.prefix + relativePath;
-    const route = { mount, spelledPath, relativePath, path: this.#inEffect(match.path), captures };
+    const route = { mount, spelledPath, relativePath, path: match.path, captures };
     return folded ? { ...route, folded } : route;
-  }
-
-  #inEffect(path: PathDeclaration<unknown>): PathDeclaration<unknown> {
-    const { legacySudo } = path;
-    return legacySudo && this.isLegacy(legacySudo.rule) ? { ...path, sudo: legacySudo.operations ?? true } : path;
   }
 
   bodyForm(namespace: NamespaceRef, path: string): BodyForm {

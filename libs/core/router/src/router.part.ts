@@ -5,5 +5,5 @@ import { MountRouter } from './mount-router.ts';
 export const router = definePart({
   name: 'router',
   needs: [],
-  create: ({ isLegacy }) => new MountRouter(isLegacy),
+  create: () => new MountRouter(),
 });

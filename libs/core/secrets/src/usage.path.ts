@@ -46,7 +46,6 @@ const readersPath = definePath('internal/audit/secret-readers', {
   auditPublicFields: ['path'],
   rootNamespaceOnly: false,
   checksOtherPaths: true,
-  sinceFormat: 5,
   actsAs: () => [['update', 'internal/audit/search']],
   update: {
     summary: 'Report the readers of a secret',
@@ -152,7 +151,6 @@ const unreadPath = definePath('internal/audit/unread-secrets', {
   auditPublicFields: ['path'],
   rootNamespaceOnly: false,
   checksOtherPaths: true,
-  sinceFormat: 5,
   actsAs: () => [['update', 'internal/audit/search']],
   update: {
     summary: 'List unread secrets',

@@ -48,7 +48,7 @@ const EXPIRES = 'the current version of the secret has a deletion time, at which
 const UNSYNCED = { isPending: false, failedAttempts: 0, failures: [], copies: [] };
 
 const response = returns.data(ASSOCIATIONS);
-const traits = { rootNamespaceOnly: false, sinceFormat: 6, auditPublicFields: ['mount', 'secret_name'] };
+const traits = { rootNamespaceOnly: false, auditPublicFields: ['mount', 'secret_name'] };
 
 const setFields = {
   ...destinationFields,

@@ -49,7 +49,6 @@ export const configPaths: readonly PathDeclaration<SyncService>[] = [
   definePath('sync/config', {
     fields,
     help: { synopsis: 'Configures secrets sync.' },
-    sinceFormat: 6,
     read: {
       summary: 'Read the configuration of secrets sync',
       runs: 'active',
@@ -75,7 +74,6 @@ export const configPaths: readonly PathDeclaration<SyncService>[] = [
     },
     help: { synopsis: 'Resumes secrets sync after a restore or a promotion, and checks all copies.' },
     sudo: true,
-    sinceFormat: 6,
     effect: 'ordinary',
     update: {
       summary: 'Resume secrets sync',

@@ -1,7 +1,7 @@
 import { TAKE_OVER } from '@coffer/core-api';
 import type { CoreRemoval, CoreRequestContext, IndirectAccess } from '@coffer/core-api';
 import { coreContext } from '@coffer/core-authorizer';
-import { countKeys, formatAllows } from '@coffer/core-records';
+import { countKeys } from '@coffer/core-records';
 import { forEachSharing, loopShare } from '@coffer/kernel';
 import { RequestError, badRequest, definePath, field, returns, schema } from '@coffer/sdk';
 import type { JsonObject, PathDeclaration, RequestContext, ResponseOf, ResponseWith } from '@coffer/sdk';
@@ -200,16 +200,13 @@ function destinationPath(entry: readonly [string, DestinationDeclaration]): Path
       description: 'Changing it requires read on all its secrets. Omitted fields are unchanged.',
     },
     rootNamespaceOnly: false,
-    sinceFormat: 6,
     exists: (_: SyncService, { name }, context) => destinations.has(viewOf(context), `${type}/${name}`),
     read: {
       summary: 'Read a sync destination',
       response,
       handler: async (_: SyncService, { name }, context) => {
         const found = await destinations.get(viewOf(context), `${type}/${name}`);
-        // An older leader computes the ETag without the revision.
-        const isCovered = await formatAllows(coreContext(context).transaction, 'destinationRevisions');
-        return found && { data: shownDestination(found), revision: isCovered ? found.revision : undefined };
+        return found && { data: shownDestination(found), revision: found.revision };
       },
     },
     update: { summary: 'Create or update a sync destination', response, handler },

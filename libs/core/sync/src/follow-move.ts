@@ -1,9 +1,8 @@
 /* An association follows its secret to a new path, and its copies keep their names. */
 import type { CoreRequestContext, SecretsMove } from '@coffer/core-api';
-import { MustWait, requireAccess } from '@coffer/core-authorizer';
-import { FEATURE_FORMATS, formatAllows } from '@coffer/core-records';
+import { requireAccess } from '@coffer/core-authorizer';
 import { loopShare, trustedMs } from '@coffer/kernel';
-import { RequestError, badRequest } from '@coffer/sdk';
+import { badRequest } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import { addSource, associationsOf, forget, hasAny, readAssociation, schedule } from './association-store.ts';
 import type { SyncDeps } from './deps.ts';
@@ -71,12 +70,6 @@ function requireWrite(context: CoreRequestContext, { type, prefix }: SecretsMove
     );
 }
 
-async function raiseFormat({ requireFormat, barrier }: SyncDeps): Promise<void> {
-  await requireFormat('moving a synced secret', FEATURE_FORMATS.syncMoves);
-  // Only the active node raises it.
-  if (!(await formatAllows(barrier, 'syncMoves'))) throw new RequestError('standby');
-}
-
 /** See `SecretsSync.followMove`. */
 export async function followMove(deps: SyncDeps, context: CoreRequestContext, move: SecretsMove): Promise<void> {
   const tx = context.transaction;
@@ -97,10 +90,6 @@ export async function followMove(deps: SyncDeps, context: CoreRequestContext, mo
       `"${move.to.prefix}${secretName}", the new path of a synced secret`,
     );
   });
-  if (!(await formatAllows(tx, 'syncMoves'))) {
-    if (!move.isPreview) throw new MustWait(() => raiseFormat(deps));
-    context.warn('Moving a synced secret fails until all nodes are upgraded, and while hold_data_format is set.');
-  }
   if (!move.isPreview) await context.auditAccesses?.(reads);
   // All leave first: the new path of one may be the former path of another.
   for (const { from, association } of moving) {

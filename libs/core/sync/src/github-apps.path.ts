@@ -103,7 +103,6 @@ export const githubAppPaths: readonly PathDeclaration<SyncService>[] = [
       description: 'Using it in a destination requires read on this path.',
     },
     rootNamespaceOnly: false,
-    sinceFormat: 6,
     exists: (_: SyncService, { name }, context) => githubApps.has(viewOf(context), name),
     read: {
       summary: 'Read a GitHub App',

@@ -28,7 +28,6 @@ export const batchKeyPaths: readonly PathDeclaration<TokenService>[] = [
     },
     sudo: true,
     onFullDisk: 'reserve',
-    sinceFormat: 5,
     target: false,
     read: {
       summary: 'Read the versions of the batch token key',
@@ -52,7 +51,6 @@ export const batchKeyPaths: readonly PathDeclaration<TokenService>[] = [
     },
     sudo: true,
     onFullDisk: 'reserve',
-    sinceFormat: 5,
     // A policy for `sys/rotate/*` was not written to allow the revocation of tokens.
     actsAs: () => [folderAccess('update', 'leases/revoke-prefix/auth')],
     update: {

@@ -1,4 +1,4 @@
-import { encodeJson, formatAllows, parseFrozen, warningOf } from '@coffer/core-records';
+import { encodeJson, parseFrozen, warningOf } from '@coffer/core-records';
 import type { BatchTokenFacts, ClusterPauses } from '@coffer/core-api';
 import { whenReady } from '@coffer/kernel';
 import type { Clock, MaybePromise, Random } from '@coffer/kernel';
@@ -30,7 +30,7 @@ export interface BatchKey {
 /** The newest first. */
 export type BatchKeyring = readonly [BatchKey, ...BatchKey[]];
 
-/** The only key before data format 5. */
+/** The keyring until a key is added. */
 const INITIAL: BatchKeyring = [{ version: 1, id: '', salt: '' }];
 
 const parseKeys = (bytes: Uint8Array): BatchKeyring => (parseFrozen(bytes) as { keys: BatchKeyring }).keys;
@@ -89,7 +89,7 @@ export class BatchKeys {
     if (tx.epoch === undefined) return keys[0];
     const isOwn = (keys[0].clusterId ?? this.#deps.clusterId()) === this.#ownId;
     // Older keys get no `rotatedMs`: the clock of the cluster that issued with them may be ahead.
-    return isOwn || !(await formatAllows(tx, 'batchKeyVersions')) ? keys[0] : this.#add(tx, keys[0].version + 1, keys);
+    return isOwn ? keys[0] : this.#add(tx, keys[0].version + 1, keys);
   }
 
   /** Adds a key. Older ones stay valid for the tokens that were issued until now. */

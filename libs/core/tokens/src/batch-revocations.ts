@@ -6,7 +6,7 @@ import type { Clock, MaybePromise } from '@coffer/kernel';
 import { ROOT_NAMESPACE, badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
-import { currentGeneration, raiseWatermark } from './expiry-watermarks.ts';
+import { raiseWatermark } from './expiry-watermarks.ts';
 import { BATCH_KEYS_RECORD, hasInvalidKey } from './batch-keys.ts';
 import type { BatchKeys } from './batch-keys.ts';
 import type { RunTask, TokenTasks } from './token-tasks.ts';
@@ -110,9 +110,9 @@ export class BatchRevocations {
     return this.#revokeLeases(tx, { saltedId });
   }
 
-  /** Begins a generation: see `IssueRange.generation`. Undefined before data format 6. */
-  async nextGeneration(tx: Transaction): Promise<number | undefined> {
-    return (await raiseWatermark(tx, trustedMs(this.#clock))) ? currentGeneration(tx) : undefined;
+  /** Begins a generation: see `IssueRange.generation`. */
+  nextGeneration(tx: Transaction): Promise<number> {
+    return raiseWatermark(tx, trustedMs(this.#clock));
   }
 
   /** @param entityId '' for tokens without an entity @throws RequestError `bad-request` for too many ranges */
@@ -122,11 +122,11 @@ export class BatchRevocations {
     if (!stored.some((other) => covers(other, range))) {
       const nowMs = trustedMs(this.#clock);
       const others = stored.filter((other) => !covers(range, other));
-      const current = others.filter(
+      const kept = others.filter(
         ({ toMs, ttlSeconds = Infinity, generation }) =>
           generation !== undefined || !isObsolete(toMs + ttlSeconds * 1000, nowMs),
       );
-      const kept = current.length < others.length && (await raiseWatermark(tx, nowMs)) ? current : others;
+      if (kept.length < others.length) await raiseWatermark(tx, nowMs);
       if (kept.length >= RANGES_MAX)
         throw badRequest(
           `issued_after: ${String(RANGES_MAX)} periods are already revoked: give one that includes some`,
@@ -147,8 +147,12 @@ export class BatchRevocations {
     const expiresMs = await tx.getParsed(key, parseExpiry);
     if (expiresMs === undefined) return;
     const nowMs = trustedMs(this.#clock);
-    if (isObsolete(expiresMs, nowMs) && (await raiseWatermark(tx, nowMs))) tx.delete(key);
-    else this.#tasks.schedule(tx, 'prune-denial', key, Math.max(expiresMs, nowMs) + RETENTION_MS);
+    if (!isObsolete(expiresMs, nowMs)) {
+      this.#tasks.schedule(tx, 'prune-denial', key, Math.max(expiresMs, nowMs) + RETENTION_MS);
+      return;
+    }
+    await raiseWatermark(tx, nowMs);
+    tx.delete(key);
   }
 
   #revokeLeases(tx: Transaction, scope: BatchLeaseScope): RunTask {

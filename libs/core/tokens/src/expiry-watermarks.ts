@@ -1,4 +1,4 @@
-import { encodeJson, formatAllows, parseFrozen } from '@coffer/core-records';
+import { encodeJson, parseFrozen } from '@coffer/core-records';
 import { whenReady } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import type { Transaction } from '@coffer/storage';
@@ -37,13 +37,12 @@ export const isBelowWatermark = (
 /**
  * Makes it final that the existing batch tokens which expire by `timeMs` have expired.
  *
- * @returns false before data format 6, since older nodes would ignore it: the revocation must be kept
+ * @returns the new generation
  */
-export async function raiseWatermark(tx: Transaction, timeMs: number): Promise<boolean> {
-  if (!(await formatAllows(tx, 'expiryWatermarks'))) return false;
+export async function raiseWatermark(tx: Transaction, timeMs: number): Promise<number> {
   const marks = (await tx.getParsed(RECORD, parse)) ?? [];
   // Not a plain counter, which a restore would take back behind that of existing tokens.
   const generation = Math.max(timeMs, (marks.at(-1)?.generation ?? 0) + 1);
   tx.put(RECORD, encodeJson({ marks: [...marks.filter((mark) => mark.timeMs > timeMs), { generation, timeMs }] }));
-  return true;
+  return generation;
 }

@@ -1,4 +1,4 @@
-import { encodeJson, formatAllows, keyPages, parseFrozen } from '@coffer/core-records';
+import { encodeJson, keyPages, parseFrozen } from '@coffer/core-records';
 import { EMPTY } from '@coffer/core-scheduler';
 import type { TokenEntry, TokenSummary } from '@coffer/core-api';
 import { clientName, loopShare, trustedMs } from '@coffer/kernel';
@@ -47,8 +47,8 @@ export class Lineage {
   }
 
   /** @returns the entry to store for a child whose parent is revoked without it */
-  async orphan(tx: Transaction, child: TokenEntry): Promise<TokenEntry> {
-    if (child.parent === '' || !(await formatAllows(tx, 'tokenLineage'))) return { ...child, parent: '' };
+  orphan(tx: Transaction, child: TokenEntry): TokenEntry {
+    if (child.parent === '') return child;
     this.add(tx, child, child.parent);
     return { ...child, parent: '', creator: child.parent };
   }

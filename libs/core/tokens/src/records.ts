@@ -76,12 +76,12 @@ const TOKEN_ROWS = new RowForm<TokenEntry>([
 ]);
 const ACCESSOR_ROWS = new RowForm<AccessorRecord>(['accessor', 'saltedId']);
 
-/** Writes a token and its indexes. @param asRows see `FEATURE_FORMATS.rows` */
-export function putNewToken(tx: Transaction, entry: TokenEntry, saltedAccessor: string, asRows: boolean): void {
+/** Writes a token and its indexes. */
+export function putNewToken(tx: Transaction, entry: TokenEntry, saltedAccessor: string): void {
   const { saltedId, accessor, parent } = entry;
   const index = { accessor, saltedId };
-  tx.put(tokenKey(saltedId), asRows ? TOKEN_ROWS.encode(entry) : encode(entry));
-  tx.put(accessorKey(saltedAccessor), asRows ? ACCESSOR_ROWS.encode(index) : encode(index));
+  tx.put(tokenKey(saltedId), TOKEN_ROWS.encode(entry));
+  tx.put(accessorKey(saltedAccessor), ACCESSOR_ROWS.encode(index));
   if (parent !== '') tx.put(childKey(parent, saltedId), EMPTY);
 }
 

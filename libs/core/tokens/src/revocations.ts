@@ -217,7 +217,7 @@ export class Revocations {
         marked.push(child.saltedId);
       } else {
         tx.delete(key);
-        if (child) tx.put(tokenKey(child.saltedId), encode(await this.#deps.lineage.orphan(tx, child)));
+        if (child) tx.put(tokenKey(child.saltedId), encode(this.#deps.lineage.orphan(tx, child)));
       }
     }
     return { keys, marked };

@@ -1,5 +1,5 @@
 import { Secret, assert } from '@coffer/kernel';
-import { formatAllows, idIn } from '@coffer/core-records';
+import { idIn } from '@coffer/core-records';
 import type { CreatedToken, NewToken, TokenEntry, TokenLease } from '@coffer/core-api';
 import { badRequest } from '@coffer/sdk';
 import type { RequestError } from '@coffer/sdk';
@@ -54,7 +54,7 @@ export class TokenWriter {
     const { namespace } = token;
     const record = {
       ...plain,
-      ...(creator !== undefined && (await formatAllows(tx, 'tokenLineage')) && { creator }),
+      ...(creator !== undefined && { creator }),
       parent: parent?.saltedId ?? '',
       accessor: token.type === 'batch' ? '' : idIn(namespace.id, this.#deps.random.base62(ACCESSOR_CHARACTERS)),
       createdMs,
@@ -91,10 +91,9 @@ export class TokenWriter {
   }
 
   async write(tx: Transaction, entry: TokenEntry, role: string | undefined): Promise<void> {
-    const asRows = await formatAllows(tx, 'rows');
     const { clock, meter } = this.#deps;
     const begunMs = clock.monotonicMs();
-    putNewToken(tx, entry, this.#keys().salts.ofAccessor(entry.accessor), asRows);
+    putNewToken(tx, entry, this.#keys().salts.ofAccessor(entry.accessor));
     meter?.took('token.store', clock.monotonicMs() - begunMs);
     if (entry.expiresMs === 0) return;
     const isRoot = entry.policies.includes('root');

@@ -74,7 +74,6 @@ export const uiSessionPath: PathDeclaration<TokenService> = definePath('internal
   neverWrapped: true,
   rootNamespaceOnly: false,
   harmless: 'reads',
-  sinceFormat: 5,
   read: {
     summary: 'List the credentials that depend on the token',
     response: sessionResponse,

@@ -1,5 +1,5 @@
 import type { LeasesByToken, TokenEntry, TokenStore, TokenTaker } from '@coffer/core-api';
-import { encodeJson, formatAllows, keyPages, parseFrozen, pauseOf } from '@coffer/core-records';
+import { encodeJson, keyPages, parseFrozen, pauseOf } from '@coffer/core-records';
 import { trustedMs, whenReady } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import type { Transaction } from '@coffer/storage';
@@ -91,13 +91,13 @@ export class UiSessions {
       untilMs > nowMs ||
       (entry && (await this.#isNeeded(saltedId, record))) ||
       // The token and its dependents may only appear expired.
-      pauseOf(this.#deps, 'expiry') !== undefined ||
-      // Nothing but this record rejects the batch token of an ended session.
-      (!entry && record.retainUntilMs > 0 && !(await raiseWatermark(tx, nowMs)));
+      pauseOf(this.#deps, 'expiry') !== undefined;
     if (isKept) {
       this.#tasks.schedule(tx, 'expire-session', saltedId, untilMs > nowMs ? untilMs : nowMs + RECHECK_MS);
       return;
     }
+    // Nothing but this record rejects the batch token of an ended session.
+    if (!entry && record.retainUntilMs > 0) await raiseWatermark(tx, nowMs);
     tx.delete(SESSION_KEYS + saltedId);
     if (entry) this.#tokens.consume(tx, entry);
   }
@@ -132,7 +132,6 @@ export class UiSessions {
     const nowMs = this.#deps.clock.nowMs();
     if (stored && stored.expiresMs <= nowMs) return stored;
     const record = { retainUntilMs: token.type === 'batch' ? token.expiresMs : 0, ...stored, expiresMs };
-    if (!(await formatAllows(tx, 'uiSessions'))) return record;
     tx.put(key, encodeJson(record));
     if (!stored) this.#tasks.schedule(tx, 'expire-session', token.saltedId, nowMs + SESSION_TTL_MS);
     return record;

@@ -133,7 +133,6 @@ export const controlGroupPaths: readonly PathDeclaration<ControlGroups>[] = [
     help: { synopsis: 'Configures control groups.' },
     sudo: true,
     rootNamespaceOnly: false,
-    sinceFormat: { format: 5, when: ({ namespace }) => namespace.path !== '' },
     read: {
       summary: 'Read the configuration',
       response: configResponse,

@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 import type { EventSender, Mounts, NamespaceTree, PartContext } from '@coffer/core-api';
-import { encodeJson, formatAllows, parseFrozen, placeOf, placeOfId } from '@coffer/core-records';
+import { encodeJson, parseFrozen, placeOf, placeOfId } from '@coffer/core-records';
 import { DueIndex, DueQueue, EMPTY } from '@coffer/core-scheduler';
 import type { Transaction } from '@coffer/storage';
 import type { Outcome, RequestRecord } from './request-record.ts';
@@ -73,7 +73,6 @@ export class RequestHistory {
     { accessor, held }: Pick<RequestRecord, 'accessor' | 'held'>,
     { by, reason, status }: Omit<Outcome, 'status'> & { readonly status: string },
   ): Promise<void> {
-    if (!(await formatAllows(tx, 'requestHistory'))) return;
     const details = {
       accessor,
       status,
@@ -93,7 +92,7 @@ export class RequestHistory {
   async close(tx: Transaction, request: RequestRecord, outcome: Outcome): Promise<void> {
     const { accessor, held, createdMs, ttlSeconds } = request;
     const { namespaces, clock } = this.#deps;
-    if (!(await formatAllows(tx, 'requestHistory')) || !(await namespaces().isThere(tx, held.namespace))) return;
+    if (!(await namespaces().isThere(tx, held.namespace))) return;
     const [atMs, own] = [clock.nowMs(), byRequester(request)];
     const kept = await tx.keys({ from: own.prefix, to: `${own.prefix}~`, limit: KEYS_PER_PAGE });
     for (const old of kept.slice(0, 1 - KEPT_PER_REQUESTER)) await remove(tx, own.nameOf(old), own.dueMsOf(old));

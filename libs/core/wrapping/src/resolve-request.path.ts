@@ -98,9 +98,7 @@ export const resolveRequestPaths: readonly PathDeclaration<ControlGroups & Route
   definePath('control-group/reject', {
     fields: {
       ...fields,
-      reason: field.string(`Why, for the requester. At most ${String(REASON_CHARACTERS_MAX)} characters.`, {
-        sinceFormat: 6,
-      }),
+      reason: field.string(`Why, for the requester. At most ${String(REASON_CHARACTERS_MAX)} characters.`),
     },
     help: {
       synopsis: 'Rejects a control group request, so that it can never run.',
@@ -108,7 +106,6 @@ export const resolveRequestPaths: readonly PathDeclaration<ControlGroups & Route
         `Requires update on ${AUTHORIZE} and membership in an approver group. ` +
         'Whoever may use sys/control-group/run for a request can cancel it here.',
     },
-    sinceFormat: 5,
     checksOtherPaths: true,
     ...BORROWS_RULES,
     alsoNeeds: `an approver with update on ${AUTHORIZE}, or the requester with update on ${UNWRAP}`,
@@ -131,9 +128,7 @@ export const resolveRequestPaths: readonly PathDeclaration<ControlGroups & Route
   definePath('control-group/run', {
     fields: {
       ...fields,
-      resend: field.bool('Replace an out-of-date KV patch with a new request, which needs new approvals.', {
-        sinceFormat: 7,
-      }),
+      resend: field.bool('Replace an out-of-date KV patch with a new request, which needs new approvals.'),
     },
     help: {
       synopsis: 'Runs an approved request with the calling token, and returns its response.',
@@ -142,7 +137,6 @@ export const resolveRequestPaths: readonly PathDeclaration<ControlGroups & Route
         'token with "X-Coffer-Approval: token". ' +
         `Requires update on ${UNWRAP}.`,
     },
-    sinceFormat: 5,
     checksOtherPaths: true,
     ...BORROWS_RULES,
     alsoNeeds: `the requester of an approved request, with update on ${UNWRAP}`,

@@ -166,7 +166,6 @@ export const reviewPaths: readonly PathDeclaration<ReviewDeps>[] = [
     ...BORROWS_RULES,
     secretAnswer: true,
     effect: 'ordinary',
-    sinceFormat: 6,
     update: {
       summary: 'Review a request with its values',
       response: reviewResponse,

@@ -1,5 +1,5 @@
 import { writerOf } from '@coffer/core-authorizer';
-import { WRAPPED_BY_OWNER, formatAllows, placeOfId } from '@coffer/core-records';
+import { WRAPPED_BY_OWNER, placeOfId } from '@coffer/core-records';
 import { EMPTY } from '@coffer/core-scheduler';
 import type { Transaction } from '@coffer/storage';
 
@@ -21,15 +21,15 @@ export const chargeKey = (saltedId: string, { owner, bytes }: WrappedCharge): st
 /**
  * Counts a new wrapped response against the token that asked for it.
  *
- * @returns undefined for a login, and beside older nodes, which would not delete the index entry
+ * @returns undefined for a login
  */
-export async function chargeWrapped(
+export function chargeWrapped(
   tx: Transaction,
   saltedId: string,
   responseBytes: number,
-): Promise<WrappedCharge | undefined> {
+): WrappedCharge | undefined {
   const writer = writerOf(tx);
-  if (!writer?.token || !(await formatAllows(tx, 'wrappingCharges'))) return undefined;
+  if (!writer?.token) return undefined;
   const charge = {
     owner: writer.token.saltedId,
     entityId: writer.token.entityId,

@@ -70,8 +70,8 @@ export interface ManagedKeys {
 
 /** The fields by which a request selects a managed key. */
 export const managedKeyFields = {
-  managed_key_name: field.string('Name of a managed key.', { secret: false, sinceFormat: 5 }),
-  managed_key_id: field.string('UUID of a managed key, instead of its name.', { secret: false, sinceFormat: 5 }),
+  managed_key_name: field.string('Name of a managed key.', { secret: false }),
+  managed_key_id: field.string('UUID of a managed key, instead of its name.', { secret: false }),
 };
 
 interface System {

@@ -1,7 +1,7 @@
 import { BarrierError } from '@coffer/barrier';
 import { AUDIT_COVERAGE_RECORD } from '@coffer/core-api';
 import { workForCore } from '@coffer/core-engine-host';
-import { encodeJson, formatAllows, parseFrozen } from '@coffer/core-records';
+import { encodeJson, parseFrozen } from '@coffer/core-records';
 import type { AuditCoverage, AuditDeviceRecord, PartContext, UnrecordedPeriod } from '@coffer/core-api';
 import { sleep } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
@@ -74,7 +74,7 @@ export class CoverageStore {
    * Brings the record up to date.
    *
    * @param callerId a node that counts as a member, listed or not
-   * @returns undefined on a standby, and until the data format and a device call for a record
+   * @returns undefined on a standby, and until an audit device is enabled
    * @throws StorageError
    */
   update(change = (same: AuditCoverage): AuditCoverage => same, callerId?: string): Promise<AuditCoverage | undefined> {
@@ -105,7 +105,7 @@ export class CoverageStore {
     change: (coverage: AuditCoverage) => AuditCoverage,
     callerId?: string,
   ): Promise<AuditCoverage | undefined> {
-    if (tx.epoch === undefined || !(await formatAllows(tx, 'auditChains'))) return undefined;
+    if (tx.epoch === undefined) return undefined;
     const before = await readCoverage(tx);
     const devices = (await readCluster(tx))?.auditDevices?.devices ?? [];
     if (!before && devices.length === 0) return undefined;

@@ -111,7 +111,6 @@ export const incidentPaths: readonly PathDeclaration<IncidentService>[] = [
     sudo: true,
     effect: 'revocation',
     rootNamespaceOnly: false,
-    sinceFormat: 4,
     update: {
       summary: 'Respond to a leaked token',
       response: reportResponse,

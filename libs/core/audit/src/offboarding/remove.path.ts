@@ -14,7 +14,6 @@ export const removePath: PathDeclaration<IncidentService> = definePath('access/r
   sudo: true,
   effect: 'revocation',
   rootNamespaceOnly: false,
-  sinceFormat: 7,
   update: {
     summary: "Remove a person's access",
     response: returns.data(REMOVAL_REPORT),

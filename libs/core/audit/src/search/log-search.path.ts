@@ -28,7 +28,7 @@ export const logSearchPaths: readonly PathDeclaration<LogSearch>[] = [
       mount: field.string('Mount path, such as "secret/" or "auth/userpass/".'),
       entity_id: field.string('Entity ID of the caller, or of the agent that acted for it.'),
       display_name: field.string('Display name of the caller, such as "userpass-ann".'),
-      client_name: field.string('Name of the caller, such as "worker (AppRole)".', { sinceFormat: 6 }),
+      client_name: field.string('Name of the caller, such as "worker (AppRole)".'),
       accessor: field.string("Accessor of the caller's token.", { secret: true }),
       remote_address: field.string('IP address of the client.'),
       request_id: field.string('Request ID.'),

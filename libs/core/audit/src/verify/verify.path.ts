@@ -45,7 +45,6 @@ export const verifyPaths: readonly PathDeclaration<LogVerifier>[] = [
     },
     sudo: true,
     effect: 'ordinary',
-    sinceFormat: 5,
     update: {
       summary: 'Verify the audit log',
       response: verifyResponse,

@@ -1,4 +1,3 @@
-import { formatAllows } from '@coffer/core-records';
 import type { Transaction } from '@coffer/storage';
 import { entityById } from '../entities.ts';
 import { markGone } from '../gone.ts';
@@ -12,19 +11,17 @@ const PAGE = 128;
 
 /**
  * Ends the memberships of a group whose alias changes. Members may be too many for one transaction, so a new version
- * voids them, and `Sweeper` removes them. An older node would record no version at a login: then only the latter works.
+ * voids them, and `Sweeper` removes them.
  *
  * @returns the group, which the caller stores
  */
-export async function withoutMembers(tx: Transaction, group: StoredGroup): Promise<StoredGroup> {
+export function withoutMembers(tx: Transaction, group: StoredGroup): StoredGroup {
   markGone(tx, { what: 'group', id: group.id });
-  return (await formatAllows(tx, 'groupAliasVersions'))
-    ? { ...group, aliasVersion: (group.aliasVersion ?? 0) + 1 }
-    : group;
+  return { ...group, aliasVersion: (group.aliasVersion ?? 0) + 1 };
 }
 
 export async function removeAlias(tx: Transaction, group: StoredGroup): Promise<void> {
-  await putGroup(tx, await withoutMembers(tx, withoutAlias(group)), group);
+  await putGroup(tx, withoutMembers(tx, withoutAlias(group)), group);
 }
 
 /** Removes a page of the members that an earlier alias has granted. @returns whether there were any */

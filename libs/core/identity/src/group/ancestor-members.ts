@@ -1,6 +1,6 @@
 import { mapInSlices } from '@coffer/kernel';
 import type { NamespaceTree } from '@coffer/core-api';
-import { formatAllows, namespaceIdOf } from '@coffer/core-records';
+import { namespaceIdOf } from '@coffer/core-records';
 import { isWithin } from '@coffer/core-router';
 import { ROOT_NAMESPACE, badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
@@ -33,7 +33,7 @@ export class AncestorMembers {
    * Whether an entity or a group may join a group of `namespace`.
    *
    * @param groupIds the groups that it is in already
-   * @throws RequestError `bad-request` before data format 5, and over the limit; `no-route` in a deleted namespace
+   * @throws RequestError `bad-request` over the limit; `no-route` in a deleted namespace
    */
   async mayJoin(
     tx: Transaction,
@@ -45,8 +45,6 @@ export class AncestorMembers {
     const namespaces = this.#deps.namespaces();
     const home = await namespaces.byId(member.namespaceId);
     if (!home || !isWithin(namespace, home)) return false;
-    if (!(await formatAllows(tx, 'ancestorMembers')))
-      throw badRequest(`the member "${member.id}" of an ancestor namespace requires data format 5: upgrade all nodes`);
     await namespaces.refuseEnding(tx, namespace);
     if (groupIds.length < GROUPS_PER_CHILD_MAX) return true;
     const child = namespace.path.slice(0, namespace.path.indexOf('/', home.path.length) + 1);

@@ -85,7 +85,7 @@ async function save(
   // A name in another letter case still finds the same group.
   const endsMembers = target && holder?.id !== target.id && (await memberIds(tx, target.id, 1)).length > 0;
   const group = target
-    ? toBeChanged(endsMembers ? await withoutMembers(tx, target) : target)
+    ? toBeChanged(endsMembers ? withoutMembers(tx, target) : target)
     : { ...deps.service().newGroup(context.request.namespace), type: 'external' as const };
   await putGroup(tx, { ...group, alias, updatedMs: context.nowMs }, target);
   const warning = target?.alias && target.alias.id !== alias.id ? REPLACED : endsMembers && MEMBERS_REMOVED;

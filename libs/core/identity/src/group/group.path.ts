@@ -1,14 +1,6 @@
 import type { CoreRemoval } from '@coffer/core-api';
 import { IDS_MAX, badRequest, definePath, field, listResponse, pageFields, pageOf, returns } from '@coffer/sdk';
-import type {
-  NamespaceRef,
-  OtherPath,
-  PathDeclaration,
-  PathLookup,
-  RequestContext,
-  ResponseOf,
-  SinceFormat,
-} from '@coffer/sdk';
+import type { NamespaceRef, OtherPath, PathDeclaration, PathLookup, RequestContext, ResponseOf } from '@coffer/sdk';
 import { createOnlyField, refuseExisting } from '../create-only.ts';
 import { ofNamespace, transactionOf, warnOfUnknownPolicies } from '../identity-paths.ts';
 import type { IdentityPathDeps } from '../identity-paths.ts';
@@ -25,17 +17,6 @@ import { groupResponse, groupsResponse, savedGroupResponse } from '../responses.
 import { asUpdateOfOwner, changedMembers, pathsOf, pathsOfEntities, pathsOfGroups } from '../stored-paths.ts';
 import { parametersOfTerraform } from '../terraform-parameters.ts';
 
-/** A group of a child namespace gets a member from elsewhere. IDs come as a list, or separated by commas. */
-const ANCESTOR_MEMBER: SinceFormat = {
-  format: 5,
-  when: ({ namespace, data }) =>
-    namespace.path !== '' &&
-    [data.member_entity_ids, data.member_group_ids]
-      .flat()
-      .flatMap((ids) => (typeof ids === 'string' ? ids.split(',') : []))
-      .some((id) => id.trim() !== '' && !id.includes(`.${namespace.id}`)),
-};
-
 const fields = {
   id: field.string('ID of the group.'),
   name: field.string('Name of the group.', { spelling: 'folded', asWritten: true }),
@@ -50,14 +31,8 @@ const fields = {
     asWritten: true,
   }),
   metadata: field.keyValues('Metadata, as key=value.'),
-  member_entity_ids: field.commaStrings('IDs of the entities in the group.', {
-    itemsMax: IDS_MAX,
-    sinceFormat: ANCESTOR_MEMBER,
-  }),
-  member_group_ids: field.commaStrings('IDs of subgroups, whose members are also members of this group.', {
-    itemsMax: IDS_MAX,
-    sinceFormat: ANCESTOR_MEMBER,
-  }),
+  member_entity_ids: field.commaStrings('IDs of the entities in the group.', { itemsMax: IDS_MAX }),
+  member_group_ids: field.commaStrings('IDs of subgroups, whose members are also members of this group.', { itemsMax: IDS_MAX }),
   scim_client_id: scimClientField,
 };
 

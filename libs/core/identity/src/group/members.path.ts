@@ -39,7 +39,6 @@ const memberPath: PathDeclaration<null> = definePath('group/id/:id/members/:enti
     asOperation('update', [...(await pathsOfGroups([id], lookup)), ...(await pathsOfEntities([entityId], lookup))]),
   sudo: true,
   effect: 'revocation',
-  sinceFormat: 7,
   delete: {
     summary: 'Remove a disabled member',
     response: returns.empty,

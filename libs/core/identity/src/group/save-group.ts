@@ -38,7 +38,7 @@ export async function saveGroup(
 ): Promise<StoredGroup> {
   const tx = transactionOf(context);
   const start = before ? toBeChanged(before) : service.newGroup(context.request.namespace);
-  const policies = sent.policies && storedPolicies(firstSpellings(sent.policies), context);
+  const policies = sent.policies && storedPolicies(firstSpellings(sent.policies));
   const type = typeOf(sent.type, before);
   if ((sent.name ?? '').length > NAME_LENGTH_MAX) throw badRequest('the name of the group is too long');
   const holder = sent.name ? await groupByName(tx, start.namespaceId, sent.name) : undefined;

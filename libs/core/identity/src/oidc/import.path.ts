@@ -68,7 +68,7 @@ async function checkPairs(key: NamedKey): Promise<void> {
     }
 }
 
-const replaceField = field.bool('Replace it if it exists.', { default: false, sinceFormat: 4 });
+const replaceField = field.bool('Replace it if it exists.', { default: false });
 const description = 'An existing one is changed only with "replace".';
 
 const keyPath = definePath('oidc/import/key/:name', {

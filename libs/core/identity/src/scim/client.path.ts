@@ -21,7 +21,7 @@ const fields = {
   allow_group_adoption: field.bool('Allow the client to adopt existing groups that have the names of its groups.'),
   renew_token_accessor: field.string(
     'Accessor of a periodic token of access_grant_principal, which the server then keeps renewing. Empty for none.',
-    { sinceFormat: 6, secret: false },
+    { secret: false },
   ),
 };
 

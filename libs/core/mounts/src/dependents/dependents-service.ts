@@ -92,9 +92,10 @@ export class DependentsService implements Dependents {
     isPreview: boolean,
   ): Promise<readonly RemovalTarget[] | undefined> {
     const { mount, path, captures, relativePath } = route;
-    const [{ namespace, operation, data }, { barrier, clock, isLegacy }] = [request, this.deps];
+    const { namespace, operation, data } = request;
+    const { barrier, clock } = this.deps;
     if (!path || !['update', 'patch', 'delete'].includes(operation)) return undefined;
-    const { values } = coerceFields(path.fields, captures, data, true, isLegacy);
+    const { values } = coerceFields(path.fields, captures, data, true);
     const own = { kind: 'objects', namespace, mount, path: mount.prefix + relativePath } as const;
     const removes = path.operations[operation]?.removes;
     if (!removes) {

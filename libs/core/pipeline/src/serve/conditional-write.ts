@@ -1,11 +1,9 @@
 /* Check-and-set for any object: a read returns an ETag, and a write with it fails if that read would now differ. */
 import { createHmac } from 'node:crypto';
-import { FEATURE_FORMATS } from '@coffer/core-records';
 import { equalInConstantTime, forEachSharing, jsonChunks, usingThenWipe } from '@coffer/kernel';
 import { DETAILS_HEADER, RequestError, badRequest, coerceFields, wantsDetails } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
-import type { NodeStatus } from '../node-status.ts';
 import type { Answered } from '../outcome.ts';
 import type { ServingRun } from '../run.ts';
 import { isRead, runsWhere } from '../runs-where.ts';
@@ -44,8 +42,8 @@ const isComparable = (response: Response | undefined): boolean =>
   !response?.raw && !response?.wrapInfo && !response?.afterCommit;
 
 /** For a read that `wantsEtag`. */
-export async function withEtag(run: ServingRun, outcome: Answered, { formats }: NodeStatus): Promise<Answered> {
-  if (!isComparable(outcome.response) || (formats && (await formats.current()) < FEATURE_FORMATS.ifMatch))
+export async function withEtag(run: ServingRun, outcome: Answered): Promise<Answered> {
+  if (!isComparable(outcome.response))
     return outcome;
   return { ...outcome, etag: await etagOf(run, outcome.response) };
 }
@@ -89,7 +87,7 @@ export class ConditionalWrite {
     return {
       ...this.#run,
       request: { ...request, operation: 'read', data: {}, headers: { ...request.headers, [DETAILS_HEADER]: 'true' } },
-      fields: coerceFields(path.fields, route.captures, {}, false, services.isLegacy).values,
+      fields: coerceFields(path.fields, route.captures, {}, false).values,
     };
   }
 }

@@ -9,7 +9,7 @@ function rerouted(run: ServingRun, route: Route, { namespace, operation, data }:
   const { path, mount, captures, relativePath } = route;
   if (!path || mount.starting || mount.entry.external) return undefined;
   const request = { ...run.request, namespace, path: mount.prefix + relativePath, operation, data, headers: {} };
-  const { values: fields } = coerceFields(path.fields, captures, data, true, run.services.isLegacy);
+  const { values: fields } = coerceFields(path.fields, captures, data, true);
   return { ...run, route, path, request, fields };
 }
 

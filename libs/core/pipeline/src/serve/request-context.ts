@@ -27,7 +27,6 @@ export function contextFor(run: RoutedRun, transaction: Transaction, warnings: s
     view: new MountView(transaction, mount.storagePrefix),
     relativePath: route.relativePath,
     nowMs: run.nowMs,
-    isLegacy: run.services.isLegacy,
     warn: warnFor(run, warnings),
     mayMoveCredentials: () => mayMoveCredentials(run, transaction),
     claim: (claim) =>

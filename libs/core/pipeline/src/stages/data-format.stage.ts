@@ -3,7 +3,6 @@ import { requiredFormat } from '../required-format.ts';
 import type { RequiredFormat } from '../required-format.ts';
 import { isUnsealed, newRun } from '../run.ts';
 import type { UnsealedRun } from '../run.ts';
-import { IF_MATCH_HEADER } from '../serve/conditional-write.ts';
 import type { StageContext } from '../stage.ts';
 import { preauthorize } from '../preauthorize.ts';
 import { locate } from './locate.stage.ts';
@@ -29,8 +28,8 @@ export async function requireDataFormat(run: UnsealedRun, context: StageContext)
 export async function requireDataFormatToForward(run: UnsealedRun, context: StageContext): Promise<void> {
   const { node } = context;
   if (!needsFormatCheck(run, context)) return;
-  // Otherwise only new routes restrict a delete, and an older leader rejects those itself.
-  if (run.request.operation === 'delete' && !(IF_MATCH_HEADER in run.request.headers)) return;
+  // Only new routes restrict a delete, and an older leader rejects those itself.
+  if (run.request.operation === 'delete') return;
   const feature = featureOf(run.path ? run : await locateOnNewestState(run, context));
   if (!feature || node.formats?.isSupported(feature.format)) return;
   const { token } = run.request;
@@ -43,8 +42,8 @@ export async function requireDataFormatToForward(run: UnsealedRun, context: Stag
 const needsFormatCheck = ({ request }: UnsealedRun, { node }: StageContext): boolean =>
   node.formats?.isUpgrading === true && WRITES.has(request.operation);
 
-const featureOf = ({ path, request, services }: UnsealedRun): RequiredFormat | undefined =>
-  path && requiredFormat(path, request, services.isLegacy);
+const featureOf = ({ path, request }: UnsealedRun): RequiredFormat | undefined =>
+  path && requiredFormat(path, request);
 
 /** A standby may not have loaded a mount that the leader has just created. @throws RequestError `unavailable` */
 export async function locateOnNewestState(

@@ -99,9 +99,6 @@ function checkPath({ request, services, route, path }: LocatedRun, router: Route
   if (route && !path && isList) refuseListOfOpenPath(request, router);
   if (path?.rootNamespaceOnly && request.namespace.id !== ROOT_NAMESPACE.id)
     throw badRequest('operation only available in root namespace');
-  const isClosed = path?.enabledByListener && !request.token && !isOpened(path.enabledByListener, request);
-  if (isClosed && path.legacySudo && services?.isLegacy('error-statuses'))
-    throw new RequestError('unsupported-operation');
   // A sealed node has a bound of its own: `sys/init` may bring a PGP key for each share.
   if (path?.unauthenticated && services) limitUnauthenticatedBody(request, path.bodyBytesMax);
 }
@@ -124,12 +121,11 @@ export function typeFields(run: LocatedRun): void {
     request.data,
     // `withInputWarnings` reports the parameters that the protocol does not know either.
     path.arbitraryFields ?? path.moreFields ?? path.protocolParameters !== undefined,
-    run.services?.isLegacy,
   );
   const unsafe = ignoredProtectionError(path, route.captures, request, route.mount.entry.external !== undefined);
   if (unsafe) throw unsafe;
   run.fields = typed.values;
-  run.dropsInput = typed.dropsInput && !run.services?.isLegacy('write-statuses');
+  run.dropsInput = typed.dropsInput;
   run.warnings.push(...typed.warnings);
 }
 

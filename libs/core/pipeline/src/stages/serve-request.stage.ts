@@ -37,7 +37,7 @@ export async function serveRequest(authorized: CallerRun, context: StageContext)
   const { bodyStream } = run.request;
   if (bodyStream) run.request = { ...run.request, bodyStream: reauthorizedAtEnd(run, bodyStream) };
   const work = (): Promise<Outcome> =>
-    (wantsEtag(run) ? serve(run).then((outcome) => withEtag(run, outcome, context.node)) : serve(run)).then((outcome) =>
+    (wantsEtag(run) ? serve(run).then((outcome) => withEtag(run, outcome)) : serve(run)).then((outcome) =>
       guardLongResponse(run, context, outcome),
     );
   const kind = workOfPath(run.path);

@@ -60,7 +60,6 @@ export const evaluatePaths: readonly PathDeclaration<Evaluator>[] = [
         'Each result has a decision (allow, deny, or unknown if it depends on a hidden parameter, MFA or approval), its reason, ' +
         'and a route (served, no-mount, no-path or no-operation).',
     },
-    sinceFormat: 4,
     update: {
       summary: 'Evaluate recorded requests',
       runs: 'any',

@@ -98,7 +98,6 @@ export const policyHistoryPaths: readonly PathDeclaration<PolicyService>[] = [
     sudo: ['delete'],
     effect: 'ordinary',
     rootNamespaceOnly: false,
-    sinceFormat: 5,
     actsAs: ({ name }, operation) => [[operation === 'delete' ? 'delete' : 'read', `policies/acl/${name}`]],
     read: {
       summary: 'Read the history of a policy',
@@ -149,7 +148,6 @@ export const policyHistoryPaths: readonly PathDeclaration<PolicyService>[] = [
       description: 'Also requires permission to read the policy, and to write that text to it.',
     },
     rootNamespaceOnly: false,
-    sinceFormat: 5,
     actsAs: ({ name }) => [['read', `policies/acl/${name}`]],
     target: (policies: PolicyService, { name }, { request }) => policies.get(request.namespace, name),
     dependsOn: dependsOnPolicy,

@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import { POLICY_HISTORY, encodeJson, formatAllows, parseFrozen, placeOf } from '@coffer/core-records';
+import { POLICY_HISTORY, encodeJson, parseFrozen, placeOf } from '@coffer/core-records';
 import type { CoreRequestContext, StoredPolicy } from '@coffer/core-api';
 import { clientName, isCorrupt } from '@coffer/kernel';
 import { legacy200 } from '@coffer/sdk';
@@ -79,7 +79,7 @@ export class PolicyHistory {
     const [before, revisions] = [await this.#current(), await this.revisions()];
     const after = await change();
     const [last, digest] = [revisions.at(-1), after && digestOf(after)];
-    if (digest === last?.digest || !(await formatAllows(tx, 'policyHistory'))) return;
+    if (digest === last?.digest) return;
     if (before && last) tx.put(this.#textKey(last.revision), encodeJson(before));
     const displayName = token?.displayName.slice(0, DISPLAY_NAME_LENGTH_MAX) ?? '';
     const name = token && clientName(token, request.namespace);

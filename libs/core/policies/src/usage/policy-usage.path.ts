@@ -138,7 +138,6 @@ export const policyUsagePaths: readonly PathDeclaration<PolicyUsageDeps>[] = [
     sudo: true,
     effect: 'ordinary',
     rootNamespaceOnly: false,
-    sinceFormat: 5,
     actsAs,
     update: {
       summary: 'Report the usage of a policy',
@@ -170,7 +169,6 @@ export const policyUsagePaths: readonly PathDeclaration<PolicyUsageDeps>[] = [
     effect: 'ordinary',
     auditPublicFields: ['name'],
     rootNamespaceOnly: false,
-    sinceFormat: 5,
     actsAs,
     update: {
       summary: 'Replay recorded requests under an edited policy',

@@ -12,7 +12,7 @@ export interface Regression {
   readonly reason: string;
 }
 
-type RouteFinder = Pick<Router, 'route' | 'isLegacy'>;
+type RouteFinder = Pick<Router, 'route'>;
 
 const isByParameter = ({ cause }: Denial): boolean =>
   cause === 'required-parameter' || cause === 'parameter-not-allowed';

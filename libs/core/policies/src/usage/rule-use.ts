@@ -31,7 +31,7 @@ export const mayNeedSudo = (route: Route | undefined, { operation }: Access): bo
   (!route.mount.type.secrets && ['create', 'update', 'patch'].includes(operation));
 
 /** A request, and the ordinary requests that its route stands for. */
-export function withImplied(group: UsageGroup, router: Pick<Router, 'route' | 'isLegacy'>): readonly UsageGroup[] {
+export function withImplied(group: UsageGroup, router: Pick<Router, 'route'>): readonly UsageGroup[] {
   const route = router.route(group.namespace, group.path);
   const implied = route ? ordinaryRequests(group, route, router) : [];
   return [
@@ -45,9 +45,9 @@ export class RuleUses {
   readonly uses: readonly RuleUse[];
   /** The policy to compile for `add`. Each rule has its index as its line, since several may share a line. */
   readonly policy: LoadedPolicy;
-  readonly #router: Pick<Router, 'route' | 'isLegacy'>;
+  readonly #router: Pick<Router, 'route'>;
 
-  constructor(policy: LoadedPolicy, router: Pick<Router, 'route' | 'isLegacy'>) {
+  constructor(policy: LoadedPolicy, router: Pick<Router, 'route'>) {
     const { rules } = policy.parsed;
     const indexed = rules.map((rule, line) => ({ ...rule, line }));
     this.uses = rules.map((rule) => ({ rule, count: 0, lastMs: 0, needed: new Set(), paths: new Map() }));

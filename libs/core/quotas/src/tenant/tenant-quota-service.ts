@@ -1,4 +1,4 @@
-import { encodeJson, formatAllows } from '@coffer/core-records';
+import { encodeJson } from '@coffer/core-records';
 import { isWithin } from '@coffer/core-router';
 import type {
   ExternalPlugins,
@@ -84,7 +84,6 @@ export class TenantQuotaService implements TenantQuotas {
   }
 
   async initialQuota(tx: Transaction, parent: NamespaceRef): Promise<TenantQuota | undefined> {
-    if (!(await formatAllows(tx, 'tenantQuotas'))) return undefined;
     return (await this.lineage(parent)).some(({ quota }) => quota) ? undefined : readDefaults(tx);
   }
 

@@ -85,7 +85,6 @@ const quotaPath: PathDeclaration<TenantQuotaService> = definePath('quotas/tenant
   },
   sudo: true,
   onFullDisk: 'reserve',
-  sinceFormat: 5,
   target: async (quotas: TenantQuotaService, { path }) => (await find(quotas, path))?.quota,
   read: {
     summary: 'Read a tenant quota and its usage',
@@ -138,7 +137,6 @@ const defaultsPath: PathDeclaration<TenantQuotaService> = definePath('quotas/ten
   },
   sudo: true,
   onFullDisk: 'reserve',
-  sinceFormat: 5,
   read: {
     summary: 'Read the default tenant quota',
     response: returns.data(limitsShape),

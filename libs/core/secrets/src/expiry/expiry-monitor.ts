@@ -1,12 +1,5 @@
 import type { MountEntry, Mounts, NamespaceTree, PluginSource } from '@coffer/core-api';
-import {
-  FEATURE_FORMATS,
-  MOUNT_RECORDS,
-  encodeJson,
-  isRecordOf,
-  readDataFormat,
-  storagePrefixOf,
-} from '@coffer/core-records';
+import { MOUNT_RECORDS, encodeJson, isRecordOf, storagePrefixOf } from '@coffer/core-records';
 import { loopShare, trustedMs } from '@coffer/kernel';
 import type { CancelTimer, Log } from '@coffer/kernel';
 import { EXPIRY_PREFIX, ROOT_NAMESPACE, expiryChanges } from '@coffer/sdk';
@@ -15,7 +8,7 @@ import type { AppliedBatch } from '@coffer/storage';
 import { ExpiryIndex } from './expiry-index.ts';
 import type { ExpiryCounts, ExpiryIndexDeps } from './expiry-index.ts';
 
-/** Exists once all mounts are indexed, and only releases that keep the indexes current can become active. */
+/** Exists once the secrets of all mounts are indexed. From then on, each write keeps the indexes current. */
 export const EXPIRY_INDEXED_RECORD = 'core/secret-expiry-indexed';
 const ROUND_MS = 10_000;
 const RETRY_MS = 60_000;
@@ -47,7 +40,7 @@ export class ExpiryMonitor {
   /** UUIDs of mounts whose entry or dates changed since the last round. */
   readonly #changed = new Set<string>();
   /** Undefined until all mount tables are read. */
-  #found: { isIndexed: boolean; readonly format: number } | undefined;
+  #found: { isIndexed: boolean } | undefined;
   #cancel: CancelTimer | undefined;
 
   constructor(deps: ExpiryMonitorDeps) {
@@ -98,7 +91,6 @@ export class ExpiryMonitor {
     for (const mount of this.#watched.values()) if (mount.dueMs <= trustedMs(clock)) await this.#visit(mount);
 
     if (found.isIndexed || this.#watched.values().some(({ needsRebuild }) => needsRebuild)) return;
-    if (found.format >= FEATURE_FORMATS.expiryIndexes)
       await transactor.run((transaction) => {
         this.#stopped.signal.throwIfAborted();
         transaction.put(EXPIRY_INDEXED_RECORD, encodeJson(true));
@@ -106,9 +98,8 @@ export class ExpiryMonitor {
     found.isIndexed = true;
   }
 
-  async #findMounts(): Promise<{ isIndexed: boolean; readonly format: number }> {
+  async #findMounts(): Promise<{ isIndexed: boolean }> {
     const { barrier, mounts, namespaces } = this.#deps;
-    const format = await readDataFormat(barrier);
     const isIndexed = (await barrier.get(EXPIRY_INDEXED_RECORD)) !== undefined;
     const findIn = async (namespace: NamespaceRef): Promise<void> => {
       this.#stopped.signal.throwIfAborted();
@@ -122,7 +113,7 @@ export class ExpiryMonitor {
     };
     await findIn(ROOT_NAMESPACE);
     for await (const namespace of namespaces().below(ROOT_NAMESPACE)) await findIn(namespace);
-    return { isIndexed, format };
+    return { isIndexed };
   }
 
   async #hasKeys(entry: MountEntry, prefix: string): Promise<boolean> {

@@ -32,10 +32,8 @@ export interface SnapshotOperations {
   /**
    * The archive of the present state. It is sound as far as it comes; nothing is held once it has ended or was given
    * up.
-   *
-   * @param forOlderProgram in the layout that 0.3.0 and before read, and Vault's tools do not
    */
-  save(forOlderProgram?: boolean): Promise<AsyncIterable<Uint8Array>>;
+  save(): Promise<AsyncIterable<Uint8Array>>;
   /**
    * Puts the state of an archive in the place of the present one, on every node. Resolves when this node serves it, or
    * has sealed itself since the state is that of other keys.
@@ -50,14 +48,13 @@ const fields = {
   hold: field.bool(
     'For a restore, in the query string: quarantine the cluster. It revokes no leases, rotates no credentials, and ' +
       'sends no webhooks or scheduled snapshots until sys/storage/raft/restore-hold is deleted.',
-    { default: false, sinceFormat: 6 },
+    { default: false },
   ),
   repeat_revocations: field.bool(
     'For a restore, in the query string: false brings back the credentials that were revoked after the snapshot. ' +
       'By default they are revoked again before any node serves. With true, the response also counts them.',
-    { sinceFormat: 7, protection: 'safety-option' },
+    { protection: 'safety-option' },
   ),
-  // Older nodes behave as if it were set, so it needs no data format.
   take_over: field.bool(
     "For a restore of another cluster's snapshot, in the query string: this cluster replaces that one, so it expires " +
       'the restored leases and runs scheduled rotations at once.',
@@ -67,7 +64,6 @@ const fields = {
 
 const forceFields = {
   ...fields,
-  // Older nodes behave as if it were set, so it needs no data format.
   skip_seal_check: field.bool(
     'In the query string: replace the data even if no configured seal decrypts the snapshot.',
     { default: false },
@@ -78,14 +74,7 @@ const UNDECRYPTABLE =
   'Some records of this cluster do not decrypt, and the snapshot has them too. Keep your earlier snapshots. ' +
   '(condition: records-undecryptable)';
 
-/**
- * The command line of 0.3.0 and before verifies what it saves, and so needs the layout that it knows. Among the clients
- * that send `X-Vault-Request`, it alone sends no `User-Agent`.
- */
-const isOlderCommandLine = ({ headers }: Request): boolean =>
-  headers['x-vault-request'] !== undefined && headers['user-agent'] === undefined;
-
-/** See RFC 7240. Unlike a parameter, it is ignored by every earlier release. */
+/** See RFC 7240. */
 const prefersBody = ({ headers }: Request): boolean => String(headers.prefer).includes('return=representation');
 
 const SNAPSHOT_HELP = {
@@ -143,7 +132,7 @@ export function raftSnapshotPaths(
               raw: {
                 status: 200,
                 contentType: 'application/gzip',
-                body: await snapshots.save(isOlderCommandLine(context.request)),
+                body: await snapshots.save(),
                 headers: { 'content-disposition': 'attachment; filename="raft.snap"' },
               },
             }),

@@ -36,10 +36,7 @@ const SETTINGS = {
   retain: field.int('Number of snapshots to keep.'),
   path_prefix: field.string('Directory on the active node, or prefix of the object keys.'),
   file_prefix: field.string('Prefix of the snapshot file names.'),
-  storage_type: field.string('Storage type for the snapshots.', {
-    allowedValues: STORAGE_TYPES,
-    sinceFormat: { format: 4, value: /^(?:azure-blob|google-gcs)$/ },
-  }),
+  storage_type: field.string('Storage type for the snapshots.', { allowedValues: STORAGE_TYPES }),
   local_max_space: field.int('Disk space in bytes at which no more snapshots are written. 0 means unlimited.'),
   aws_s3_bucket: field.string('Bucket.'),
   aws_s3_region: field.string('Region of the bucket.'),

@@ -1,5 +1,5 @@
-import { COMPATIBILITY_RULES, ROOT_NAMESPACE, definePath, field } from '@coffer/sdk';
-import type { CompatibilityRule, PathDeclaration, RequestContext, ResponseWith } from '@coffer/sdk';
+import { ROOT_NAMESPACE, definePath, field } from '@coffer/sdk';
+import type { PathDeclaration, RequestContext, ResponseWith } from '@coffer/sdk';
 import { coreContext, isVisible } from '@coffer/core-authorizer';
 import type { LiveMount, PluginApi, Router } from '@coffer/core-api';
 import { BoundedCache, asFolder, mapSharing } from '@coffer/kernel';
@@ -59,15 +59,13 @@ export function openApiPaths(deps: OpenApiDeps): readonly PathDeclaration<unknow
         return { mount, part, plugin, number: numberOf(plugin ?? mount.type.paths) };
       }),
     );
-    const rules = (Object.keys(COMPATIBILITY_RULES) as CompatibilityRule[]).filter((rule) => context.isLegacy?.(rule));
     const key = JSON.stringify([
       isRoot,
-      rules,
       ...shown.map(({ mount, part, number }) => [mount.prefix, number, part]),
     ]);
     const build = async (): Promise<Buffer> => {
       const sources = await mapSharing(shown, ({ mount, part, plugin }) =>
-        withLegacySudo(sourceOf(mount, part, isRoot, plugin), rules),
+        sourceOf(mount, part, isRoot, plugin),
       );
       const json = await openApiJson(deps.version, sources);
       kept.set(key, json);
@@ -106,14 +104,6 @@ type Part = 'all' | 'open' | 'none';
 function partFor({ prefix, entry }: LiveMount, mayUse: boolean): Part {
   if (mayUse) return 'all';
   return prefix === 'sys/' || entry.tuning.listingVisibility === 'unauth' ? 'open' : 'none';
-}
-
-/** @param rules the compatibility rules that are on */
-function withLegacySudo(source: OpenApiSource, rules: readonly CompatibilityRule[]): OpenApiSource {
-  const paths = source.paths.map((path) =>
-    path.legacySudo && rules.includes(path.legacySudo.rule) ? { ...path, sudo: true as const } : path,
-  );
-  return { ...source, paths };
 }
 
 function sourceOf(mount: LiveMount, part: Part, isRoot: boolean, plugin: PluginApi | undefined): OpenApiSource {

@@ -82,7 +82,6 @@ function snapshotPath(jobs: ImportJobs): PathDeclaration<unknown> {
     fields: NO_FIELDS,
     help: { synopsis: 'Reads a Raft snapshot of another server, and changes nothing.' },
     streamedBody: true,
-    sinceFormat: 4,
     update: {
       summary: 'Read a snapshot',
       response: returns.empty,
@@ -129,7 +128,6 @@ function serverPath(jobs: ImportJobs): PathDeclaration<unknown> {
     help: {
       synopsis: 'Reads a running server that has raw_storage_endpoint = true, and changes nothing.',
     },
-    sinceFormat: 4,
     update: {
       summary: 'Read a server',
       response: returns.empty,
@@ -150,7 +148,6 @@ function keysPath(jobs: ImportJobs): PathDeclaration<unknown> {
       keys: field.strings('Unseal keys of the other server, in base64 or hex.', { default: [], secret: true }),
     },
     help: { synopsis: 'Decrypts the snapshot with the unseal keys of the source.' },
-    sinceFormat: 4,
     update: {
       summary: 'Submit the unseal keys',
       response: returns.empty,
@@ -176,7 +173,6 @@ function runPath(jobs: ImportJobs): PathDeclaration<unknown> {
       }),
     },
     help: { synopsis: 'Imports what the report lists.' },
-    sinceFormat: 4,
     update: {
       summary: 'Run the import',
       response: returns.empty,
@@ -193,7 +189,6 @@ function verifyPath(jobs: ImportJobs): PathDeclaration<unknown> {
     ...RIGHTS,
     fields: SERVER_FIELDS,
     help: { synopsis: 'Compares a running server with this one, object by object, and changes neither.' },
-    sinceFormat: 4,
     update: {
       summary: 'Compare with a server',
       response: returns.empty,
@@ -212,7 +207,6 @@ function verifyAuditLogPath(jobs: ImportJobs): PathDeclaration<unknown> {
     fields: NO_FIELDS,
     help: { synopsis: 'Evaluates the requests of the Vault audit log in the request body, and executes none.' },
     streamedBody: true,
-    sinceFormat: 4,
     update: {
       summary: 'Evaluate an audit log',
       response: returns.empty,

@@ -62,7 +62,6 @@ export const importLogPaths: readonly PathDeclaration<unknown>[] = [
     },
     sudo: true,
     rootNamespaceOnly: true,
-    sinceFormat: 4,
     read: {
       summary: 'Read a page of the import log',
       handler: async (_: unknown, { source, page }, context): Promise<Response | undefined> => {

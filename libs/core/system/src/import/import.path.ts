@@ -52,7 +52,6 @@ export const importPaths: readonly PathDeclaration<unknown>[] = [
     help: { synopsis: 'Records what "operator import" has imported.' },
     sudo: true,
     rootNamespaceOnly: true,
-    sinceFormat: 4,
     read: {
       summary: 'Read the import journal',
       handler: async (_: unknown, { source }, context): Promise<Response> => {

@@ -31,7 +31,7 @@ const SECONDS_MAX = 90;
 /** Go keeps a record of allocations, so clients that name no time expect a response at once. */
 const BRIEF_SECONDS = 0.1;
 
-const traits = { onSecondary: 'serve', legacySudo: { rule: 'sudo-paths' }, neverWrapped: true } as const;
+const traits = { onSecondary: 'serve', neverWrapped: true } as const;
 
 function timedPath(
   name: string,
@@ -63,7 +63,6 @@ function figuresPath(name: string, synopsis: string, take: () => MaybePromise<Fi
       debug: field.int("Accepted for compatibility with Go's pprof. The response is always JSON.", { usedBy: [] }),
     },
     help: { synopsis },
-    legacySudo: { rule: 'sudo-paths' },
     onSecondary: 'serve',
     read: { summary: synopsis, runs: 'local', handler: async (): Promise<Response> => ({ data: await take() }) },
   });
@@ -107,7 +106,6 @@ export function profilingPaths(profiles: Profiles): readonly PathDeclaration<unk
     definePath('pprof/:name*', {
       fields: { name: field.name('Empty.') },
       help: { synopsis: 'Lists the profiles.' },
-      legacySudo: { rule: 'sudo-paths' },
       onSecondary: 'serve',
       read: {
         summary: 'List profiles',

@@ -50,13 +50,10 @@ export const tuneFields = {
   token_type: field.string('Type of token that logins return.', { sameValues: sameTokenTypes }),
   user_lockout_config: field.map('User lockout settings for failed logins.', { knownOptions: lockoutOptions }),
   plugin_version: field.string('Version of the plugin.'),
-  trim_request_trailing_slashes: field.bool('Trim the trailing slash from the path of write requests.', {
-    sinceFormat: 4,
-  }),
+  trim_request_trailing_slashes: field.bool('Trim the trailing slash from the path of write requests.'),
   allowed_managed_keys: field.commaStrings('Managed keys that the mount may use, by name or UUID.'),
   identity_token_key: field.string(
-    "Name of the identity/oidc key that signs plugin identity tokens. Defaults to 'default'.",
-    { sinceFormat: 4 },
+    "Name of the identity/oidc key that signs plugin identity tokens. Defaults to 'default'."
   ),
   force_no_cache: field.bool('Accepted for compatibility.', {
     noEffect: 'it can be set only when the mount is enabled',
@@ -107,7 +104,7 @@ export function tunePath(
   pattern: string,
   table: 'secret' | 'auth',
   deps: TuningDeps,
-  rights: Pick<PathTraits, 'sudo' | 'legacySudo'>,
+  rights: Pick<PathTraits, 'sudo'>,
 ): PathDeclaration<unknown> {
   const { mounts } = deps;
   const known = (context: RequestContext, path: string): MountEntry => {

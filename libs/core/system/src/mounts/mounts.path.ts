@@ -1,7 +1,7 @@
 import { UUID, asFolder, withEndSlash } from '@coffer/kernel';
 import { badRequest, definePath, field, returns, wantsConfirmation } from '@coffer/sdk';
-import type { DataOf, FieldValues, PathDeclaration, PluginInfo, RequestContext, SinceFormat } from '@coffer/sdk';
-import { hasRootToken, hasSudo } from '@coffer/core-authorizer';
+import type { DataOf, FieldValues, PathDeclaration, PluginInfo, RequestContext } from '@coffer/sdk';
+import { hasRootToken } from '@coffer/core-authorizer';
 import { runningVersion } from '@coffer/core-engine-host';
 import { checkSourceId } from '@coffer/core-records';
 import type { LeaseConfirmation, MountEntry, PluginSource, SecretsSync } from '@coffer/core-api';
@@ -25,10 +25,7 @@ const LOCAL_IS_COPIED = 'local is not supported: performance secondaries copy an
 const mountFields = {
   path: field.name('Path to mount at.', { spelling: 'folder' }),
   description: field.string('Description of the mount.'),
-  config: field.map('Configuration of the mount.', {
-    members: tuneFields,
-    sinceFormat: ['trim_request_trailing_slashes', 'identity_token_key'].map((member) => ({ format: 4, member })),
-  }),
+  config: field.map('Configuration of the mount.', { members: tuneFields }),
   local: field.bool('Stored for compatibility: local mounts are replicated, too.', { default: false }),
   seal_wrap: field.bool('Enable seal wrapping: values are also encrypted by the auto-unseal KMS.', { default: false }),
   external_entropy_access: field.bool(
@@ -40,16 +37,11 @@ const mountFields = {
   options: field.keyValues('Options of the engine.', { alsoIn: 'config' }),
   plugin_version: field.string('Version of the plugin.'),
   accessor: field.string('Accessor to keep when migrating the mount from another server. Requires a root token.'),
-  uuid: field.string('UUID to keep when migrating the mount from another server. Requires a root token.', {
-    sinceFormat: 4,
-  }),
-  backend_uuid: field.string("Backend UUID to keep when migrating an external plugin's mount. Requires import_hold.", {
-    sinceFormat: 4,
-  }),
+  uuid: field.string('UUID to keep when migrating the mount from another server. Requires a root token.'),
+  backend_uuid: field.string("Backend UUID to keep when migrating an external plugin's mount. Requires import_hold."),
   import_hold: field.string(
     'ID of the server that the mount is imported from. Until sys/import-cut-over, the mount revokes no leases and ' +
-      'changes no external credentials. Requires a root token.',
-    { sinceFormat: 4 },
+      'changes no external credentials. Requires a root token.'
   ),
   force: field.bool('Disable the mount even if the cloud accounts of its roles cannot be deleted.', {
     usedBy: ['delete'],
@@ -57,16 +49,10 @@ const mountFields = {
   }),
 };
 
-const NEWER_TYPES: SinceFormat = [
-  { format: 4, value: /^(?:azure|gcp|nomad)$/i },
-  { format: 5, value: /^aws-ec2$/i },
-  { format: 6, value: /^scep$/i },
-];
-
 /** The type of a new mount, which may go by several names. */
 const typeFields = (sameValues: readonly (readonly string[])[]) => ({
-  type: field.string("Type of the engine, such as 'kv'.", { sameValues, sinceFormat: NEWER_TYPES }),
-  plugin_name: field.string('Deprecated alias of type.', { newerName: 'type', sameValues, sinceFormat: NEWER_TYPES }),
+  type: field.string("Type of the engine, such as 'kv'.", { sameValues }),
+  plugin_name: field.string('Deprecated alias of type.', { newerName: 'type', sameValues }),
 });
 
 /**
@@ -105,9 +91,7 @@ export function mountPaths(table: 'secret' | 'auth', deps: MountPathDeps): reado
     // As in Vault, this is the way to tune auth methods without `sudo`.
     ...(table === 'secret'
       ? [
-          tunePath('mounts/auth/:path+/tune', 'auth', deps, {
-            legacySudo: { rule: 'sudo-paths', operations: ['update'] },
-          }),
+          tunePath('mounts/auth/:path+/tune', 'auth', deps, {}),
         ]
       : []),
   ];
@@ -126,7 +110,7 @@ function mountPath(pattern: string, table: 'secret' | 'auth', deps: MountPathDep
       response: mountResponse,
       handler: (_: unknown, fields, context) => {
         const entry =
-          table === 'auth' || (context.isLegacy?.('sudo-paths') && !hasSudo(context))
+          table === 'auth'
             ? findMount(deps.mounts(), table, context, fields.path)
             : servingMount(deps.mounts(), context, fields.path);
         if (!entry)
@@ -169,7 +153,7 @@ function mountPath(pattern: string, table: 'secret' | 'auth', deps: MountPathDep
           tuning,
         });
         if (!external) warnings.unshift(...checkMountVersion(version, runningVersion(deps)));
-        return warnings.length === 0 || context.isLegacy?.('write-statuses') ? undefined : { warnings };
+        return warnings.length === 0 ? undefined : { warnings };
       },
     },
     delete: {

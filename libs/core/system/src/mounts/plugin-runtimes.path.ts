@@ -62,7 +62,6 @@ const runtimePath = definePath('plugins/runtimes/catalog/:type/:name', {
   },
   sudo: true,
   rootNamespaceOnly: true,
-  sinceFormat: 4,
   read: {
     summary: 'Read a runtime',
     handler: async (_: unknown, { type, name }, { view }): Promise<Response | undefined> => {

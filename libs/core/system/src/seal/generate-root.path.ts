@@ -165,7 +165,6 @@ export function operationTokenPaths(deps: GenerateRootPathDeps): readonly PathDe
 export function generateRootPaths(deps: GenerateRootPathDeps): readonly PathDeclaration<unknown>[] {
   const sudo = { sudo: true } as const;
   const old = {
-    legacySudo: { rule: 'sudo-paths' },
     enabledByListener: 'unauthenticated-generate-root',
     hidden: true,
     neverWrapped: true,

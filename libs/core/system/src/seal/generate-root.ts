@@ -2,7 +2,6 @@ import type { Clock, Random, Secret } from '@coffer/kernel';
 import { ShareCollector, encryptFor } from '@coffer/barrier';
 import { JudgedTurns } from '@coffer/core-authorizer';
 import { badRequest } from '@coffer/sdk';
-import type { IsLegacy } from '@coffer/sdk';
 import { AttemptOwner } from './attempt-owner.ts';
 import type { Beginning, Participant } from './attempt-owner.ts';
 import { fingerprintsOf, givePresentShare } from './present-shares.ts';
@@ -32,7 +31,6 @@ export interface GenerateRootDeps {
   readonly createRootToken: (id: string) => Promise<void>;
   /** Left out: that of root tokens. */
   readonly form?: TokenForm;
-  readonly isLegacy?: IsLegacy;
   /** Added to the error for incorrect shares. */
   readonly sharesHint?: string;
   /** Whether a share is known to be wrong by itself: it is refused, and those before it still count. */
@@ -131,8 +129,7 @@ export class GenerateRoot {
 
   /** @throws RequestError for a one-time password that is as long as no token */
   #formFor(otp: string | undefined): TokenForm {
-    const [current, former = current] = this.#forms;
-    const usual = this.#deps.isLegacy?.('response-values') ? former : current;
+    const [usual] = this.#forms;
     const form = otp === undefined ? usual : this.#forms.find(({ length }) => length === Buffer.byteLength(otp));
     if (!form) throw badRequest(`OTP string is wrong length: expected ${String(usual.length)} characters`);
     return form;

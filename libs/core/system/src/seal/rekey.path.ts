@@ -323,7 +323,6 @@ function backupPath(pattern: string, { rekey, backupKey }: Target, traits: objec
 }
 
 const OLD_TRAITS = {
-  legacySudo: { rule: 'sudo-paths' },
   enabledByListener: 'unauthenticated-rekey',
   hidden: true,
   neverWrapped: true,

@@ -182,7 +182,7 @@ function unsealPath(node: NodeOperations): PathDeclaration<unknown> {
       summary: 'Submit an unseal key share',
       runs: 'local',
       response: sealStatusResponse,
-      handler: async (_: unknown, fields, { request, isLegacy }) => {
+      handler: async (_: unknown, fields, { request }) => {
         const before = await node.sealStatus();
         if (fields.reset) {
           if (!before.sealed) throw badRequest('vault is unsealed');
@@ -194,7 +194,7 @@ function unsealPath(node: NodeOperations): PathDeclaration<unknown> {
             throw badRequest("can't perform a seal migration, no migration seal found");
           if (before.sealed || !before.initialized)
             return node.unseal(share, request.connection.remoteAddress, fields.migrate);
-          if (!isLegacy?.('error-statuses')) checkShareSize(share);
+          checkShareSize(share);
           return Promise.resolve(before);
         }).catch((error: unknown) => explain(node, error));
         return { bare: true, data: sealStatusData(node, after) };

@@ -18,20 +18,6 @@ export const CORS_STANDARD_HEADERS: readonly string[] = [
   'X-Vault-Token',
 ];
 
-/** The same in the order of 0.3. */
-export const CORS_LEGACY_HEADERS: readonly string[] = [
-  'Content-Type',
-  'Authorization',
-  'X-Vault-Token',
-  'X-Vault-MFA',
-  'X-Vault-No-Request-Forwarding',
-  'X-Vault-Wrap-Format',
-  'X-Vault-Wrap-TTL',
-  'X-Requested-With',
-  'X-Vault-AWS-IAM-Server-ID',
-  'X-Vault-Policy-Override',
-];
-
 /** Which web pages of other origins may use the API. */
 export interface CorsConfig {
   /** Origins as browsers send them, or `*` alone. */

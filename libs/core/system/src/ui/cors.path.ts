@@ -1,6 +1,6 @@
 import { badRequest, checkHeaderName, definePath, field, returns } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';
-import { CORS_KEY, CORS_LEGACY_HEADERS, CORS_STANDARD_HEADERS } from './cors-settings.ts';
+import { CORS_KEY, CORS_STANDARD_HEADERS } from './cors-settings.ts';
 import type { CorsConfig } from './cors-settings.ts';
 
 /** `sys/config/cors`. */
@@ -34,7 +34,7 @@ export const corsPaths: readonly PathDeclaration<unknown>[] = [
     update: {
       summary: 'Enable CORS',
       response: returns.empty,
-      handler: (_: unknown, fields, { view, isLegacy }): undefined => {
+      handler: (_: unknown, fields, { view }): undefined => {
         const origins = fields.allowed_origins ?? [];
         if (origins.length === 0) throw badRequest('at least one origin or the wildcard must be provided');
         if (origins.length > 1 && origins.includes('*')) {
@@ -47,7 +47,7 @@ export const corsPaths: readonly PathDeclaration<unknown>[] = [
         view.putJson(CORS_KEY, {
           allowedOrigins: origins,
           allowedHeaders: [
-            ...(isLegacy?.('response-values') ? CORS_LEGACY_HEADERS : CORS_STANDARD_HEADERS),
+            ...CORS_STANDARD_HEADERS,
             ...headers,
           ],
           allowCredentials: fields.allow_credentials,

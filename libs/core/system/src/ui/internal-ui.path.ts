@@ -1,6 +1,6 @@
 import { canonicalMountType, withEndSlash } from '@coffer/kernel';
 import { RequestError, definePath, field, returns, wantsDetails } from '@coffer/sdk';
-import type { Infer, IsLegacy, PathDeclaration } from '@coffer/sdk';
+import type { Infer, PathDeclaration } from '@coffer/sdk';
 import { coreContext, hasCapability, isVisible, resultantAclOf } from '@coffer/core-authorizer';
 import { isNowhere, prefixOf } from '@coffer/core-router';
 import type { CoreRequestContext, MountEntry, Mounts, NamespaceTree, Router } from '@coffer/core-api';
@@ -55,8 +55,7 @@ const namespacesPath = (deps: InternalUiDeps): PathDeclaration<unknown> =>
         const names = await deps.namespaces().childNames(namespace);
         const isShown = (name: string): boolean => isVisible(principal, namespace, `${name}/`);
         // The empty path is the namespace itself.
-        const own = context.isLegacy?.('response-values') ? [] : [''];
-        return { data: { keys: [...own, ...names.filter(isShown).map((name) => `${name}/`)] } };
+        return { data: { keys: ['', ...names.filter(isShown).map((name) => `${name}/`)] } };
       },
     },
   });
@@ -113,7 +112,7 @@ export function internalUiPaths(deps: InternalUiDeps): readonly PathDeclaration<
           }
           return {
             data: {
-              ...dataOf(mount.entry, deps, context.isLegacy),
+              ...dataOf(mount.entry, deps),
               path: below + (below === '' ? mount.entry.path : mount.prefix),
               ...(principal.token.numUses !== 0 && wantsDetails(context.request) && { token_has_use_limit: true }),
             },
@@ -129,7 +128,7 @@ export function internalUiPaths(deps: InternalUiDeps): readonly PathDeclaration<
 /** The mounts of a table that the caller may go to, and those that anybody may know of. */
 function visible(
   deps: InternalUiDeps,
-  { request: { namespace }, principal, isLegacy }: CoreRequestContext,
+  { request: { namespace }, principal }: CoreRequestContext,
   table: 'secret' | 'auth',
 ) {
   const shown: Record<string, Infer<typeof visibleMountShape>> = {};
@@ -137,7 +136,7 @@ function visible(
     const isOpen = entry.tuning.listingVisibility === 'unauth';
     const prefix = prefixOf(entry);
     if (!isOpen && !isVisible(principal, namespace, prefix)) continue;
-    shown[entry.path] = { ...(principal ? dataOf(entry, deps, isLegacy) : openData(entry)), ...aliasData(entry) };
+    shown[entry.path] = { ...(principal ? dataOf(entry, deps) : openData(entry)), ...aliasData(entry) };
   }
   return shown;
 }
@@ -148,9 +147,8 @@ function aliasData({ table, type, external }: MountEntry): Record<string, string
   return external || canonical === type ? {} : { canonical_type: canonical };
 }
 
-function dataOf(entry: MountEntry, { mounts, version, systemTtl }: InternalUiDeps, isLegacy: IsLegacy | undefined) {
+function dataOf(entry: MountEntry, { mounts, version, systemTtl }: InternalUiDeps) {
   const data = mountData(entry, mounts().traitsOf(entry).isBuiltIn, version);
-  if (isLegacy?.('response-values')) return data;
   return { ...data, config: { ...data.config, ...effectiveTtls(entry, systemTtl) } };
 }
 

@@ -23,34 +23,20 @@ const fields = {
   creation_time: field.time('When it was issued.', { default: 0 }),
   last_renewal_time: field.time('When it was last renewed; 0 for never.', { default: 0 }),
   expire_time: field.time('When it expires; 0 for never.', { default: 0 }),
-  ancestor_expire_time: field.time('When the first of its ancestors expires. After that, nothing is imported.', {
-    default: 0,
-    sinceFormat: 4,
-  }),
+  ancestor_expire_time: field.time('When the first of its ancestors expires. After that, nothing is imported.', { default: 0 }),
   ttl: field.duration('Its initial TTL.', { default: 0 }),
   explicit_max_ttl: field.duration('Its explicit maximum TTL.', { default: 0 }),
   period: field.duration('Its period.', { default: 0 }),
   renewable: field.bool('Whether it can be renewed.', { default: false }),
   bound_cidrs: field.commaStrings('CIDR blocks from which it may be used.', { default: [] }),
-  alias_mount_accessor: field.string('Mount accessor of the entity alias that "alias_metadata" belongs to.', {
-    sinceFormat: 4,
-  }),
+  alias_mount_accessor: field.string('Mount accessor of the entity alias that "alias_metadata" belongs to.'),
   alias_metadata: field.keyValues('Alias metadata, as templated policies see it for this token.', {
     default: {},
-    sinceFormat: 4,
   }),
-  login: field.map('What the auth method at "path" needs to renew the token, such as the role.', {
-    secret: true,
-    sinceFormat: 4,
-  }),
-  wrapped_response: field.string('For a wrapping token: the JSON body of the wrapped response.', {
-    secret: true,
-    sinceFormat: 4,
-  }),
-  creation_path: field.string('For a wrapping token: the path of the wrapped request. Default: "path".', {
-    sinceFormat: 4,
-  }),
-  replace: field.bool('Replace it if it exists.', { default: false, sinceFormat: 4 }),
+  login: field.map('What the auth method at "path" needs to renew the token, such as the role.', { secret: true }),
+  wrapped_response: field.string('For a wrapping token: the JSON body of the wrapped response.', { secret: true }),
+  creation_path: field.string('For a wrapping token: the path of the wrapped request. Default: "path".'),
+  replace: field.bool('Replace it if it exists.', { default: false }),
 };
 type Sent = FieldValues<typeof fields>;
 
@@ -144,7 +130,6 @@ const cubbyholePath = (deps: TokenEngineDeps): PathDeclaration<null> =>
     help: { synopsis: "Imports a secret into a token's cubbyhole.", description },
     sudo: true,
     rootNamespaceOnly: true,
-    sinceFormat: 4,
     update: {
       summary: 'Import a cubbyhole secret',
       response: returns.empty,

@@ -94,7 +94,6 @@ export const revokeBatchPath = (deps: TokenEngineDeps): PathDeclaration<null> =>
     sudo: true,
     alsoNeeds: 'auth/token/revoke or auth/token/revoke-accessor to be unrestricted',
     effect: 'revocation',
-    sinceFormat: 5,
     update: {
       summary: 'Revoke batch tokens',
       response: returns.empty,

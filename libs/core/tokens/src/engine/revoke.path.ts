@@ -26,7 +26,7 @@ const isForeign = (id: string, { request: { namespace } }: RequestContext): bool
   namespace.id !== ROOT_NAMESPACE.id && /^(?:hvs\.)?\w{24}(?:\.|$)/.test(id) && namespaceIdOf(id) !== namespace.id;
 
 /** Opt-in: programs that revoke their token on exit may rely on Vault's 400 to keep a shared batch token valid. */
-const batch = field.bool('Revoke the token even if it is a batch token.', { default: false, sinceFormat: 5 });
+const batch = field.bool('Revoke the token even if it is a batch token.', { default: false });
 
 /** Calls `revoke`. If the client asks for it, also waits for the leases of the tokens. */
 function withLeases(

@@ -17,9 +17,9 @@ export interface IdentityTokenSettings {
 export const identityTokenFields = {
   identity_token_audience: field.string(
     'Audience of the plugin identity token that the mount uses in place of stored credentials.',
-    { secret: false, sinceFormat: 4 },
+    { secret: false },
   ),
-  identity_token_ttl: field.duration('TTL of plugin identity tokens. Defaults to 1 hour.', { sinceFormat: 4 }),
+  identity_token_ttl: field.duration('TTL of plugin identity tokens. Defaults to 1 hour.'),
 };
 
 /** The former settings, with the fields that were sent in place of them. */

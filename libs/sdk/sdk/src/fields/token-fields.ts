@@ -18,7 +18,6 @@ export const sameTokenTypes = [
 export const tokenFields = {
   alias_metadata: field.keyValues('Custom metadata for the entity alias that a first login creates.', {
     display: { name: 'Alias Metadata', group: 'Tokens' },
-    sinceFormat: 4,
   }),
   token_bound_cidrs: field.commaStrings(
     'Comma-separated CIDR blocks from which clients may log in and use their tokens.',
