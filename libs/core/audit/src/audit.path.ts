@@ -1,4 +1,4 @@
-import { badRequest, checkHeaderName, definePath, field, legacy200, returns } from '@coffer/sdk';
+import { badRequest, checkHeaderName, definePath, field, returns } from '@coffer/sdk';
 import type { Infer, PathDeclaration, Response } from '@coffer/sdk';
 import type { AuditDeviceRecord } from '@coffer/core-api';
 import type { AuditService } from './audit-service.ts';
@@ -46,10 +46,10 @@ export const auditPaths: readonly PathDeclaration<AuditService>[] = [
     update: {
       summary: 'Enable a device',
       response: returns.empty,
-      handler: async (audit: AuditService, { path, type, description, options, local }) => {
+      handler: async (audit: AuditService, { path, type, description, options, local }, { warn }): Promise<undefined> => {
         if (!type) throw badRequest('missing type of the audit device');
         const warnings = await audit.enable(path, type, description, local, options ?? {});
-        return warnings.length === 0 ? undefined : { warnings };
+        for (const warning of warnings) warn(warning);
       },
     },
     delete: {
@@ -58,7 +58,7 @@ export const auditPaths: readonly PathDeclaration<AuditService>[] = [
       handler: async (audit: AuditService, { path }, context): Promise<undefined> => {
         const before = audit.warnings;
         await audit.disable(path);
-        for (const warning of audit.warnings) if (!before.includes(warning)) legacy200(context.warn)(warning);
+        for (const warning of audit.warnings) if (!before.includes(warning)) context.warn(warning);
       },
     },
   }),

@@ -1,5 +1,5 @@
 import { coreContext } from '@coffer/core-authorizer';
-import { RequestError, badRequest, definePath, field, legacy200, listResponse, returns, schema } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, listResponse, returns, schema } from '@coffer/sdk';
 import type { ManagedKeyType, PathDeclaration, RequestContext, SigningHash, StorageView } from '@coffer/sdk';
 import { KEY_TYPES, REDACTED, optionFields } from './key-fields.ts';
 import { requireUsage } from './managed-key-service.ts';
@@ -122,7 +122,7 @@ const testPath = (type: ManagedKeyType): Path =>
     update: {
       summary: 'Test a managed key',
       response: returns.empty,
-      handler: async ({ operations }: ManagedKeyService, sent, context): Promise<undefined> => {
+      handler: async ({ operations }: ManagedKeyService, sent, context) => {
         const hash = HASHES.get(sent.hash_algorithm ?? '');
         if (sent.hash_algorithm && !hash) throw badRequest(`hash_algorithm: expected ${[...HASHES.keys()].join(', ')}`);
         const found = await lookUp(type, sent.name, context);
@@ -130,9 +130,9 @@ const testPath = (type: ManagedKeyType): Path =>
         requireUsage(found, 'sign');
         const key = found.pinned ? { ...found, pinned: found.pinned } : await operations.pin(found);
         await operations.test(key, { ...(hash && { hash }), ...(sent.use_pss && { padding: 'pss' as const }) });
-        if (sent.use_pss && parsePublicKey(key.pinned).type === 'ec')
-          legacy200(context.warn)('use_pss has no effect with ECDSA');
         if (!found.pinned) keys.put(registryOf(context), key.name, key);
+        const ignoresPss = sent.use_pss && parsePublicKey(key.pinned).type === 'ec';
+        return ignoresPss ? { warnings: ['use_pss has no effect with ECDSA'] } : undefined;
       },
     },
   });

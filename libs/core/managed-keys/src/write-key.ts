@@ -1,15 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { coreContext, hasSudo } from '@coffer/core-authorizer';
 import { parseTruth } from '@coffer/kernel';
-import {
-  KeyConfigurationError,
-  ROOT_NAMESPACE,
-  RequestError,
-  badRequest,
-  credentialGuard,
-  legacy200,
-} from '@coffer/sdk';
-import type { FieldValues, ManagedKeySettings, ManagedKeyType, Request, RequestContext } from '@coffer/sdk';
+import { KeyConfigurationError, ROOT_NAMESPACE, RequestError, badRequest, credentialGuard } from '@coffer/sdk';
+import type { FieldValues, ManagedKeySettings, ManagedKeyType, Request, RequestContext, ResponseWith } from '@coffer/sdk';
 import { KEY_TYPES, REDACTED } from './key-fields.ts';
 import type { optionFields } from './key-fields.ts';
 import type { ManagedKeyService } from './managed-key-service.ts';
@@ -33,7 +26,7 @@ export async function writeKey(
   type: ManagedKeyType,
   sent: Sent,
   context: RequestContext,
-): Promise<undefined> {
+): Promise<ResponseWith> {
   const { name } = sent;
   const { id, path } = context.request.namespace;
   if (type === 'pkcs11' && id !== ROOT_NAMESPACE.id)
@@ -44,11 +37,14 @@ export async function writeKey(
   const before = await keys.get(view, name);
   if (before && before.type !== type) throw badRequest(`name: a managed key of type ${before.type} has this name`);
   const { random } = service.context;
-  const options = optionsOf(sent, before, context);
+  const options = optionsOf(sent, before);
+  const warnings = usageWarnings(sent, before);
   const changes = changesOf(type, sent);
   // Withdrawing access must not depend on the provider.
-  if (before && Object.keys(changes).length === 0 && !sent.retry_pin)
-    return void keys.put(view, name, { ...before, options });
+  if (before && Object.keys(changes).length === 0 && !sent.retry_pin) {
+    keys.put(view, name, { ...before, options });
+    return { warnings };
+  }
   const settings = Object.fromEntries(Object.entries({ ...before?.settings, ...changes }).filter(([, text]) => text));
   const { credential, addresses } = KEY_TYPES[type];
   const moved = addresses.find((address) => before?.settings[address] !== settings[address]);
@@ -62,9 +58,10 @@ export async function writeKey(
   const key = { ...identity, settings, options, revision: random.uuid() };
   const retriesPin = sent.retry_pin === true && !retried.has(context.request);
   retried.add(context.request);
-  keys.put(view, name, await verified(service, key, before, retriesPin, context));
+  const verified = await verify(service, key, before, retriesPin, context);
+  keys.put(view, name, verified.key);
   namespaceIndex.put(writeRegistry(transaction, ROOT_NAMESPACE), id, true);
-  return undefined;
+  return { warnings: [...warnings, ...verified.warnings] };
 }
 
 /** An empty text removes a setting. */
@@ -87,16 +84,18 @@ function changesOf(type: ManagedKeyType, sent: Sent): ManagedKeySettings {
   return changes;
 }
 
-function optionsOf(sent: Sent, before: KeyRecord | undefined, { warn }: RequestContext): KeyRecord['options'] {
+function usageWarnings({ usages }: Sent, before: KeyRecord | undefined): readonly string[] {
+  if (usages?.length === 0 && before) return ['usages: an empty list has no effect'];
+  const unsupported = [...new Set(usages)].filter((usage) => UNSUPPORTED_USAGES.includes(usage));
+  return unsupported.map((usage) => `usages: ${usage} has no effect: managed keys only sign and verify`);
+}
+
+function optionsOf(sent: Sent, before: KeyRecord | undefined): KeyRecord['options'] {
   const usages = [...new Set(sent.usages)];
-  for (const usage of usages) {
-    if (UNSUPPORTED_USAGES.includes(usage))
-      legacy200(warn)(`usages: ${usage} has no effect: managed keys only sign and verify`);
-    else if (!USAGES.includes(usage)) throw badRequest(`usages: expected sign or verify, got ${JSON.stringify(usage)}`);
-  }
+  const unknown = usages.find((usage) => !USAGES.includes(usage) && !UNSUPPORTED_USAGES.includes(usage));
+  if (unknown !== undefined) throw badRequest(`usages: expected sign or verify, got ${JSON.stringify(unknown)}`);
   const flag = (name: Exclude<keyof KeyRecord['options'], 'usages'>): boolean =>
     sent[name] ?? before?.options[name] ?? false;
-  if (sent.usages?.length === 0 && before) legacy200(warn)('usages: an empty list has no effect');
   return {
     allow_generate_key: flag('allow_generate_key'),
     allow_replace_key: flag('allow_replace_key'),
@@ -110,32 +109,31 @@ function optionsOf(sent: Sent, before: KeyRecord | undefined, { warn }: RequestC
  * Tries a PIN before other nodes get it, and checks that a key in use stays the same. A provider that cannot be
  * reached draws a warning only: the new settings may be meant for another site.
  */
-async function verified(
+async function verify(
   { operations }: ManagedKeyService,
   wanted: KeyRecord,
   before: KeyRecord | undefined,
   retriesPin: boolean,
   context: RequestContext,
-): Promise<KeyRecord> {
+): Promise<{ readonly key: KeyRecord; readonly warnings: readonly string[] }> {
   const configured = await operations.configure(wanted);
   const { type, bits } = configured.algorithm;
   if (wanted.options.allow_generate_key && bits === undefined)
     throw badRequest(`${type === 'ec' ? 'curve' : 'key_bits'} is required with allow_generate_key`);
   const use = before && (await findUse(coreContext(context).transaction, before));
   const key = use ? wanted : { ...wanted, pinned: undefined };
-  if (!use && key.type !== 'pkcs11') return key;
+  if (!use && key.type !== 'pkcs11') return { key, warnings: [] };
   try {
     if (use && !isDeepStrictEqual(use.scheme, configured.scheme))
       throw badRequest(`mechanism or algorithm cannot change: the key is ${describeUse(use)}`);
     if (key.pinned) checkAlgorithm(key.pinned, configured.algorithm);
     const pinned = await operations.inspect(key, configured, retriesPin);
     if (!pinned && use) throw badRequest(`no key was found with these settings, and the key is ${describeUse(use)}`);
-    if (!pinned && !key.options.allow_generate_key) legacy200(context.warn)('the token has no such key yet');
-    return { ...key, pinned };
+    const isMissing = !pinned && !key.options.allow_generate_key;
+    return { key: { ...key, pinned }, warnings: isMissing ? ['the token has no such key yet'] : [] };
   } catch (error) {
     if (error instanceof KeyConfigurationError) throw badRequest(error.message);
     if (!(error instanceof RequestError) || error.status !== 503) throw error;
-    legacy200(context.warn)(`the settings were stored, but could not be verified: ${error.message}`);
-    return key;
+    return { key, warnings: [`the settings were stored, but could not be verified: ${error.message}`] };
   }
 }

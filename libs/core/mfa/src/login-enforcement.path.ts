@@ -1,6 +1,6 @@
 import { coreContext, needRootToken } from '@coffer/core-authorizer';
 import { UUID } from '@coffer/kernel';
-import { IDS_MAX, badRequest, definePath, field, legacy200, listResponse, returns } from '@coffer/sdk';
+import { IDS_MAX, badRequest, definePath, field, listResponse, returns } from '@coffer/sdk';
 import type { FieldValues, Infer, NamespaceRef, PathDeclaration, RequestContext } from '@coffer/sdk';
 import type { MfaService } from './mfa-service.ts';
 import { allMethods, isTotp, methodsOf, readConfig, writeConfig } from './records.ts';
@@ -68,7 +68,7 @@ async function save(service: MfaService, sent: Sent, context: RequestContext): P
   refuseUnknownMethods(rule, config);
   const methods = methodsOf(config, rule);
   if (!methods.every(isTotp) && methods.some((method) => isTotp(method) && method.selfEnrolment))
-    legacy200(context.warn)(
+    context.warn(
       'a TOTP method of this enforcement has enable_self_enrollment: a user without a TOTP secret can enroll with the password alone, and so skip the other methods',
     );
   await service.refuseUnknownSubjects(transaction, namespace, addedTo(before, rule));

@@ -1,5 +1,5 @@
 import { coreContext, permits } from '@coffer/core-authorizer';
-import { RequestError, badRequest, definePath, field, legacy200, listResponse, returns } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, listResponse, returns } from '@coffer/sdk';
 import type { FieldValues, Fields, Operation, PathDeclaration, RequestContext } from '@coffer/sdk';
 import { OTPAUTH_TYPE } from '@coffer/totp';
 import { pathsOfEntity } from './admin-paths.ts';
@@ -172,7 +172,7 @@ export const namedMethodPaths: readonly PathDeclaration<MfaService>[] = [
     },
   }),
   methodPath(OTPAUTH_TYPE, 'TOTP', totpSettingFields, (_, sent, { id, name }, { warn }) => {
-    if (sent.enable_self_enrollment) legacy200(warn)('enable_self_enrollment applies only to login enforcements');
+    if (sent.enable_self_enrollment) warn('enable_self_enrollment applies only to login enforcements');
     return totpMethodOf(sent, id, name);
   }),
   ...PROVIDERS.map(providerPath),

@@ -1,4 +1,4 @@
-import { field, legacy200 } from '@coffer/sdk';
+import { field } from '@coffer/sdk';
 import type { DataOf, FieldValues, Fields, NamespaceRef } from '@coffer/sdk';
 import type { Provider } from './providers/provider.ts';
 import { providerOf } from './providers/providers.ts';
@@ -46,7 +46,7 @@ export function providerMethodOf(
     ...(mountAccessor ? { mountAccessor } : {}),
   };
   if (!isUsableFormat(usernameFormatOf(method)))
-    legacy200(warn)(
+    warn(
       'username_format has an unknown or unclosed placeholder, so this method rejects every login: use one such as {{identity.entity.name}}',
     );
   return method;

@@ -1,5 +1,5 @@
 import { coreContext } from '@coffer/core-authorizer';
-import { RequestError, badRequest, definePath, field, legacy200, returns } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, returns } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, ResponseOf } from '@coffer/sdk';
 import { pathsOfAction } from './admin-paths.ts';
 import { keyForUser } from './enrolment.ts';
@@ -42,8 +42,7 @@ export async function generate(
     await authorizeEnrollment(service, method, entityId, context);
     return keyForUser(method, enrolled.key, enrolled.entity, context);
   }
-  legacy200(context.warn)(`Entity already has a secret for MFA method "${method.name}"`);
-  return {};
+  return { warnings: [`Entity already has a secret for MFA method "${method.name}"`] };
 }
 
 /** Keys of users, below `identity/mfa/method/totp`. */

@@ -1,5 +1,5 @@
 import { coreContext } from '@coffer/core-authorizer';
-import { RequestError, badRequest, definePath, field, legacy200, listResponse, policyText, returns } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, listResponse, policyText, returns } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';
 import type { PasswordPolicyService } from './password-policy-service.ts';
 
@@ -66,12 +66,11 @@ export const passwordPolicyPaths: readonly PathDeclaration<PasswordPolicyService
         if (!ENTROPY_SOURCES.includes(source))
           throw badRequest(`entropy_source: unsupported entropy source ${source}; expected "platform" or "seal"`);
         if (source === 'seal')
-          legacy200(context.warn)(
+          context.warn(
             'entropy_source "seal" has no effect: passwords come from the random generator of the server',
           );
         const written = { text: policyText(policy), ...(source === '' ? {} : { entropySource: source }) };
-        policies.write(coreContext(context).transaction, context.request.namespace, own, written, (text) =>
-          legacy200(context.warn)(text),
+        policies.write(coreContext(context).transaction, context.request.namespace, own, written, context.warn,
         );
       },
     },

@@ -86,7 +86,7 @@ export interface ReplicationGate {
   /** Set where several sites forward requests: their node IDs may be the same. */
   readonly siteId?: string | undefined;
   /** Waits until each performance secondary has all writes. */
-  readonly confirmServingSites?: ((effect: WriteEffect | undefined) => Promise<SiteWarnings>) | undefined;
+  readonly confirmServingSites?: ((effect: WriteEffect | undefined) => Promise<readonly string[]>) | undefined;
   /** What stands for an operation token of this secondary; undefined for any other text. */
   operationToken(token: Secret<string>): TokenEntry | undefined;
   /** @throws RequestError if the response would have to wait, and no secondary is connected in strict mode */
@@ -136,11 +136,4 @@ export interface NodeStatus {
   readonly isDamaged?: () => boolean;
   /** Resolves when the HA state may have changed, at the latest after `waitMs` milliseconds. */
   readonly haChange: (waitMs: number) => Promise<void>;
-}
-
-export interface SiteWarnings {
-  /** One for each site that may lack a write. */
-  readonly warnings: readonly string[];
-  /** Releases return 200 if a performance secondary is among them. */
-  readonly isLegacy200: boolean;
 }

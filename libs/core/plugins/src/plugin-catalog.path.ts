@@ -67,8 +67,8 @@ async function register(
     // Processes outlive a deregistration, so there may be some to stop without an earlier registration.
     afterCommit: async () => {
       const stopped = await service.stopDisallowed({ ...registration, kind, name });
-      const warnings = withdrawalWarnings(before?.allowedNamespaces ?? stopped, registration);
-      return warnings.length > 0 ? { warnings } : undefined;
+      for (const warning of withdrawalWarnings(before?.allowedNamespaces ?? stopped, registration)) context.warn(warning);
+      return undefined;
     },
   };
 }
@@ -78,19 +78,17 @@ async function deregister(
   kinds: readonly PluginKind[],
   { name, version }: { readonly name: string; readonly version: string },
   context: RequestContext,
-): Promise<ResponseWith | undefined> {
+): Promise<undefined> {
   requireRootNamespace(context);
   const view = catalogView(context);
-  const warnings: string[] = [];
   for (const kind of kinds) {
     const entry = await readEntry(view, kind, name);
     const found = findVersion(entry, canonicalVersion(version));
     if (!found) continue;
     if (found.version === entry.pinned) throw failedWith('cannot delete a pinned version');
     writeEntry(view, kind, name, { ...entry, versions: entry.versions.filter((each) => each !== found) });
-    warnings.push(...deregistrationWarnings(service, { kind, name, entry }, found.version));
+    for (const warning of deregistrationWarnings(service, { kind, name, entry }, found.version)) context.warn(warning);
   }
-  return warnings.length > 0 ? { warnings } : undefined;
 }
 
 const catalogPath = definePath('plugins/catalog', {

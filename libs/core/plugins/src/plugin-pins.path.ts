@@ -1,5 +1,5 @@
 import { isBuiltInVersion } from '@coffer/core-engine-host';
-import { RequestError, badRequest, definePath, field, legacy200, returns } from '@coffer/sdk';
+import { RequestError, badRequest, definePath, field, returns } from '@coffer/sdk';
 import type { RequestContext } from '@coffer/sdk';
 import { unpinWarnings } from './catalog-warnings.ts';
 import { PLUGIN_KINDS, catalogView, findVersion, isAllowedIn, readEntries, readEntry, writeEntry } from './catalog.ts';
@@ -79,7 +79,7 @@ const pinPath = definePath('plugins/pins/:type/:name', {
       const entry = await readEntry(view, kind, name);
       if (entry.pinned === undefined) return { status: 200 };
       writeEntry(view, kind, name, { versions: entry.versions });
-      for (const warning of unpinWarnings(service, { kind, name, entry })) legacy200(context.warn)(warning);
+      for (const warning of unpinWarnings(service, { kind, name, entry })) context.warn(warning);
       return { status: 200 };
     },
   },

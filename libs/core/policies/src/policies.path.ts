@@ -1,15 +1,5 @@
 import { withEndSlash } from '@coffer/kernel';
-import {
-  badRequest,
-  definePath,
-  field,
-  foldName,
-  legacy200,
-  listResponse,
-  policyText,
-  returns,
-  samePaths,
-} from '@coffer/sdk';
+import { badRequest, definePath, field, foldName, listResponse, policyText, returns, samePaths } from '@coffer/sdk';
 import type {
   FieldValues,
   NamespaceRef,
@@ -80,21 +70,22 @@ const read = async <N extends 'policy' | 'rules'>(
   return policy && { data: describe(policy, textName) };
 };
 
+/** @returns the warnings that Vault returns with status 200 */
 const write = async (
   policies: PolicyService,
   context: RequestContext,
   name: string,
   sent: { readonly text: string | undefined } & Omit<PolicyWrite, 'text'>,
-): Promise<void> => {
+): Promise<readonly string[]> => {
   const lower = foldName(name);
   if (IMMUTABLE.has(lower)) throw badRequest(`cannot update "${lower}" policy`);
   if (!sent.text) throw badRequest("'policy' parameter not supplied or empty");
-  if (lower !== name) legacy200(context.warn)(`Policy name was converted to "${lower}"`);
   const core = coreContext(context);
   const wanted = { ...sent, text: policyText(sent.text), warn: context.warn, author: core.principal };
   await new PolicyHistory(core, lower).record(() =>
     policies.write(core.transaction, core.request.namespace, lower, wanted),
   );
+  return lower === name ? [] : [`Policy name was converted to "${lower}"`];
 };
 
 /** Characters of findings that a header holds. */
@@ -237,8 +228,8 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
       summary: 'Write a policy; omitted settings are kept',
       response: returns.empty,
       handler: async (policies: PolicyService, fields, context) => {
-        await write(policies, context, fields.name, { text: fields.policy, ...settingsOf(fields, context.nowMs) });
-        return findingsIn(policies, context, fields.policy);
+        const warnings = await write(policies, context, fields.name, { text: fields.policy, ...settingsOf(fields, context.nowMs) });
+        return { ...(await findingsIn(policies, context, fields.policy)), warnings };
       },
     },
     patch: {
@@ -249,12 +240,12 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
         if (!before) throw badRequest('policy not found');
         // The version is asked for from the next write on.
         const startsCas = fields.cas_required === true && !before.casRequired;
-        await write(policies, context, fields.name, {
+        const warnings = await write(policies, context, fields.name, {
           ...settingsOf(fields, context.nowMs),
           text: fields.policy ?? before.text,
           cas: fields.cas ?? (startsCas ? before.version : undefined),
         });
-        return { status: 200 };
+        return { status: 200, warnings };
       },
     },
     delete: {
@@ -299,13 +290,13 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
     update: {
       summary: 'Write a policy; omitted settings are kept',
       response: returns.empty,
-      handler: async (policies: PolicyService, fields, context): Promise<undefined> => {
-        if (fields.rules !== undefined && fields.policy === undefined)
-          legacy200(context.warn)("'rules' is deprecated, please use 'policy' instead");
-        await write(policies, context, fields.name, {
+      handler: async (policies: PolicyService, fields, context) => {
+        const warnings = await write(policies, context, fields.name, {
           text: fields.policy ?? fields.rules,
           ...settingsOf(fields, context.nowMs),
         });
+        if (fields.policy !== undefined) return { warnings };
+        return { warnings: ["'rules' is deprecated, please use 'policy' instead", ...warnings] };
       },
     },
     delete: {

@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 import { BoundedCache, isCorrupt, isPromise, loopShare, mapInSlices, ownTurn, whenReady } from '@coffer/kernel';
 import type { Clock, MaybePromise } from '@coffer/kernel';
-import { ROOT_NAMESPACE, RequestError, badRequest, foldName, legacy200, policyName } from '@coffer/sdk';
+import { ROOT_NAMESPACE, RequestError, badRequest, foldName, policyName } from '@coffer/sdk';
 import type { EntityView, NamespaceRef, Warn } from '@coffer/sdk';
 import { POLICY_HISTORY, changedFolders, encodeJson, isRecordOf, placeOf } from '@coffer/core-records';
 import { timed } from '@coffer/metrics';
@@ -243,9 +243,8 @@ export class PolicyService implements PolicyStore {
     for (const { path } of rules.filter(hasIdleParameters).slice(0, WARNINGS_MAX))
       write.warn?.(`path "${path}": parameter rules do not restrict lists, or deletes outside of sys/sync`);
     const warnings = rules.flatMap(({ path, warnings: own = [] }) => own.map((text) => `path "${path}": ${text}`));
-    const warn = write.warn && legacy200(write.warn);
-    for (const warning of warnings.slice(0, WARNINGS_MAX)) warn?.(warning);
-    if (warnings.length > WARNINGS_MAX) warn?.(`${String(warnings.length - WARNINGS_MAX)} more warnings omitted`);
+    for (const warning of warnings.slice(0, WARNINGS_MAX)) write.warn?.(warning);
+    if (warnings.length > WARNINGS_MAX) write.warn?.(`${String(warnings.length - WARNINGS_MAX)} more warnings omitted`);
     const { protection } = this.#deps;
     const gaps =
       protection && write.author ? await protectionWarnings(protection, namespace, { name, rules }, write.author) : [];

@@ -1,5 +1,5 @@
 import { coreContext, detailedList, detailedListFields } from '@coffer/core-authorizer';
-import { badRequest, definePath, field, legacy200, returns } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import type { Infer, PathDeclaration } from '@coffer/sdk';
 import { childCoverage } from './quota-place.ts';
 import { placeFields } from './quota-places.ts';
@@ -96,7 +96,7 @@ export const rateLimitPaths: readonly PathDeclaration<QuotaService>[] = [
         const place = await quotas.places.find(context.request.namespace, fields);
         const isForAll = place.namespacePath === '' && place.mountAccessor === '';
         if (fields.inheritable && place.mountAccessor !== '')
-          legacy200(context.warn)('"inheritable" has no effect on a quota for a mount');
+          context.warn('"inheritable" has no effect on a quota for a mount');
         const { transaction } = coreContext(context);
         const before = await quotas.rateLimits.get(transaction, place.name);
         for (const each of [place, before ?? place]) await coreContext(context).auditIn?.(each.namespacePath);

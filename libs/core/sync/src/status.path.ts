@@ -1,7 +1,7 @@
 /* These reads bypass the request's transaction: attempts change associations all the time, and would conflict. */
 import { coreContext } from '@coffer/core-authorizer';
 import { loopShare } from '@coffer/kernel';
-import { badRequest, definePath, field, legacy200, returns, schema } from '@coffer/sdk';
+import { badRequest, definePath, field, returns, schema } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, ResponseOf } from '@coffer/sdk';
 import { idPages, readAssociation, readConfig, targetPages } from './association-store.ts';
 import { ownerPauseOf } from './owner-pause.ts';
@@ -117,7 +117,7 @@ async function listSecrets(
         count += (await sources.get(view, id))?.length ?? 0;
       }
     }
-  if (hasOmitted) legacy200(context.warn)(OMITTED);
+  if (hasOmitted) context.warn(OMITTED);
   const keys = Object.keys(info).sort();
   if (keys.length === 0) return undefined;
   return { data: { keys, key_info: info, total_associations: count, total_secrets: keys.length } };

@@ -23,6 +23,6 @@ export function knownSites(clusterId: () => string | undefined, replication: Nod
           pulledMs: replication?.leader?.shipper.acknowledgements.of(site.id)?.heardMs,
         }));
     },
-    confirmRevocations: async () => (await replication?.gate?.confirmServingSites?.('revocation'))?.warnings ?? [],
+    confirmRevocations: async () => (await replication?.gate?.confirmServingSites?.('revocation')) ?? [],
   };
 }

@@ -1,4 +1,3 @@
-import type { SiteWarnings } from '@coffer/core-pipeline';
 import { awaitServingSites, performanceSites, staleSites, unfencedPrimaries } from '@coffer/replication';
 import type { Records, Site, StaleSite } from '@coffer/replication';
 import type { Response, Warn, WriteEffect } from '@coffer/sdk';
@@ -23,11 +22,6 @@ const removedWarning = (site: StaleSite): string =>
     ? `the former primary "${site.id}" is not fenced, and may serve its data without a time limit: stop and empty it`
     : `the performance secondary "${site.id}" may serve its copy ${untilText(site)}`;
 
-const warningsOf = (sites: readonly StaleSite[], describe = unconfirmedWarning): SiteWarnings => ({
-  warnings: sites.map(describe),
-  isLegacy200: sites.some(({ isUnfenced }) => !isUnfenced),
-});
-
 /** Whether another site serves clients as a secondary, or did until lately. */
 export const hasServingSites = (records: Records): boolean =>
   performanceSites(records).length > 0 || Boolean(records.set?.formerBounds?.length);
@@ -36,21 +30,18 @@ export const hasServingSites = (records: Records): boolean =>
 export async function confirmServingSites(
   { leader, deps, records }: NodeReplication,
   effect: WriteEffect | undefined,
-): Promise<SiteWarnings> {
+): Promise<readonly string[]> {
   if (!hasServingSites(records)) {
     const ids = effect === 'revocation' ? unfencedPrimaries(records) : [];
-    return warningsOf(ids.map((id) => ({ id, untilMs: Infinity, isUnfenced: true })));
+    return ids.map((id) => unconfirmedWarning({ id, untilMs: Infinity, isUnfenced: true }));
   }
   if (!leader)
-    return {
-      warnings: [
+    return [
         'the active node has changed: performance secondaries may honor withdrawn access for up to max_staleness',
-      ],
-      isLegacy200: true,
-    };
+      ];
   const sites = await awaitServingSites(leader.context, leader.shipper.acknowledgements);
   if (sites.length > 0) deps.meter.count('replication.performance.unconfirmed_writes');
-  return warningsOf(sites);
+  return sites.map(unconfirmedWarning);
 }
 
 /** The response about sites that the primary has just stopped replicating to. */
@@ -58,8 +49,8 @@ export function stillServing(
   sites: readonly StaleSite[],
   warn: Warn,
 ): Pick<Response, 'warnings' | 'details'> | undefined {
-  const { warnings, isLegacy200 } = warningsOf(sites, removedWarning);
-  if (isLegacy200) return { warnings, details: accessMayRemain(warnings) };
+  const warnings = sites.map(removedWarning);
+  if (sites.some(({ isUnfenced }) => !isUnfenced)) return { warnings, details: accessMayRemain(warnings) };
   for (const warning of warnings) warn(warning);
   return undefined;
 }

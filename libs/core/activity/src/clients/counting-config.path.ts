@@ -1,5 +1,5 @@
-import { badRequest, definePath, field, legacy200 } from '@coffer/sdk';
-import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
+import { badRequest, definePath, field } from '@coffer/sdk';
+import type { PathDeclaration, Response } from '@coffer/sdk';
 import { coreContext } from '@coffer/core-authorizer';
 import type { ActivityService } from '../activity-service.ts';
 import { RETENTION_MONTHS_MAX, isCounting, putConfig, readConfig } from './counting-config.ts';
@@ -16,7 +16,7 @@ interface Sent {
 }
 
 /** What is left out stays. @throws RequestError `bad-request` */
-function changed(before: CountingConfig, sent: Sent, { warn }: Pick<RequestContext, 'warn'>): CountingConfig {
+function changed(before: CountingConfig, sent: Sent): CountingConfig {
   const enabled = sent.enabled ?? before.enabled;
   const months = sent.default_report_months ?? before.default_report_months;
   const kept = sent.retention_months ?? before.retention_months;
@@ -24,8 +24,6 @@ function changed(before: CountingConfig, sent: Sent, { warn }: Pick<RequestConte
   if (months <= 0) throw badRequest('default_report_months must be greater than 0');
   if (kept < 0) throw badRequest('retention_months must be greater than or equal to 0');
   if (kept === 0 && enabled !== 'disable') throw badRequest('retention_months cannot be 0 while enabled');
-  if (kept > RETENTION_MONTHS_MAX)
-    legacy200(warn)(`retention_months cannot be greater than ${String(RETENTION_MONTHS_MAX)}; capped to it.`);
   return { enabled, default_report_months: months, retention_months: Math.min(kept, RETENTION_MONTHS_MAX) };
 }
 
@@ -63,12 +61,15 @@ export const countingConfigPath: PathDeclaration<ActivityService> = definePath('
     handler: async ({ clients }: ActivityService, sent, context): Promise<Response> => {
       const { transaction } = coreContext(context);
       const before = await readConfig(transaction);
-      const after = changed(before, sent, context);
+      const after = changed(before, sent);
       putConfig(transaction, after);
-      if (!isCounting(before) || isCounting(after)) return {};
+      const warnings: string[] = [];
+      if ((sent.retention_months ?? 0) > RETENTION_MONTHS_MAX)
+        warnings.push(`retention_months cannot be greater than ${String(RETENTION_MONTHS_MAX)}; capped to it.`);
+      if (!isCounting(before) || isCounting(after)) return { warnings };
       const now = monthOf(context.nowMs);
-      legacy200(context.warn)('the client counts of the current month are discarded');
-      return { afterCommit: async () => clients.forget((month) => month === now).then(() => undefined) };
+      warnings.push('the client counts of the current month are discarded');
+      return { warnings, afterCommit: async () => clients.forget((month) => month === now).then(() => undefined) };
     },
   },
 });

@@ -1,6 +1,6 @@
 import { SIGNING_ALGORITHMS, publicKeyOf } from '@coffer/jwt-keys';
 import { parseUrl } from '@coffer/kernel';
-import { badRequest, definePath, field, legacy200, listResponse, pageFields, pageOf, returns } from '@coffer/sdk';
+import { badRequest, definePath, field, listResponse, pageFields, pageOf, returns } from '@coffer/sdk';
 import type { FieldValues, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { transactionOf } from '../identity-paths.ts';
 import type { IdentityService } from '../identity-service.ts';
@@ -82,7 +82,7 @@ function sourceOf(
   return { jwksUri, jwksCaPem: sent.jwks_ca_pem ?? before?.jwksCaPem ?? '', publicKeys: [] };
 }
 
-async function save(service: IdentityService, sent: Sent, context: RequestContext): Promise<undefined> {
+async function save(service: IdentityService, sent: Sent, context: RequestContext): Promise<Response | undefined> {
   const tx = transactionOf(context);
   const { id: namespaceId } = context.request.namespace;
   const before = await find(sent.name, context);
@@ -109,7 +109,7 @@ async function save(service: IdentityService, sent: Sent, context: RequestContex
     isEnabled: sent.enabled ?? before?.isEnabled ?? true,
     revision: service.newId(),
   });
-  if (issuer.startsWith('http:')) legacy200(context.warn)('The issuer is not an HTTPS URL.');
+  return issuer.startsWith('http:') ? { warnings: ['The issuer is not an HTTPS URL.'] } : undefined;
 }
 
 /** `sys/config/oauth-resource-server`: issuers whose tokens are taken without a login. */

@@ -25,6 +25,10 @@ export function checkIssuer(issuer: string): void {
   );
 }
 
+/** The warning for an issuer address that is set explicitly. */
+export const issuerWarnings = (issuer: string): readonly string[] =>
+  issuer === '' ? [] : ['Tokens must be validated against this issuer address: clients must fetch the keys from it.'];
+
 /** What tokens name as `iss`: the address that is set, or that of the node, with the path of what says its keys. */
 export async function issuerOf(reader: ParsedReader, namespace: NamespaceRef, apiAddress: string): Promise<string> {
   const config = await oidcConfig.get(reader, namespace.id, CONFIG);

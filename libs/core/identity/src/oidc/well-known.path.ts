@@ -1,10 +1,10 @@
 import type { JWK } from 'jose';
-import { badRequest, definePath, field, legacy200, returns } from '@coffer/sdk';
+import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { transactionOf } from '../identity-paths.ts';
 import type { IdentityPathDeps } from '../identity-paths.ts';
 import type { IndexReader } from '../reader.ts';
-import { CONFIG, ONE_ISSUER, checkIssuer, issuerOf } from './issuer.ts';
+import { CONFIG, ONE_ISSUER, checkIssuer, issuerOf, issuerWarnings } from './issuer.ts';
 import { ALGORITHMS, publicKeys } from '@coffer/signed-claims';
 import { CHILD_ISSUERS, pluginKeys } from './plugin-tokens.ts';
 import { namedKeys, oidcConfig } from './records.ts';
@@ -76,14 +76,11 @@ export function wellKnownPaths(deps: IdentityPathDeps): readonly PathDeclaration
       update: {
         summary: 'Set the issuer',
         response: returns.empty,
-        handler: (_: null, { issuer }, context): undefined => {
-          if (issuer === undefined) return;
+        handler: (_: null, { issuer }, context) => {
+          if (issuer === undefined) return undefined;
           checkIssuer(issuer);
-          if (issuer !== '')
-            legacy200(context.warn)(
-              'Tokens must be validated against this issuer address: clients must fetch the keys from it.',
-            );
           oidcConfig.put(transactionOf(context), context.request.namespace.id, CONFIG, { issuer });
+          return { warnings: issuerWarnings(issuer) };
         },
       },
     }),

@@ -51,27 +51,22 @@ describe('a write on a primary', () => {
     expect(await write('revocation')).toMatchObject({ status: 503, text: expect.stringContaining('"value"') });
   });
 
-  it('warns if it is unconfirmed, but keeps the 204 of a configuration write', async () => {
+  it.each(['revocation', 'irreversible', 'withdrawal'] as const)('keeps the 204 of an unconfirmed %s', async (effect) => {
     const { write, state } = replicatedWorld({ confirm: () => Promise.resolve('unconfirmed') });
     state.handler = () => undefined;
-    expect((await write('revocation')).text).toContain('unconfirmed');
-    expect((await write('withdrawal')).status).toBe(204);
+    expect(await write(effect)).toMatchObject({ status: 204, headers: { 'x-coffer-warning': 'unconfirmed' } });
   });
 
-  it.each([
-    [true, 200],
-    [false, 204],
-  ])('warns of another site: with isLegacy200 %s, the status is %d', async (isLegacy200, status) => {
-    const sites = { warnings: ['site b'], isLegacy200 };
-    const { write, state } = replicatedWorld({ confirmServingSites: () => Promise.resolve(sites) });
+  it('says in headers that another site may honor withdrawn access', async () => {
+    const { write, state } = replicatedWorld({ confirmServingSites: () => Promise.resolve(['site b']) });
     state.handler = () => undefined;
-    const response = await write('revocation');
-    expect([response.status, JSON.stringify(response)]).toEqual([status, expect.stringContaining('site b')]);
+    const headers = { 'x-coffer-warning': 'site b', 'x-coffer-access-may-remain': 'true' };
+    expect(await write('revocation')).toMatchObject({ status: 204, headers });
   });
 
   it('names the performance secondaries that lack a change of access', async () => {
     const { write, state } = replicatedWorld({
-      confirmServingSites: () => Promise.resolve({ warnings: ['site b'], isLegacy200: true }),
+      confirmServingSites: () => Promise.resolve(['site b']),
     });
     for (const effect of ['withdrawal', 'revocation'] as const) expect((await write(effect)).text).toContain('site b');
     for (const effect of ['ordinary', 'site'] as const) expect((await write(effect)).text).not.toContain('site b');

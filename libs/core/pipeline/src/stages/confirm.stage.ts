@@ -3,7 +3,6 @@ import { RequestError, accessMayRemain } from '@coffer/sdk';
 import type { WriteEffect } from '@coffer/sdk';
 import type { ReplicationGate } from '../node-status.ts';
 import type { Outcome } from '../outcome.ts';
-import { withLegacy200 } from '../render.ts';
 import { isServing } from '../run.ts';
 import type { CallerRun, LocatedRun } from '../run.ts';
 import { payingToken } from './use.stage.ts';
@@ -42,8 +41,8 @@ export async function serveReplicated(
     // To a client that retries, "not found" and "already locked" acknowledge its first attempt.
     const isRemoval = declared === 'revocation' || (declared === 'withdrawal' && run.operation === 'delete');
     if (isRemoval && error instanceof RequestError && error.status !== 503) {
-      const [sites] = await Promise.all([gate.confirmServingSites?.(declared), gate.confirm('withdrawal', '')]);
-      throw withWarnings(error, sites?.warnings);
+      const [warnings] = await Promise.all([gate.confirmServingSites?.(declared), gate.confirm('withdrawal', '')]);
+      throw withWarnings(error, warnings);
     }
     throw error;
   }
@@ -51,7 +50,7 @@ export async function serveReplicated(
   const mustWait = isOrdinary(declared) && (isWithdrawal || (isServing(run) && run.effects.hasIntents));
   const response = confirmed(run, gate, mustWait ? 'withdrawal' : declared, outcome);
   const awaitsSites = changesAccess || (run.path?.awaitsServingSites === true && run.request.operation === 'update');
-  return awaitsSites ? confirmedByServingSites(gate, declared, response, { changesAccess }) : response;
+  return awaitsSites ? confirmedByServingSites(gate, declared, response) : response;
 }
 
 /**
@@ -72,18 +71,16 @@ async function confirmedByServingSites(
   gate: ReplicationGate,
   effect: WriteEffect | undefined,
   response: Promise<Outcome>,
-  { changesAccess = true } = {},
 ): Promise<Outcome> {
   if (!gate.confirmServingSites) return response;
-  const [{ warnings, isLegacy200 }, [result]] = await Promise.all([
+  const [warnings, [result]] = await Promise.all([
     gate.confirmServingSites(effect),
     Promise.allSettled([response]),
   ]);
   if (result.status === 'rejected') throw withWarnings(result.reason, warnings);
   const outcome = result.value;
   if (outcome.kind !== 'answered' || warnings.length === 0) return outcome;
-  const warned = { ...outcome, warnings: [...outcome.warnings, ...warnings], details: accessMayRemain(warnings) };
-  return isLegacy200 && changesAccess ? withLegacy200(warned) : warned;
+  return { ...outcome, warnings: [...outcome.warnings, ...warnings], details: accessMayRemain(warnings) };
 }
 
 function withWarnings(error: unknown, warnings: readonly string[] = []): unknown {
@@ -120,6 +117,5 @@ async function confirmed(
     throw data && error instanceof RequestError ? new RequestError(error.code, error.clientTexts, { data }) : error;
   }
   if (warning === undefined || outcome.kind !== 'answered') return outcome;
-  const warned = { ...outcome, warnings: [...outcome.warnings, warning] };
-  return effect === 'withdrawal' ? warned : withLegacy200(warned);
+  return { ...outcome, warnings: [...outcome.warnings, warning] };
 }

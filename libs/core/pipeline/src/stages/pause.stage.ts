@@ -2,7 +2,6 @@ import type { PauseSources } from '@coffer/core-api';
 import { pauseWarning, rejectIfPaused } from '@coffer/core-records';
 import type { RequestWork } from '@coffer/sdk';
 import type { Outcome } from '../outcome.ts';
-import { withLegacy200 } from '../render.ts';
 
 /** Rejects a request that a pause affects, or adds its warning. @throws RequestError `bad-request`, and as `serve` */
 export async function serveDuringPause(
@@ -14,6 +13,6 @@ export async function serveDuringPause(
   const warning = pauseWarning(sources, kind, 'what it returns here is valid in production');
   const outcome = await serve();
   return warning && outcome.kind === 'answered'
-    ? withLegacy200({ ...outcome, warnings: [...outcome.warnings, warning] })
+    ? { ...outcome, warnings: [...outcome.warnings, warning] }
     : outcome;
 }

@@ -1,6 +1,5 @@
 import { RequestError } from '@coffer/sdk';
 import type { Outcome } from '../outcome.ts';
-import { withLegacy200 } from '../render.ts';
 import type { LocatedRun } from '../run.ts';
 import { forward } from '../stage.ts';
 import type { Forward, StageContext } from '../stage.ts';
@@ -35,7 +34,6 @@ export async function serveSealed(run: LocatedRun, { node }: StageContext): Prom
     throw new RequestError('sealed', 'Vault is sealed: it is not initialized');
   }
   if (!declared || !route || !fields || !path?.unauthenticated) throw new RequestError('sealed');
-  const isLegacy200 = warnings.length > 0;
   const response = await declared.handler(route.mount.engine, fields, {
     request,
     operation: request.operation,
@@ -48,8 +46,7 @@ export async function serveSealed(run: LocatedRun, { node }: StageContext): Prom
     leaseTerms: sealed,
     validUntil: () => undefined,
   });
-  const outcome: Outcome = { kind: 'answered', response, warnings, mountType: route.mount.entry.type };
-  return isLegacy200 ? withLegacy200(outcome) : outcome;
+  return { kind: 'answered', response, warnings, mountType: route.mount.entry.type };
 }
 
 const NO_VIEW = {

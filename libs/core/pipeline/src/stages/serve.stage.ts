@@ -97,11 +97,13 @@ async function afterCommit(
   work: NonNullable<Response['afterCommit']>,
 ): Promise<Answered> {
   run.afterCommit = true;
-  const response = await run.reauthorization.guard(() => askEngine(run.route.mount, work));
-  const lease = outcome.response?.lease;
-  if (outcome.response?.warnings?.length) run.isLegacy200 = true;
-  const warnings = [...outcome.warnings, ...(response?.warnings ?? [])];
-  return wrapLate(run, response && lease ? { ...response, lease } : response, warnings);
+  const late = await run.reauthorization.guard(() => askEngine(run.route.mount, work));
+  const warnings = [...outcome.warnings, ...(late?.warnings ?? [])];
+  const { lease, warnings: returned = [] } = outcome.response ?? {};
+  let response = late && lease ? { ...late, lease } : late;
+  // Warnings that the handler has returned are a body, whatever the later work returns.
+  if (returned.length > 0) response = { ...response, warnings: [...returned, ...(late?.warnings ?? [])] };
+  return wrapLate(run, response, warnings);
 }
 
 const WRITES: ReadonlySet<Operation> = new Set(['create', 'update', 'patch']);
@@ -132,11 +134,7 @@ async function handle(run: ServingRun, transaction: Transaction, pass: number | 
   if (transaction.epoch === undefined && pass !== undefined) mount.gate?.confirm(pass);
   effects.afterHandler(context.view);
   if (response?.warnings) warnings.push(...response.warnings);
-  if (response || (run.dropsInput && WRITES.has(run.request.operation))) {
-    // Releases return these with 200. A new kind of warning goes into `warnings` instead.
-    run.isLegacy200 ||= run.warnings.length > 0;
-    warnings.unshift(...run.warnings);
-  }
+  if (response || (run.dropsInput && WRITES.has(run.request.operation))) warnings.unshift(...run.warnings);
   if (run.removalWarnings) warnings.push(...run.removalWarnings);
   const isPlain = !response || (!response.login && !response.secret && run.request.wrapTtlSeconds === undefined);
   return isPlain ? answer(run, response, warnings) : completeResponse(run, transaction, response, warnings);

@@ -2,7 +2,6 @@ import { hash } from 'node:crypto';
 import { POLICY_HISTORY, encodeJson, parseFrozen, placeOf } from '@coffer/core-records';
 import type { CoreRequestContext, StoredPolicy } from '@coffer/core-api';
 import { clientName, isCorrupt } from '@coffer/kernel';
-import { legacy200 } from '@coffer/sdk';
 import { builtIn, parseLoaded } from '../loaded-policy.ts';
 import { historyKey, recordKey } from '../policy-service.ts';
 
@@ -129,7 +128,7 @@ export class PolicyHistory {
     } catch (error) {
       if (!isCorrupt(error)) throw error;
       if (key.startsWith(this.#folder))
-        legacy200(this.#context.warn)('a damaged record of the policy history was skipped');
+        this.#context.warn('a damaged record of the policy history was skipped');
       return undefined;
     }
   }

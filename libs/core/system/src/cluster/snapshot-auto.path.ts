@@ -1,5 +1,5 @@
 import { withoutEndSlashes } from '@coffer/kernel';
-import { badRequest, credentialGuard, definePath, field, legacy200, listResponse, returns, schema } from '@coffer/sdk';
+import { badRequest, credentialGuard, definePath, field, listResponse, returns, schema } from '@coffer/sdk';
 import type { CredentialGuard, DataOf, FieldValues, PathDeclaration, ResponseWith } from '@coffer/sdk';
 import { AZURE_SETTINGS, azureTarget, describeAzureTarget } from './snapshot-azure-target.ts';
 import { credentialsFor } from './snapshot-credentials.ts';
@@ -111,15 +111,14 @@ export function snapshotAutoPaths(schedules: SnapshotSchedules): readonly PathDe
         summary: 'Write',
         response: returns.empty,
         handler: async (_: unknown, { name: key, ...sent }, context) => {
-          const { view, warn } = context;
+          const { view } = context;
           const before = await view.getJson<SnapshotSchedule>(SCHEDULES + key);
           const schedule = { ...merged(sent, before, await credentialGuard(context)), cluster: schedules.cluster() };
           checkSchedule(schedule);
           const { kind } = schedule.target;
-          for (const unused of unusedFields(sent, kind))
-            legacy200(warn)(`${unused} has no effect with storage_type=${kind}`);
           view.putJson(SCHEDULES + key, schedule);
-          return told();
+          const warnings = unusedFields(sent, kind).map((unused) => `${unused} has no effect with storage_type=${kind}`);
+          return { ...told(), warnings };
         },
       },
       delete: {

@@ -140,11 +140,9 @@ export function tunePath(
         const sent = Object.keys(context.request.data).filter((name) => name in tuneFields);
         const running = runningVersion(deps);
         const version = fields.plugin_version;
-        const warnings = [
-          ...judgeTuning(entry, mounts().traitsOf(entry), fields, sent),
-          ...(entry.external ? [] : checkMountVersion(version ?? '', running)),
-          ...unknownInLockout(fields.user_lockout_config),
-        ];
+        const warnings = judgeTuning(entry, mounts().traitsOf(entry), fields, sent);
+        if (!entry.external) for (const warning of checkMountVersion(version ?? '', running)) context.warn(warning);
+        for (const warning of unknownInLockout(fields.user_lockout_config)) context.warn(warning);
         if (!entry.external) rejectProtectionsInOptions(fields.options ?? {}, entry.options);
         const tuning = readTuning({ ...fields, force_no_cache: undefined });
         // Also at `sys/mounts/auth/…/tune`, which needs none otherwise: lockout is what stops password guessing.

@@ -124,7 +124,7 @@ function mountPath(pattern: string, table: 'secret' | 'auth', deps: MountPathDep
       summary: `Enable the ${noun}`,
       effect: 'ordinary',
       response: returns.empty,
-      handler: async (_: unknown, fields, context) => {
+      handler: async (_: unknown, fields, context): Promise<undefined> => {
         const type = typeOf(fields.type, fields.plugin_name);
         const config = fields.config ?? {};
         const version = String(config.plugin_version || fields.plugin_version || '');
@@ -153,7 +153,7 @@ function mountPath(pattern: string, table: 'secret' | 'auth', deps: MountPathDep
           tuning,
         });
         if (!external) warnings.unshift(...checkMountVersion(version, runningVersion(deps)));
-        return warnings.length === 0 ? undefined : { warnings };
+        for (const warning of warnings) context.warn(warning);
       },
     },
     delete: {

@@ -1,17 +1,4 @@
-import {
-  NO_TOKEN_PARAMETERS,
-  applyTokenFields,
-  badRequest,
-  definePath,
-  field,
-  foldName,
-  legacy200,
-  listResponse,
-  policyNames,
-  returns,
-  shortCidr,
-  tokenFields,
-} from '@coffer/sdk';
+import { NO_TOKEN_PARAMETERS, applyTokenFields, badRequest, definePath, field, foldName, listResponse, policyNames, returns, shortCidr, tokenFields } from '@coffer/sdk';
 import { coreContext } from '@coffer/core-authorizer';
 import type { DataOf, FieldValues, PathDeclaration, RequestContext, TokenParameters } from '@coffer/sdk';
 import { roles } from './role.ts';
@@ -128,20 +115,22 @@ function apply(sent: RoleFields, before: TokenRole): TokenRole {
 const OLDER = ['period', 'bound_cidrs', 'explicit_max_ttl'] as const;
 
 /** What is taken, but not as it may have been meant. */
-function warnOf(sent: RoleFields, role: TokenRole, context: RequestContext): void {
+function warningsOf(sent: RoleFields, role: TokenRole, context: RequestContext): readonly string[] {
+  const warnings: string[] = [];
   for (const older of OLDER) {
     if (sent[older] !== undefined && sent[`token_${older}`] !== undefined)
-      legacy200(context.warn)(
+      warnings.push(
         `Both 'token_${older}' and deprecated '${older}' value supplied, ignoring the deprecated value`,
       );
   }
   const asked = role.parameters.explicitMaxTtlSeconds;
   const most = coreContext(context).mount.context.system.maxLeaseTtlSeconds();
   if (asked > most)
-    legacy200(context.warn)(
+    warnings.push(
       `Given explicit max TTL of ${String(asked)} is greater than system/mount allowed value of ${String(most)} seconds; ` +
         'tokens created from this role are capped at that value',
     );
+  return warnings;
 }
 
 function names(sent: readonly string[] | undefined, before: readonly string[]): readonly string[] {
@@ -222,12 +211,12 @@ export const rolePath: PathDeclaration<null> = definePath('roles/:role_name', {
   update: {
     summary: 'Create or update a role',
     response: returns.empty,
-    handler: async (_: null, sent, context): Promise<undefined> => {
+    handler: async (_: null, sent, context) => {
       const { view } = context;
       const before = await roles.get(view, sent.role_name);
       const role = apply(sent, before ?? NEW_ROLE);
-      warnOf(sent, role, context);
       roles.put(view, sent.role_name, role);
+      return { warnings: warningsOf(sent, role, context) };
     },
   },
   delete: {

@@ -1,4 +1,3 @@
-import { legacy200 } from '../warn.ts';
 import type { RequestContext } from '../context.ts';
 import { badRequest } from '../errors.ts';
 
@@ -35,7 +34,7 @@ export async function credentialGuard(context: RequestContext): Promise<Credenti
   const isAllowed = await context.mayMoveCredentials?.();
   return (move) => {
     if (isAllowed) {
-      legacy200(context.warn)(
+      context.warn(
         `${move.credential} is now used with the new server settings: check that they are correct`,
       );
       return;

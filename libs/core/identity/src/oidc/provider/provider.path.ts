@@ -1,5 +1,5 @@
 import { TEMPLATE_RULES } from '../records.ts';
-import { badRequest, definePath, field, legacy200, listResponse, pageFields, returns } from '@coffer/sdk';
+import { badRequest, definePath, field, listResponse, pageFields, returns } from '@coffer/sdk';
 import type {
   FieldValues,
   Infer,
@@ -7,12 +7,12 @@ import type {
   PathDeclaration,
   RequestContext,
   Response,
-  ResponseOf,
+  ResponseOf, ResponseWith,
 } from '@coffer/sdk';
 import { transactionOf } from '../../identity-paths.ts';
 import type { IdentityPathDeps } from '../../identity-paths.ts';
 import { ALGORITHMS, claimsOf } from '@coffer/signed-claims';
-import { ONE_ISSUER, checkIssuer } from '../issuer.ts';
+import { ONE_ISSUER, checkIssuer, issuerWarnings } from '../issuer.ts';
 import { withAlways } from '../../named-records.ts';
 import { keySetAnswer, keySetOf, publicAnswer } from '../well-known.path.ts';
 import { DEFAULT_PROVIDER, OPENID, allows, findProvider, providers, scopes } from './records.ts';
@@ -54,7 +54,7 @@ const describe = (
   scopes_supported: provider.scopesSupported,
 });
 
-async function save(sent: FieldValues<typeof fields>, context: RequestContext): Promise<undefined> {
+async function save(sent: FieldValues<typeof fields>, context: RequestContext): Promise<ResponseWith> {
   const before = await find(sent.name, context);
   const provider: Provider = {
     issuer: sent.issuer ?? before?.issuer ?? '',
@@ -62,16 +62,17 @@ async function save(sent: FieldValues<typeof fields>, context: RequestContext): 
     scopesSupported: [...new Set(sent.scopes_supported ?? before?.scopesSupported ?? [])].sort(),
   };
   checkIssuer(provider.issuer);
-  if (provider.issuer !== '')
-    legacy200(context.warn)(
-      'Tokens must be validated against this issuer address: clients must fetch the keys from it.',
-    );
-  await checkScopes(provider.scopesSupported, context);
+  const conflicts = await checkScopes(provider.scopesSupported, context);
   providers.put(transactionOf(context), context.request.namespace.id, sent.name, provider);
+  return { warnings: [...issuerWarnings(provider.issuer), ...conflicts] };
 }
 
-/** @throws RequestError `bad-request` for one that is not there */
-async function checkScopes(names: readonly string[], context: RequestContext): Promise<void> {
+/**
+ * @returns a warning for each claim that two scopes define
+ * @throws RequestError `bad-request` for a scope that does not exist
+ */
+async function checkScopes(names: readonly string[], context: RequestContext): Promise<readonly string[]> {
+  const warnings: string[] = [];
   const seen = new Map<string, string>();
   for (const scopeName of names) {
     const scope = await scopes.get(transactionOf(context), context.request.namespace.id, scopeName);
@@ -79,13 +80,14 @@ async function checkScopes(names: readonly string[], context: RequestContext): P
     for (const claim of claimsOf(scope.template, TEMPLATE_RULES)) {
       const other = seen.get(claim);
       if (other !== undefined)
-        legacy200(context.warn)(
+        warnings.push(
           `The scopes "${other}" and "${scopeName}" both define the claim "${claim}" and cannot be requested ` +
             'together.',
         );
       seen.set(claim, scopeName);
     }
   }
+  return warnings;
 }
 
 /** OpenID Connect Discovery 1.0, section 3. */
