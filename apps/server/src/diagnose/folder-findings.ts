@@ -13,11 +13,11 @@ const DATA_NAME = 'Check Storage Integrity';
 const VERDICTS: Readonly<Record<FolderVerdict, Pick<Finding, 'status' | 'message'>>> = {
   verified: { status: 'ok', message: 'all files and records match their checksums' },
   empty: { status: 'ok', message: 'there is no data yet' },
-  'no-digest': { status: 'ok', message: 'all files match their checksums; an earlier release stored no digest' },
+  'no-digest': { status: 'ok', message: 'all files match their checksums; no digest is stored' },
   'in-use': { status: 'ok', message: 'skipped, because a server is running: use "coffer operator raft verify"' },
   'unknown-end': {
     status: 'warn',
-    message: 'the latest writes may be missing: the file SYNCED is lost, or an earlier release has run since',
+    message: 'the latest writes may be missing: the file SYNCED is lost or out of date',
   },
 };
 

@@ -44,7 +44,7 @@ export class SessionAnswers implements Responder {
     const { token, headers } = request;
     const purpose = headers[SESSION_HEADER];
     if (token && purpose !== 'begin') {
-      // The token store rejects it too, except on a leader or primary of release 0.4.0.
+      // The request of an ended session is anonymous.
       if (await this.#tracker.hasEnded(token)) return this.#pipeline.handle({ ...request, token: undefined });
       if (purpose === 'end') return this.#answered(request, await this.#tracker.end(withoutWrapping(request), token));
       // Not awaited: the page must get the node's status while there is no active node.

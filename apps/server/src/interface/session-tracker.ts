@@ -10,11 +10,11 @@ type Deps = Pick<HandlerDeps, 'pipeline' | 'random' | 'log'>;
 /** Keeps the cluster's record of a login's session, through requests that are audited and forwarded like others. */
 export class SessionTracker {
   readonly #deps: Deps;
-  readonly #node: Pick<CofferNode, 'services' | 'formats'>;
+  readonly #node: Pick<CofferNode, 'services'>;
   /** Salted token IDs. A page sends several requests with a cookie that is due for renewal. */
   readonly #extending = new Set<string>();
 
-  constructor(deps: Deps, node: Pick<CofferNode, 'services' | 'formats'>) {
+  constructor(deps: Deps, node: Pick<CofferNode, 'services'>) {
     this.#deps = deps;
     this.#node = node;
   }
@@ -41,10 +41,10 @@ export class SessionTracker {
     }
   }
 
-  /** @param request the page's `revoke-self`, which is served if the active node is too old to know sessions */
+  /** @param request the page's `revoke-self`, which is served if the session cannot be ended with this token */
   async end(request: Request, token: Secret<string>): Promise<Rendered> {
     const rendered = await this.#send(request, token, 'delete');
-    return [403, 404].includes(rendered.status) ? this.#deps.pipeline.handle(request) : rendered;
+    return rendered.status === 403 ? this.#deps.pipeline.handle(request) : rendered;
   }
 
   async #send(request: Request, token: Secret<string>, operation: 'update' | 'delete'): Promise<Rendered> {

@@ -49,7 +49,7 @@ export async function restartFindings({ directory, build, launcher }: RunningPro
   if (build === undefined) return [];
   const [own, installed] = await Promise.all([buildIn(directory), buildStartedBy(launcher)]);
   if (own === build && installed === build) return [];
-  const other = installed === undefined ? 'is missing or starts an older release' : `starts ${installed}`;
+  const other = installed === undefined ? 'is missing or starts an unknown build' : `starts ${installed}`;
   const message = `The node runs build ${build}, but ${launcher} ${other}.`;
   if (own === build) return [{ message }];
   return [

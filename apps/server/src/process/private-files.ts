@@ -63,7 +63,7 @@ export function prepareFolder(folder: string, log: Log): void {
   }
 }
 
-/** Older versions made files that everybody could read. */
+/** Takes other users' permissions from the files that this user owns. */
 function closeFiles(folder: string): void {
   const self = process.geteuid?.();
   for (const name of readdirSync(folder)) {

@@ -55,7 +55,7 @@ export interface HeldRequest {
   readonly wrapTtlSeconds?: number;
   /** For a write: its object when it was held. Never returned to a client. */
   readonly target?: TargetState | undefined;
-  /** For a write: what it depends on. It is apart from `target`, which release 0.5.0 compares with its own. */
+  /** For a write: what it depends on. */
   readonly dependencies?: TargetState | undefined;
   /** What it would have changed when it was held. It has no values, and stays with the outcome. */
   readonly summary?: ChangeSummary | undefined;

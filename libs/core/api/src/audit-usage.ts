@@ -39,7 +39,6 @@ export type UsageSelector =
 
 /** The caller of recorded requests. */
 export interface UsageClient {
-  /** Nodes up to 0.4.0 do not send it. */
   readonly clientName?: string | undefined;
   readonly displayName: string;
   /** '' for none. */

@@ -46,7 +46,7 @@ export interface AuditEvent {
   readonly atMs: number;
   /** The same list for both entries of a request. The broker notes in it what they have in common. */
   readonly notes?: unknown[];
-  /** Of a response. Undefined only where the response of an older release is replayed. */
+  /** Of a response. Undefined only where a stored response without them is replayed. */
   readonly events?: readonly RequestEvent[] | undefined;
   /** Of a request that a control group has released. */
   readonly approval?: Pick<HeldRequest, 'accessor' | 'authorizations' | 'reason'> | undefined;
@@ -92,6 +92,6 @@ export interface AuditLogs {
   head(path: string): Promise<ChainHead | undefined>;
   /** Copies of the keys of the hash chains, the oldest first, for the caller to wipe. */
   chainKeys(): readonly ChainKeyVersion[];
-  /** On the active node; undefined until the cluster has data format 5 and a device. @throws StorageError */
+  /** On the active node; undefined until the cluster has a device. @throws StorageError */
   coverage(): Promise<AuditCoverage | undefined>;
 }

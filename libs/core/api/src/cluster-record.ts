@@ -10,7 +10,7 @@ export interface AuditDeviceRecord {
   readonly salt: string;
   /** Its options were judged by the rules of where files may lie. Missing: it is older than these rules. */
   readonly judged?: true;
-  /** Its `filter` or `fallback` applies. The first release stored any option, and ignored these. */
+  /** Its `filter` or `fallback` applies. Without this member, both are stored but have no effect. */
   readonly routed?: true;
 }
 

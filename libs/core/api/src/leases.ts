@@ -23,7 +23,7 @@ export interface LeaseEntry {
   readonly maxTtlSeconds: number;
   /** When the batch token ends that it was given to: no renewal goes beyond. Absent for other tokens. */
   readonly batchTokenExpiresMs?: number;
-  /** That batch token, whose revocation revokes it. Since data format 5. */
+  /** That batch token, whose revocation revokes it. Optional in stored records. */
   readonly batchToken?: BatchTokenFacts & { readonly saltedId: string };
   /** A secret's type and internal data; absent for the lease of a token. */
   readonly secret?: {

@@ -11,7 +11,7 @@ export interface OtherNodes {
   /**
    * Asks what `answer` was given on another node.
    *
-   * @throws what says that no answer came: the node is away, sealed, of an older version, or failed
+   * @throws what says that no answer came: the node is away, sealed, does not know the call, or failed
    */
   askNode(node: NodeAddress, kind: string, told: Uint8Array, signal: AbortSignal): Promise<Uint8Array>;
   /** Answers such questions, while the node is unsealed. The newest handler of a kind counts. */

@@ -21,7 +21,7 @@ export interface Owner extends PolicyHolder {
 }
 
 export const OWNER = schema
-  .object('Who set it up or took it over. Null if unknown: releases before 0.6.0 did not record it.', {
+  .object('Who set it up or took it over. Null if that was not recorded.', {
     client_name: schema.string('Name of the client.'),
     entity_id: schema.string('Its entity, or empty.'),
     actor_entity_id: schema.string("For an agent's token: the agent's entity.").optional(),

@@ -62,11 +62,9 @@ export interface StoredPolicy {
   readonly text: string;
   readonly version: number;
   readonly casRequired: boolean;
-  /** Whether a write has named a `cas`: without it, older nodes omit `version` from reads. */
-  readonly usesCas?: boolean;
-  /** Without it, a rule with `mfa_methods` denies its path, as it did in the release that stored the policy. */
+  /** Without it, a rule with `mfa_methods` denies its path. */
   readonly supportsMfa?: boolean;
-  /** Without it, `allowed_parameters` compares an undeclared list as a whole, as in the release that stored it. */
+  /** Without it, `allowed_parameters` compares an undeclared list as a whole. */
   readonly allowsListItems?: boolean;
   /** Whether values of templates may hold `/`, or `*` and `+`; off unless the operator says so. */
   readonly allowSlashes?: boolean;

@@ -204,7 +204,7 @@ export interface Wrapping {
 
 export interface WrappingOrigin {
   readonly path: string;
-  /** Of the requester. Both are undefined for a login, and the entity for a response from before 0.6.0. */
+  /** Of the requester. Both are undefined for a login. The entity is optional in stored records. */
   readonly saltedTokenId: string | undefined;
   readonly entityId: string | undefined;
   readonly held: Pick<HeldRequest, 'namespace' | 'path' | 'authorizations'> | undefined;

@@ -45,13 +45,13 @@ export interface TokenEntry {
   readonly accessor: string;
   /** Salted id of the parent; '' for orphans. */
   readonly parent: string;
-  /** Of an orphan: the salted ID of the token that created it. Since data format 5. */
+  /** Of an orphan: the salted ID of the token that created it. Optional in stored records. */
   readonly creator?: string;
   /** Of a batch token: the version of its key. An agent's JWT and a DR operation token have none. */
   readonly keyVersion?: number;
   /** Of a batch token: orders it among revocations, whatever the clock did. */
   readonly generation?: number | undefined;
-  /** Of a batch token: the start of the ID of the cluster that issued it. Since 0.4.0. */
+  /** Of a batch token: the start of the ID of the cluster that issued it. Some tokens lack it. */
   readonly issuer?: string;
   /** Of a batch token that is valid only while its issuer is in a disaster recovery drill or under a restore hold. */
   readonly isDrill?: boolean;
@@ -84,7 +84,7 @@ export interface TokenEntry {
   readonly makerId?: string;
   /** The other entities in that chain that did so. */
   readonly laterMakerIds?: readonly string[];
-  /** Those in that chain who have other policies. Left out by logins, and before 0.5.0: see `TokenStore.creatorsOf`. */
+  /** Those in that chain who have other policies. Optional in stored records: see `TokenStore.creatorsOf`. */
   readonly creators?: readonly Creator[];
   /** The users, roles and auth methods whose deletion ends it. They include those of its parent. */
   readonly sources?: readonly TokenSource[];
@@ -241,7 +241,6 @@ export interface BatchTokenFacts extends Pick<TokenEntry, 'namespace' | 'entityI
 /** What the creator index knows of a token. */
 export interface TokenSummary
   extends BatchTokenFacts, Pick<TokenEntry, 'accessor' | 'type' | 'displayName' | 'expiresMs'> {
-  /** Since 0.5.0. */
   readonly clientName?: string;
   readonly saltedId: string;
   /** Salted ID of the token that created it; '' for none. */
@@ -258,7 +257,7 @@ export interface TokenTrees {
 export interface TokenLineage {
   /**
    * Children, orphans and orphan batch tokens in all namespaces, each after its creator, also through tokens that have
-   * ended. Not included: orphans from before data format 5, and batch tokens that end with a parent.
+   * ended. Not included: orphans without a `creator`, and batch tokens that end with a parent.
    */
   descendants(saltedId: string): AsyncIterable<TokenSummary & { readonly isValid: boolean }>;
   /** Revoked and expired tokens that still have descendants, in all namespaces. */

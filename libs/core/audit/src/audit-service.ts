@@ -214,8 +214,8 @@ export class AuditService implements AuditBroker, AuditLogs {
   }
 
   /**
-   * On the active node: writes the records that the storage lacks. Of devices that an older program enabled it has no
-   * list; what somebody deleted or put back is replaced by the newest that this node knows.
+   * On the active node: writes the records that the storage lacks. A device that is not listed is added to the
+   * list. What somebody deleted or put back is replaced by the newest that this node knows.
    */
   async #mendRecords(): Promise<void> {
     await this.#deps.transactor.run(async (tx) => {
@@ -448,7 +448,7 @@ export class AuditService implements AuditBroker, AuditLogs {
     }
     for (const path of alone.keys()) {
       if (!wanted.has(path))
-        log.warn('found an unlisted audit device: an older version enabled it, or an old record was restored', {
+        log.warn('found an unlisted audit device: an old record may have been restored', {
           path,
         });
     }

@@ -37,8 +37,8 @@ export function routingWarnings(records: readonly AuditDeviceRecord[]): readonly
     .filter(({ routed, options }) => !routed && hasRoutingOptions(options))
     .map(
       ({ path }) =>
-        `the audit device ${path} receives every entry: the release that enabled it ignored "filter" and ` +
-        '"fallback". Enable a new device to apply them',
+        `the audit device ${path} receives every entry: its options "filter" and "fallback" ` +
+        'have no effect. Enable a new device to apply them',
     );
   if (fallback && unfiltered)
     warnings.push(`the fallback device ${fallback.path} receives nothing while ${unfiltered.path} has no filter`);

@@ -18,7 +18,7 @@ export interface StoredListeners {
   readonly webhooks: readonly Webhook[];
   /** Blocks of private addresses that webhooks may be at. */
   readonly allowedAddresses: readonly string[];
-  /** A secret has been associated with a sync destination. Since data format 6. */
+  /** A secret has been associated with a sync destination. */
   readonly hasSync?: true | undefined;
 }
 

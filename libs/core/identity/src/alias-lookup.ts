@@ -29,8 +29,8 @@ export function aliasMount(router: Mounts, namespaceId: string, accessor: string
 }
 
 /**
- * Returns the form in which two alias names are compared. An address is not stored in this form: policy templates and
- * earlier releases depend on its first spelling.
+ * Returns the form in which two alias names are compared. An address is not stored in this form: policy templates
+ * depend on its first spelling.
  */
 export function comparedName(type: AuthMethod, name: string): string {
   return type?.aliasName?.(name) ?? foldAddress(name);

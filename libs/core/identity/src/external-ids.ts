@@ -11,7 +11,7 @@ function keyOf(namespaceId: string, externalId: string): string {
   return `${placeOf(namespaceId)}sys/identity/entity-external/${namespaceId}/${hash}`;
 }
 
-/** The entity with an `external_id`. An older release may have deleted it and left the index entry. */
+/** The entity with an `external_id`. An index entry may outlast its entity. */
 export async function entityByExternalId(
   tx: Transaction,
   namespaceId: string,

@@ -23,6 +23,6 @@ export function storedPolicies(
 export const firstSpellings = (sent: readonly string[]): readonly string[] =>
   [...Map.groupBy(sent, policyName).values()].flatMap((spellings) => spellings.slice(0, 1));
 
-/** Older releases change `policies` alone: the spellings count only while they name the same policies. */
+/** Stored spellings may be out of date: they count only while they name the same policies. */
 export const shownPolicies = ({ policies, policySpellings }: WithPolicies): readonly string[] | null =>
   policySpellings && isDeepStrictEqual(policyNames(policySpellings), policies) ? policySpellings : policies;

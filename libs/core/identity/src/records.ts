@@ -49,7 +49,7 @@ export interface StoredEntity extends WithPolicies {
   readonly aliasVersions?: Readonly<Record<string, number>> | undefined;
   /** Entities that were merged into this one: their tokens are its tokens. */
   readonly mergedIds?: readonly string[];
-  /** When they were created, by ID. Imports and releases up to 0.4.0 do not record it. */
+  /** When they were created, by ID. Optional in stored records; imports do not set it. */
   readonly mergedCreatedMs?: Readonly<Record<string, number>>;
   /** Of those that a directory brought. */
   readonly scim?: ScimMark;
@@ -83,7 +83,7 @@ const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { fatal: true });
 
 export const encodeEntity = (entity: StoredEntity): Uint8Array => encodeJson(entity);
-/** Older programs wrote no groups. */
+/** `groupIds` is optional in stored records. */
 export const parseEntity = (bytes: Uint8Array): StoredEntity =>
   Object.freeze({ groupIds: [], ...(parseFrozen(bytes) as Partial<StoredEntity>) } as StoredEntity);
 /** Indexes hold ids; under names of aliases that differ by case only there may be several. */

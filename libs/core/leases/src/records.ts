@@ -40,7 +40,7 @@ export const leasesOf = (namespaceId: string): string => `${placeOf(namespaceId)
 /** The same of those that are irrevocable. */
 export const irrevocableOf = (namespaceId: string): string =>
   `${placeOf(namespaceId)}${IRREVOCABLE_KEYS}${namespaceId}/`;
-/** The same of secrets whose revocation has failed. Since data format 7: an older node would leave entries behind. */
+/** The same of secrets whose revocation has failed. Each failed attempt writes the entry. */
 export const failingOf = (namespaceId: string): string => `${placeOf(namespaceId)}sys/expire/failing/`;
 /** The index of leases by token, for all tokens of a namespace. */
 export const leasesOfTokensIn = (namespaceId: string): string => placeOf(namespaceId) + TOKEN_KEYS;

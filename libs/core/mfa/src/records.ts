@@ -57,10 +57,7 @@ export interface LoginRule {
 /** All of a namespace in one record: there are few, and a login looks at one key. */
 export interface MfaConfig {
   readonly methods: readonly TotpMethod[];
-  /**
-   * Apart from `methods`, all of which release 0.3.0 takes for TOTP. Its nodes keep this member when they write, and
-   * let no method that they cannot find satisfy a rule.
-   */
+  /** The methods of all other types. Optional in stored records. */
   readonly providerMethods?: readonly ProviderMethod[];
   readonly rules: readonly LoginRule[];
 }

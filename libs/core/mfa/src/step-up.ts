@@ -16,7 +16,7 @@ function describe(method: Method): { readonly name: string; readonly type: strin
   return { name: isUsable ? namespacePath + name : id, type: typeOf(method) };
 }
 
-/** A method in an error. The web UI of 0.4.0 parses it. */
+/** A method in an error. */
 export function labelOf(method: Method): string {
   const { name, type } = describe(method);
   return `"${name}" (${type})`;

@@ -10,7 +10,7 @@ export const credentialMovesPath = definePath('config/credential-moves', {
   },
   help: {
     synopsis: 'Configures who may send a stored credential or identity token to a new address.',
-    description: 'allow_sudo is on in clusters initialized by 0.4.0 or later. Only a root token may turn it on.',
+    description: 'allow_sudo is turned on when a cluster is initialized. Only a root token may turn it on.',
   },
   sudo: true,
   read: {

@@ -231,7 +231,6 @@ export class PolicyService implements PolicyStore {
       text: write.text,
       version: (before?.version ?? 0) + 1,
       casRequired: write.casRequired ?? before?.casRequired ?? false,
-      ...(write.cas !== undefined || before?.usesCas ? { usesCas: true } : {}),
       ...(rules.some(({ mfaMethods }) => mfaMethods) ? { supportsMfa: true } : {}),
       ...(rules.some(({ allowedParameters }) => allowedParameters) ? { allowsListItems: true } : {}),
       allowSlashes: write.allowSlashes ?? before?.allowSlashes ?? false,

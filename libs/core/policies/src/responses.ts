@@ -68,13 +68,13 @@ export const trialResponse = returns.data({
   holders: schema.array('Holders whose access changes.', {
     name: schema.string('Name of the holder.'),
     client_name: schema
-      .string('Names of its first clients, such as `worker (AppRole)`. Absent before 0.5.0.')
+      .string('Names of its first clients, such as `worker (AppRole)`.')
       .optional(),
     tokens: schema.int('Number of its tokens.'),
     changes: schema.array('Its changes.', changeShape),
   }),
   idle: schema
-    .array('Users and roles without a service token whose next login changes. Absent before 0.6.0.', {
+    .array('Users and roles without a service token whose next login changes.', {
       name: schema.string('MOUNT/NAME.'),
       changes: schema.array('Its changes.', changeShape),
     })

@@ -16,7 +16,7 @@ export interface QuotaPlace {
 }
 
 /**
- * Only a new quota covers them by default: earlier releases did not record whether `inheritable=false` was explicit.
+ * Only a new quota covers them by default: a stored one may not record whether `inheritable=false` was explicit.
  *
  * @param inheritable as the request sent it
  */

@@ -12,7 +12,7 @@ export interface RateLimit extends QuotaPlace {
   readonly intervalSeconds: number;
   /** How long a client that went beyond the limit is refused everything; 0: until the interval is over. */
   readonly blockSeconds: number;
-  /** Absent in quotas of older programs: `ip`. */
+  /** Optional in stored records: `ip`. */
   readonly groupBy?: Grouping;
   /** In the place of `rate`, for who has no entity; absent: the same. */
   readonly secondaryRate?: number;

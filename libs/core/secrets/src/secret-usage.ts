@@ -6,7 +6,7 @@ import { allows } from './sight.ts';
 import type { Reach } from './sight.ts';
 
 export const READER = {
-  client_name: schema.string('Name of the client, such as `worker (AppRole)`. Absent before 0.5.0.').optional(),
+  client_name: schema.string('Name of the client, such as `worker (AppRole)`.').optional(),
   display_name: schema.string('Display name of the client.'),
   entity_id: schema.string('Its entity. Empty for a token without one.'),
   actor_entity_id: schema.string("For an agent's token: the agent's entity.").optional(),

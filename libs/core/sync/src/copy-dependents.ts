@@ -30,7 +30,7 @@ const SHARED = copy(
 );
 const MAYBE_SHARED = copy('deleted', 'deletes synced copies, unless they have versions by others');
 
-/** Release 0.5.0 did not record adoptions. */
+/** `isAdopted` is optional in stored records, so its absence proves nothing. */
 function deletionOf(stored: Copy | undefined): Consequence {
   if (!stored || !mayBeLeft(stored)) return BY_VALUES.deleted;
   return stored.isAdopted || stored.wasEdited ? SHARED : MAYBE_SHARED;

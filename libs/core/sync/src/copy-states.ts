@@ -19,7 +19,7 @@ const recordedVersions = ({ earlierVersions = [], possibleVersions = [], recover
 /** The latest versions that sync wrote, oldest first. */
 export const ownVersions = (copy: Copy): string[] => latest(recordedVersions(copy).map(enabledVersion));
 
-/** Release 0.5.0 recorded only that there was drift of some kind. */
+/** `wasEdited` is optional in stored records: drift of any kind then counts. */
 export const wasEdited = (copy: Copy): boolean => copy.wasEdited ?? copy.driftMs !== undefined;
 
 const oneMore = (count: number | undefined): number | undefined => (count === undefined ? undefined : count + 1);
@@ -131,7 +131,7 @@ export function removing(copy: Copy, remote: RemoteSecret | undefined): Copy {
   };
 }
 
-/** @param copy from `removing`. With `foreignVersion`, release 0.5.0 does not delete it either */
+/** @param copy from `removing` */
 export function left(copy: Copy, state: NonNullable<Copy['left']>): Copy {
   const version = state.isReadable ? copy.version : disabledVersion(copy.version ?? '');
   // The evidence of another's version may be gone after the next write.

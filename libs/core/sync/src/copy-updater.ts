@@ -163,7 +163,7 @@ export class CopyUpdater {
     });
   }
 
-  /** A rejection blocks no removal: roles that were made for release 0.5.0 may lack the permission. */
+  /** A rejection blocks no removal: the destination's role may lack the permission. */
   async #disable(sent: Copy): Promise<NonNullable<Copy['left']>> {
     const [{ connection }, { name, version = '' }, history] = [this.#input, sent, historyOf(this.#input, sent)];
     try {

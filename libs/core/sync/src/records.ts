@@ -1,4 +1,4 @@
-/* What secrets sync stores, since data format 6. No record holds the value of a synced secret. */
+/* What secrets sync stores. No record holds the value of a synced secret. */
 import type { Owner, SyncedCopy } from '@coffer/core-api';
 import { MountView, ReadOnlyMountView, placeOf } from '@coffer/core-records';
 import type { ParsingReader } from '@coffer/core-records';
@@ -75,7 +75,7 @@ export interface Destination {
   readonly purge?: 'retry' | 'force' | 'keep' | undefined;
 }
 
-/** Unknown after a write by release 0.5.0, which keeps the field but changes the revision. */
+/** Unknown if the stored owner is that of another revision. */
 export const configuredBy = (destination: Destination | undefined): Owner | undefined =>
   destination?.configured?.revision === destination?.revision ? destination?.configured?.by : undefined;
 
@@ -95,7 +95,7 @@ export const githubApps = collection<GithubApp>('github-app/');
 /** A key of a secret, or null for the whole secret. */
 export type SubKey = string | null;
 
-/** The origin of the versions of a copy: see `CopyHistory`. Release 0.5.0 drops it when it writes the copy. */
+/** The origin of the versions of a copy: see `CopyHistory`. Optional in stored records. */
 export interface Provenance {
   /** The latest that sync wrote besides `version`, oldest first. */
   readonly earlierVersions?: readonly string[] | undefined;
@@ -169,12 +169,12 @@ export interface Association extends Naming {
   /** Differs from that of an earlier association of the same secret and destination. */
   readonly id: string;
   readonly createdMs: number;
-  /** Unknown if it was set before 0.6.0. */
+  /** Optional in stored records. */
   readonly owner?: Owner | undefined;
   readonly mountUuid: string;
   /** When it was set: moving the mount renames no copy. */
   readonly mountPath: string;
-  /** The secret before its first move, which renames no copy either. Since data format 7. */
+  /** The secret before its first move, which renames no copy either. */
   readonly namedAfter?: Pick<Target, 'accessor' | 'secretName'> | undefined;
   /** Keys whose next write may replace someone else's secret. */
   readonly adopt: readonly SubKey[];
@@ -226,6 +226,6 @@ export const sources = collection<readonly string[]>('source/');
 export const names = collection<string>('name/');
 /**
  * By the same key: copies that a removed association has left, with its `sourceId`, until another takes
- * the name. They outlast their destination, which may be created again. Release 0.5.0 ignores them.
+ * the name. They outlast their destination, which may be created again.
  */
 export const leftCopies = collection<{ readonly source: string; readonly copy: Copy }>('left/');

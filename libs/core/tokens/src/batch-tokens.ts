@@ -10,7 +10,7 @@ export const BATCH_PREFIX = 'hvb.';
 const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
 const ADDITIONAL_DATA = Buffer.from('coffer batch token 1');
-/** Releases that would ignore `isDrill` cannot decrypt a token with this. */
+/** For tokens that are issued during a drill. */
 const DRILL_ADDITIONAL_DATA = Buffer.from('coffer drill batch token 1');
 const CACHED_MAX = 20_000;
 /** Longer ones, which hold much of what somebody chose, are opened each time: so many of them would fill the memory. */

@@ -82,7 +82,7 @@ export async function approvalAccesses(
 
 /** By today's policies of the approving token, which itself may have expired: logging out withdraws no approval. */
 async function mayApprove(deps: ApprovalDeps, { by }: Authorization, held: HeldRequest): Promise<boolean> {
-  // Older releases did not record the token.
+  // The token is optional in stored records.
   if (!by) return true;
   const principal = await deps.authorizer.resolve(by.token, { remoteAddress: by.address });
   return (await approvalAccesses(deps, by, held)).every((access) => hasCapability(principal, access));

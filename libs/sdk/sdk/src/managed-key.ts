@@ -85,8 +85,8 @@ export function managedKeysOf({ managedKeys }: System): ManagedKeys {
 }
 
 /**
- * For a request that would use a software key although it may name a managed one. Earlier releases ignored the fields,
- * so a name that selects nothing only draws a warning.
+ * For a request that would use a software key although it may name a managed one. A name that selects nothing
+ * only draws a warning.
  *
  * @param needed completes "requires …"
  * @throws RequestError if the managed key exists

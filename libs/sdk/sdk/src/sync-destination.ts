@@ -40,7 +40,7 @@ export interface CopyHistory {
   readonly uncertainWrites: readonly UncertainWrite[];
   /** How many versions sync wrote, if it has counted since it created the secret. */
   readonly writeCount: number | undefined;
-  /** Undefined if release 0.5.0 wrote the copy first. */
+  /** Undefined if that was not recorded. */
   readonly isAdopted: boolean | undefined;
   /** Sync has overwritten someone else's change. */
   readonly wasEdited: boolean;

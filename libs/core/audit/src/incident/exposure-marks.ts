@@ -137,7 +137,7 @@ export class ExposureMarks {
     }
   }
 
-  /** A mark of release 0.3 names only a version. */
+  /** `values` is optional in stored records: such a mark names only a version. */
   async #valuesOf(mark: ExposureMark, versions: readonly SecretVersion[]): Promise<readonly string[]> {
     return mark.values ?? [...(await valueDigests(this.#key, dataOf(versions.filter((each) => isFor(mark, each)))))];
   }

@@ -5,7 +5,6 @@ import type { CoreRequestContext, KnownParts, PartContext, Router } from '@coffe
 import { KeyedHash, Secret, Semaphore, usingThenWipe } from '@coffer/kernel';
 import { RequestError, badRequest, overloaded } from '@coffer/sdk';
 import type { Request } from '@coffer/sdk';
-import { NodeScans } from '../search/node-scans.ts';
 import { NodeStreams } from '../search/node-streams.ts';
 import type { NodeStreamsDeps } from '../search/node-streams.ts';
 import { searchableDevice } from '../search/searchable-device.ts';
@@ -56,7 +55,6 @@ export class IncidentService {
   readonly router: Router;
   readonly marks: ExposureMarks;
   readonly deps: IncidentDeps;
-  readonly #scans: NodeScans;
   readonly #streams: NodeStreams;
   /** Keyed by top-level namespace. */
   readonly #semaphore: Semaphore;
@@ -65,14 +63,12 @@ export class IncidentService {
     this.deps = deps;
     this.#semaphore = new Semaphore({ ...EXPENSIVE_WAITING, clock: deps.clock, error: overloaded(BUSY) });
     this.router = deps.router;
-    this.#scans = new NodeScans(deps, 'audit-trace');
     this.#streams = new NodeStreams(deps, 'audit-trace-stream');
     const key = usingThenWipe(deps.barrier.derive('exposure-marks', 32).reveal(), (bytes) => new KeyedHash(bytes));
     this.marks = new ExposureMarks(key, () => deps.clock.nowMs());
   }
 
   start(): void {
-    this.#scans.start();
     this.#streams.start();
   }
 
@@ -87,7 +83,7 @@ export class IncidentService {
     const { namespace, signal, deadlineMs } = context.request;
     const subject = await this.#resolved(query.subject, context);
     const revoker = new TokenRevoker(this.deps, context.token);
-    const deps = { ...this.deps, scans: this.#scans, streams: this.#streams, marks: this.marks, revoker };
+    const deps = { ...this.deps, streams: this.#streams, marks: this.marks, revoker };
     const readSubject = async (): Promise<Investigation['subject']> => ({
       ...subject,
       ...(await storedSubject(deps, subject, namespace)),
@@ -124,7 +120,7 @@ export class IncidentService {
     context: CoreRequestContext,
   ): Promise<Trace> {
     const { signal, deadlineMs } = context.request;
-    const deps = { ...this.deps, scans: this.#scans, streams: this.#streams, marks: this.marks, context };
+    const deps = { ...this.deps, streams: this.#streams, marks: this.marks, context };
     const scope = { ...within, device: await searchableDevice(deps.audit, undefined), untilMs: undefined, signal };
     return this.#inTurn(context.request, async () => {
       const mounts = await scopeMounts(deps, within.namespace);

@@ -6,7 +6,6 @@ import type { Clock } from '@coffer/kernel';
 import { NEVER_ABORTED, ROOT_NAMESPACE } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import { entryAt, logFolder, timeAt } from '../search/log-folder.fixture.ts';
-import { NodeScans } from '../search/node-scans.ts';
 import { NodeStreams } from '../search/node-streams.ts';
 import { targetsOf } from './exposed-targets.ts';
 import { reportOf } from './incident-report.ts';
@@ -61,7 +60,6 @@ function investigation(namespace = ROOT_NAMESPACE, clock: Clock = systemClock): 
         { audit, otherNodes, fileReads, clock: systemClock, log: silentLog, random: systemRandom },
         'trace',
       ),
-      scans: new NodeScans({ audit, otherNodes, fileReads, clock: systemClock, log: silentLog }, 'trace'),
       tokens: { revocable: { all: none }, descendants: none, formerCreators: none },
       mounts: {
         fields: { idFields: [], loginFields: [] },

@@ -103,7 +103,7 @@ export class Investigation {
     // The first search reads all lines, so that it finds where the coverage of each log begins.
     if (previousMs === undefined)
       await this.#search({ keys: family.takeUnsearched(KEYS_PER_SEARCH).keys, entityId: entityIds[0] }, 0);
-    // A pass for each ID: nodes of older releases take only one.
+    // A search takes one entity ID.
     for (const entityId of entityIds.slice(previousMs === undefined ? 1 : 0))
       await this.#search({ keys: [], entityId }, previousMs ?? 0);
     if (previousMs === undefined && this.subject.agentId)

@@ -12,23 +12,16 @@ import type { Clock } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import type { Callers } from '../search/callers.ts';
-import type { EntryFilter } from '../search/entry-filter.ts';
 import type { Outcome } from '../search/log-entry.ts';
-import { WORK_MS } from '../search/node-scans.ts';
-import type { NodeScans } from '../search/node-scans.ts';
 import { continues } from '../search/node-streams.ts';
 import type { NodePage, NodeStreams } from '../search/node-streams.ts';
-import type { LogPlace } from '../search/scan-logs.work.ts';
 import type { TracedRequest } from '../search/traced-request.ts';
 import type { TallyRow } from '../usage/usage-tally.ts';
-import { noEvidence } from '../verify/line-checker.ts';
 import { Verification, silentNode } from '../verify/verification.ts';
 
 export interface LogTrailDeps {
   readonly audit: Pick<AuditLogs, 'coverage'>;
   readonly streams: Pick<NodeStreams, 'pages'>;
-  /** For nodes of data format 4. Without it, they count as not responding. */
-  readonly scans?: Pick<NodeScans, 'scanAll'>;
   readonly namespaces: Pick<NamespaceTree, 'byId'>;
   readonly clock: Clock;
 }
@@ -58,7 +51,6 @@ export interface NodeCoverage {
   toMs?: number;
 }
 
-const PAGE = 5000;
 const GAPS_MAX = 20;
 
 /** Finds all requests of some callers in the audit logs of all nodes, each once, and proves what the logs cover. */
@@ -109,7 +101,7 @@ export class LogTrail {
     deadlineMs: number,
     visit: (page: NodePage) => Promise<void> | void,
   ): Promise<boolean> {
-    const { audit, streams, scans, clock } = this.#deps;
+    const { audit, streams, clock } = this.#deps;
     const { device, namespace, sinceMs = 0, untilMs, signal } = this.#scope;
     const period = { sinceMs: Math.max(sinceMs, fromMs), ...(untilMs === undefined ? {} : { untilMs }) };
     const filter = { type: 'response', namespacePath: namespace.path, ...(callers && { callers }), ...period } as const;
@@ -118,14 +110,8 @@ export class LogTrail {
     const toMs = Math.min(clock.nowMs(), untilMs ?? Infinity);
     const verification = callers?.lineage ? undefined : new Verification(record, device.path);
     // A silent node is not waited for again.
-    const rounds =
-      record || !scans
-        ? streams.pages(
-            device.path,
-            { filter, ...(usage && { usage }), ...period, verifies: verification !== undefined },
-            this.#silent,
-          )
-        : this.#pagesDuringUpgrade(scans, filter, toMs);
+    const order = { filter, ...(usage && { usage }), ...period, verifies: verification !== undefined };
+    const rounds = streams.pages(device.path, order, this.#silent);
     for await (const pages of rounds) {
       signal.throwIfAborted();
       const isLate = clock.monotonicMs() >= deadlineMs;
@@ -165,30 +151,6 @@ export class LogTrail {
 
   get #silent(): readonly string[] {
     return [...this.coverage].flatMap(([nodeId, { responded }]) => (responded ? [] : [nodeId]));
-  }
-
-  /** Nodes of data format 4 can only scan backwards, and verify nothing. */
-  async *#pagesDuringUpgrade(
-    nodes: Pick<NodeScans, 'scanAll'>,
-    filter: EntryFilter,
-    untilMs: number,
-  ): AsyncGenerator<readonly NodePage[], void> {
-    const device = this.#scope.device.path;
-    const places = new Map<string, LogPlace | null>(this.#silent.map((nodeId) => [nodeId, null]));
-    do {
-      const { scans, silent } = await nodes.scanAll({ device, untilMs, nodes: Object.fromEntries(places) }, (from) => ({
-        device,
-        order: { filter, ...(from && { from }), limit: PAGE, workMs: WORK_MS },
-      }));
-      places.forEach((_, nodeId) => places.set(nodeId, null));
-      for (const nodeId of silent) places.set(nodeId, null);
-      for (const { nodeId, scan } of scans) places.set(nodeId, scan.next ?? null);
-      const pages = scans.map(({ nodeId, scan: { found, oldestMs, disabledMs, reachedMs, next } }) => ({
-        nodeId,
-        page: { found, oldestMs: disabledMs ?? oldestMs, reachedMs, ...(!next && { evidence: noEvidence() }) },
-      }));
-      yield [...pages, ...silent.map((nodeId) => ({ nodeId }))];
-    } while (places.values().some((place) => place !== null));
   }
 
   #note({ nodeId, page }: NodePage, start: DeviceCoverage | undefined, toMs: number, isLate: boolean): void {

@@ -55,7 +55,7 @@ export const reportResponse = returns.data(
       label: schema.string('Name of the token within this report.'),
       parent: schema.string('Label of its parent.'),
       type: schema.string('`service` or `batch`.'),
-      client_name: schema.string('Name of the client, such as `worker (AppRole)`. Absent before 0.5.0.').optional(),
+      client_name: schema.string('Name of the client, such as `worker (AppRole)`.').optional(),
       display_name: schema.string('Name of its holder.'),
       entity_id: schema.string('ID of its entity.'),
       issue_time: schema.string('When it was created.').nullable(),

@@ -27,7 +27,7 @@ export interface StoredSubject {
   readonly entityIds: readonly string[];
   /** Of an entity that exists within the scope. */
   readonly createdMs?: number | undefined;
-  /** Its registration as an agent, by which audit entries from before 0.6.0 name it. */
+  /** Its registration as an agent, by which audit entries without `actor_entity_id` name it. */
   readonly agentId?: string | undefined;
   /** Set if that entity can still log in. */
   readonly enabledEntity?: { readonly namespace: NamespaceRef; readonly id: string } | undefined;

@@ -9,7 +9,7 @@ const UNWRAPS = /^sys\/wrapping\/(unwrap|rewrap)$/;
 /** What happened in a request. Searches and reports infer none of this themselves. */
 export const eventsOf = (entry: LogEntry): readonly RequestEvent[] => entry.events ?? inferredEvents(entry);
 
-/** For entries of releases up to 0.4.0, which have no `events`. */
+/** For entries without `events`, which a log may still hold. */
 function inferredEvents(entry: LogEntry): readonly RequestEvent[] {
   const { type, auth, request: { path = '', operation, data, wrap_ttl: ttl } = {}, response } = entry;
   if (type !== 'response') return [];

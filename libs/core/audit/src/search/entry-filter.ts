@@ -23,7 +23,7 @@ export interface EntryFilter {
   readonly mountPoint?: string;
   readonly requestId?: string;
   readonly entityId?: string | undefined;
-  /** In place of `entityId`, after a merge. Nodes up to 0.4.0 ignore it. */
+  /** In place of `entityId`, after a merge. */
   readonly entityIds?: readonly string[];
   readonly displayName?: string;
   readonly clientName?: string;

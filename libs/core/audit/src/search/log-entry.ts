@@ -6,7 +6,7 @@ export const OUTCOMES = ['fine', 'refused', 'failed'] as const;
 /** `begun`: the entry of a request that says nothing of its end. */
 export type Outcome = (typeof OUTCOMES)[number] | 'begun';
 
-/** Members of a whole entry that a search looks at. Lines may be of older programs, so each may be missing. */
+/** Members of a whole entry that a search looks at. Each may be missing from a line. */
 export interface LogEntry {
   readonly time?: string;
   readonly type?: string;
@@ -53,7 +53,7 @@ export function memberOf(value: unknown, ...names: readonly string[]): unknown {
 /** The caller; undefined without a good token, where lines have an `auth` that says so, or none. */
 const callerOf = ({ auth }: LogEntry): LogEntry['auth'] => (auth?.token_type === 'default' ? undefined : auth);
 
-/** Within its namespace. Lines have the path of that before it, but for those of older programs. */
+/** Within its namespace. Most lines have the namespace's path before it. */
 export function mountPointOf({ request }: LogEntry): string | undefined {
   const above = request?.namespace?.path ?? '';
   return request?.mount_point?.startsWith(above) ? request.mount_point.slice(above.length) : request?.mount_point;

@@ -13,12 +13,12 @@ export interface LoggedToken {
   readonly displayName?: string | undefined;
   readonly clientName?: string | undefined;
   readonly entityId?: string | undefined;
-  /** See `TokenEntry.actorId`. Logged since 0.6.0: older entries have only `agentId`. */
+  /** See `TokenEntry.actorId`. Some entries have only `agentId`. */
   readonly actorId?: string | undefined;
   /** The registration of that agent. */
   readonly agentId?: string | undefined;
   readonly issuedMs?: number | undefined;
-  /** To the millisecond, from the entry that created a batch token. Release 0.3 did not log it. */
+  /** To the millisecond, from the entry that created a batch token. Some entries lack it. */
   readonly exactIssuedMs?: number | undefined;
   readonly ttlSeconds?: number | undefined;
   /** This and the rest are known from the request that created it. */

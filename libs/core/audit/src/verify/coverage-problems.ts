@@ -5,13 +5,11 @@ import { nodeText, periodText, siteText, timeText } from './problem.ts';
 import type { Problem } from './problem.ts';
 
 const NAMES_MAX = 7;
-const UPGRADING =
-  'the cluster has not finished its upgrade to data format 5: nodes of an older release may have served, ' +
-  'whose audit entries are unverifiable';
+const NOT_RECORDED = 'it is not recorded yet which nodes have served, so audit logs may be missing';
 
 const BEFORE = {
   enabled: 'this audit device was not enabled',
-  upgrade: 'it is not recorded which nodes served, as under a release before 0.4.0, so the audit log is unverifiable',
+  upgrade: 'it is not recorded which nodes served, so the audit log is unverifiable',
   limit: 'it is no longer recorded which nodes served',
 };
 
@@ -42,7 +40,7 @@ export function coverageProblems(
   sinceMs: number | undefined,
 ): readonly Problem[] {
   const start = coverage?.devices.find(({ path }) => path === device);
-  if (!coverage || !start) return [{ type: 'uncovered', message: UPGRADING }];
+  if (!coverage || !start) return [{ type: 'uncovered', message: NOT_RECORDED }];
   const problems = coverage.unrecorded
     .filter(({ toMs }) => toMs >= start.sinceMs)
     .map((period): Problem => ({ type: 'uncovered', message: messageOf(period, coverage), ...period }));

@@ -32,7 +32,7 @@ export function badLineProblem(bad: Located<BadLines>, hasOriginal: boolean, cha
     case 'unchained':
       return bad.followsChain && (bad.fromMs ?? Infinity) >= chainedSinceMs
         ? problemAt(bad, 'inserted', 'inserted or altered: no valid chain field')
-        : problemAt(bad, 'unverifiable', 'unverifiable: no hash chain, as in entries of releases before 0.4.0');
+        : problemAt(bad, 'unverifiable', 'unverifiable: no hash chain');
   }
 }
 

@@ -161,7 +161,7 @@ export class WebhookService {
       const own = slotsOf(after.filter(({ namespace }) => tenantOf(namespace) === tenant));
       const all = slotsOf(after);
       const max = tenant === '' ? SLOTS_MAX : SLOTS_MAX - TENANT_SLOTS_MAX;
-      // A tenant that has more from an older release can still change them.
+      // A tenant that already has more can still change them.
       if (all > slotsOf(webhooks) && (all > max || own > TENANT_SLOTS_MAX))
         throw badRequest(
           `expected at most ${String(TENANT_SLOTS_MAX)} webhooks in a top-level namespace and those below it, and ${String(max)} in all; a webhook counts once for each ${String(SLOT_BYTES)} bytes`,

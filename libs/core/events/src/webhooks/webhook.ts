@@ -10,7 +10,7 @@ export interface Webhook {
   readonly name: string;
   readonly namespace: NamespaceRef;
   readonly url: string;
-  /** Unknown if a release before 0.6.0 wrote it. */
+  /** Optional in stored records. */
   readonly owner?: Owner | undefined;
   readonly wish: Wish;
   /** `whsec_` and the key in base64 (Standard Webhooks). */

@@ -24,7 +24,7 @@ export async function followLogin(
     if (group && (isPlainName(name) || name === group.alias?.name)) wanted.set(group.id, group);
   }
   const granted = [...wanted.values()].filter((group) => !isCurrentMember(entity, group));
-  // Earlier releases kept the members of an alias that was deleted, or moved to a mount where they never log in.
+  // Stored groups may still have the members of an alias that was deleted, or moved to a mount where they never log in.
   const others = entity.aliases.map((alias) => alias.mountAccessor).filter((one) => !names || one !== mountAccessor);
   const stays = (group?: StoredGroup): boolean =>
     group?.type !== 'external' || others.includes(group.alias?.mountAccessor ?? '');

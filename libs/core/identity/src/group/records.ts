@@ -25,11 +25,11 @@ export interface StoredGroup extends WithPolicies {
   readonly metadata: Readonly<Record<string, string>> | null;
   /** Groups that have this one as a member: its members have their policies, too. */
   readonly parentIds: readonly string[] | null;
-  /** It has had a member of an ancestor namespace. Since data format 5. */
+  /** It has had a member of an ancestor namespace. */
   readonly hadAncestorMembers?: true;
   /** Of external groups only. */
   readonly alias?: StoredGroupAlias;
-  /** Counts the alias changes that have ended all memberships. Since data format 7. */
+  /** Counts the alias changes that have ended all memberships. */
   readonly aliasVersion?: number;
   /** Of those that a directory brought. */
   readonly scim?: ScimMark;

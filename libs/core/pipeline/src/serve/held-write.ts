@@ -18,7 +18,7 @@ const CONFLICT =
   'request approval again';
 const REPLACED = 'the mount was replaced since this request was made, so it did not run: request approval again';
 const UNBOUND =
-  'Coffer could not check whether the policies or roles behind this request have changed: an older release filed it.';
+  'Coffer could not check whether the policies or roles behind this request have changed: it does not record them.';
 const UNCHECKED =
   'Coffer could not check whether this request overwrote changes that were made while it waited for approval.';
 

@@ -16,7 +16,7 @@ export interface ClusterResult extends PluginCheckResult {
 
 const unknown = (cause: string): NodeResult => ({
   status: 'unknown',
-  error: `the node is unreachable, sealed or runs an older version (${cause})`,
+  error: `the node is unreachable or sealed (${cause})`,
   missingEnv: [],
 });
 

@@ -16,7 +16,7 @@ const REVISION = {
   time: schema.string('Time of the change, in RFC 3339, if known.').nullable(),
   deleted: schema.bool('The change deleted the policy.'),
   author: schema.string('Display name of the token that made it, if known.').nullable(),
-  client_name: schema.string('Name of the client, such as `worker (AppRole)`. Absent before 0.5.0.').optional(),
+  client_name: schema.string('Name of the client, such as `worker (AppRole)`.').optional(),
   entity_id: schema.string("That token's entity, or empty."),
   request_id: schema.string('ID of the request in the audit log, or empty.'),
   rollback_of: schema.int('The revision that it restored.').nullable(),

@@ -34,7 +34,7 @@ const REPLAY = {
     namespace: schema.string('Namespace of the requests.'),
     path: schema.string('Their path.'),
     operation: schema.string('Their operation.'),
-    client_name: schema.string('Name of the client, such as `worker (AppRole)`. Absent before 0.5.0.').optional(),
+    client_name: schema.string('Name of the client, such as `worker (AppRole)`.').optional(),
     display_name: schema.string('Display name of the client.'),
     entity_id: schema.string('Its entity, or empty.'),
     actor_entity_id: schema.string("For an agent's token: the agent's entity.").optional(),

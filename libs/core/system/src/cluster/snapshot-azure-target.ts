@@ -6,7 +6,7 @@ import type { CredentialGuard, FieldValues } from '@coffer/sdk';
 
 const AUTH_MODES = ['shared', 'managed', 'environment'] as const;
 
-/** A container of Azure Blob Storage. It shares no member name with S3: older releases take any target for that. */
+/** A container of Azure Blob Storage. */
 export interface AzureTarget {
   readonly kind: 'azure-blob';
   readonly container: string;

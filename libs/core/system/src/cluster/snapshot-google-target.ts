@@ -2,7 +2,7 @@ import { parseUrl } from '@coffer/kernel';
 import { badRequest, field, strictCredentialGuard } from '@coffer/sdk';
 import type { CredentialGuard, FieldValues } from '@coffer/sdk';
 
-/** A bucket of Google Cloud Storage. It shares no member name with S3: older releases take any target for that. */
+/** A bucket of Google Cloud Storage. */
 export interface GoogleTarget {
   readonly kind: 'google-gcs';
   readonly googleBucket: string;

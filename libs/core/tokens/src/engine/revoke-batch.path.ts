@@ -28,7 +28,7 @@ type Sent = FieldValues<typeof fields>;
 
 const JWTS_BY_TTL = "creation_ttl: agents' JWTs for this entity were not revoked: omit it to include them";
 const JWTS_LEFT =
-  "agents' JWTs for this entity stay valid if their iat claim is missing or later, and on nodes before 0.6.0. " +
+  "agents' JWTs for this entity stay valid if their iat claim is missing or later. " +
   'Their issuer can also issue new ones: disable the entity to reject them all';
 
 /** If the client asks for it, the task also waits until the leases are revoked. */

@@ -5,7 +5,7 @@ import { badRequest } from '../errors.ts';
 
 /** What a lease stores to notice that its mount was pointed to another server. */
 export interface LeaseServer {
-  /** Where the credential was created; holds no secret. Missing in imported leases and those of earlier releases. */
+  /** Where the credential was created; holds no secret. Optional in stored leases; imported ones lack it. */
   readonly server?: string | undefined;
 }
 
@@ -17,7 +17,7 @@ interface OfConnection {
 /** The name of a mount's only configuration. */
 export const DEFAULT_CONNECTION = 'default';
 
-/** By connection: its address before the first change, for leases that store none. Only earlier releases write it. */
+/** By connection: its address before the first change, for leases that store none. Nothing writes it any more. */
 const firstServers = collection<string>('first-server/');
 
 /** Credentials that were found and removed, until their leases are deleted: a revocation may be repeated. */
