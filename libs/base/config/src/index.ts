@@ -13,6 +13,7 @@ export { redundancyZoneError, upgradeVersionError } from './server-config/read-a
 export { isSourced } from './server-config/read-initialize.ts';
 export { optional, notesWithoutTls, readAddress, readTls } from './server-config/read-listener.ts';
 export { readSeals } from './server-config/read-seals.ts';
+export { isStorageType } from './server-config/read-storage.ts';
 export { allowsMetric, readTelemetry } from './server-config/read-telemetry.ts';
 export { BlockReader } from './server-config/reader.ts';
 export type { Block, ConfigNote, PlacedText } from './server-config/reader.ts';

@@ -46,7 +46,11 @@ export const auditPaths: readonly PathDeclaration<AuditService>[] = [
     update: {
       summary: 'Enable a device',
       response: returns.empty,
-      handler: async (audit: AuditService, { path, type, description, options, local }, { warn }): Promise<undefined> => {
+      handler: async (
+        audit: AuditService,
+        { path, type, description, options, local },
+        { warn },
+      ): Promise<undefined> => {
         if (!type) throw badRequest('missing type of the audit device');
         const warnings = await audit.enable(path, type, description, local, options ?? {});
         for (const warning of warnings) warn(warning);

@@ -33,11 +33,7 @@ export const accessWithOnly = (operation: Operation, path: string, data: JsonObj
   Object.assign([operation, path, data] as const, { hasAllParameters: true });
 
 /** The ordinary requests that a route stands for, each with its parameters. */
-export function ordinaryRequests(
-  access: Access,
-  route: Route,
-  router: Pick<Router, 'route'>,
-): readonly Access[] {
+export function ordinaryRequests(access: Access, route: Route, router: Pick<Router, 'route'>): readonly Access[] {
   const { namespace } = access;
   return ordinaryAccesses(access, route).map((ordinary) => {
     const [wanted, relativePath, declared] = ordinary;
@@ -48,10 +44,7 @@ export function ordinaryRequests(
   });
 }
 
-function ordinaryAccesses(
-  { operation, data = {} }: Access,
-  { path, captures }: Route,
-): readonly OrdinaryAccess[] {
+function ordinaryAccesses({ operation, data = {} }: Access, { path, captures }: Route): readonly OrdinaryAccess[] {
   if (!path?.actsAs || operation === 'help') return [];
   try {
     return path.actsAs(coerceFields(path.fields, captures, data, true).values, operation);

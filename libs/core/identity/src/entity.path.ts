@@ -35,7 +35,7 @@ export const entityFields = {
   }),
   disabled: field.bool("Reject all requests made with the entity's tokens, and revoke their leases."),
   external_id: field.string(
-    'ID of the entity in an external system. A write to `entity` without `id` looks up the entity by this value.'
+    'ID of the entity in an external system. A write to `entity` without `id` looks up the entity by this value.',
   ),
   scim_client_id: scimClientField,
 };

@@ -171,7 +171,9 @@ async function aliasesOf(
   return aliases;
 }
 
-const replaceField = field.bool('Replace it if it exists, and take its name and aliases from others that have them.', { default: false });
+const replaceField = field.bool('Replace it if it exists, and take its name and aliases from others that have them.', {
+  default: false,
+});
 
 const entityPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
   definePath('entity/import', {
@@ -300,7 +302,7 @@ const groupPath = (deps: IdentityPathDeps): PathDeclaration<null> =>
       }),
       member_group_ids: field.commaStrings('IDs of its member groups.', { itemsMax: IDS_MAX }),
       alias: field.map(
-        'Alias of an external group: `mount_accessor`, `name`, and optionally `id` and `creation_time`.'
+        'Alias of an external group: `mount_accessor`, `name`, and optionally `id` and `creation_time`.',
       ),
       creation_time: field.time('When the group was created.'),
       replace: replaceField,

@@ -83,8 +83,7 @@ export function mergePath({ router, service }: IdentityPathDeps): PathDeclaratio
         await service()
           .secondFactor()
           .authorizeMerge(context, [to.id, ...fromIds]);
-        if (!sent.force)
-          await refuseMfaConflict(service(), [to, ...from], context);
+        if (!sent.force) await refuseMfaConflict(service(), [to, ...from], context);
         refuseEnabling(to, from);
         if (to.disabled) for (const entity of from) service().revokeLeases(tx, entity);
         await mergeEntities(tx, router(), { to, from, keptAliasIds: kept, nowMs: context.nowMs });

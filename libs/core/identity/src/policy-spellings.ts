@@ -10,9 +10,7 @@ export interface WithPolicies {
 }
 
 /** What to store of a list of policies. @throws RequestError `bad-request` for `root` */
-export function storedPolicies(
-  sent: readonly string[],
-): WithPolicies & { readonly policies: readonly string[] } {
+export function storedPolicies(sent: readonly string[]): WithPolicies & { readonly policies: readonly string[] } {
   const policies = policyNames(sent);
   if (policies.includes('root')) throw badRequest('policies cannot contain root');
   const spellings = new Set(sent.map((name) => name.trim()).filter((name) => policyName(name) !== ''));

@@ -1,4 +1,5 @@
 /* Entities and groups are reached by ID and by name. A rule for either path holds for every route to them. */
+import { identityPathsOf } from '@coffer/core-api';
 import { mapInSlices } from '@coffer/kernel';
 import type { OtherPath, PathLookup } from '@coffer/sdk';
 import { entityById } from './entities.ts';
@@ -16,7 +17,7 @@ export function pathsOf(
   found: { readonly id: string; readonly name: string } | undefined,
   sentName?: string,
 ): readonly OtherPath[] {
-  const paths = new Set(found ? [`${kind}/id/${found.id}`, `${kind}/name/${found.name}`] : []);
+  const paths = new Set(found ? identityPathsOf(kind, found) : []);
   if (sentName) paths.add(`${kind}/name/${sentName}`);
   return [...paths].map((path) => ({ path }));
 }

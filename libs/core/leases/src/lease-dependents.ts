@@ -11,7 +11,6 @@ const REVOKED = lease('deleted', 'revokes leases');
 const TOKENS_REVOKED = lease('deleted', 'revokes tokens, with their child tokens and leases');
 const DROPPED = lease('left', 'discards imported leases without revoking them');
 const LEFT = lease('left', 'leaves leases valid until they expire or are revoked');
-const IRREVOCABLE = lease('broken', 'leaves leases that cannot be revoked until it is undone');
 
 function affected(target: RemovalTarget): readonly [prefixes: readonly string[], Consequence] {
   if (target.kind === 'namespace') return [[''], REVOKED];
@@ -21,7 +20,7 @@ function affected(target: RemovalTarget): readonly [prefixes: readonly string[],
   }
   if (target.kind !== 'objects') return [[], LEFT];
   const prefixes = target.leases?.map((prefix) => target.mount.prefix + prefix) ?? [];
-  return [prefixes, target.blocksRevocation ? IRREVOCABLE : LEFT];
+  return [prefixes, LEFT];
 }
 
 /** Counts leases by their prefixes. It names no ID, which would be enough to renew a lease. */

@@ -3,7 +3,15 @@ import type { MaybePromise, Secret } from '@coffer/kernel';
 import { ROOT_NAMESPACE, RequestError, badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import { decideLease, refuseUnlisted } from '@coffer/core-engine-host';
-import { awaitsTakeover, creatingCluster, idIn, keyPages, namespaceIdOf, pauseOf, rejectIfPaused } from '@coffer/core-records';
+import {
+  awaitsTakeover,
+  creatingCluster,
+  idIn,
+  keyPages,
+  namespaceIdOf,
+  pauseOf,
+  rejectIfPaused,
+} from '@coffer/core-records';
 import { DueQueue } from '@coffer/core-scheduler';
 import { timed, ttlBucket } from '@coffer/metrics';
 import type {
@@ -145,7 +153,7 @@ export class LeaseService implements LeaseManager {
   registerSecret: LeaseManager['registerSecret'] = async (tx, grant, from) => {
     const { clock, meter, quotas } = this.#deps;
     const begunMs = clock.monotonicMs();
-    const batchToken = from.batchToken && (storedBatchToken(from.batchToken));
+    const batchToken = from.batchToken && storedBatchToken(from.batchToken);
     const registered = this.#register(tx, grant, from, batchToken);
     meter?.took('expire.register', clock.monotonicMs() - begunMs);
     const { namespace, path, mountAccessor } = from;

@@ -2,7 +2,14 @@ import { isDeepStrictEqual } from 'node:util';
 import { coreContext, hasSudo } from '@coffer/core-authorizer';
 import { parseTruth } from '@coffer/kernel';
 import { KeyConfigurationError, ROOT_NAMESPACE, RequestError, badRequest, credentialGuard } from '@coffer/sdk';
-import type { FieldValues, ManagedKeySettings, ManagedKeyType, Request, RequestContext, ResponseWith } from '@coffer/sdk';
+import type {
+  FieldValues,
+  ManagedKeySettings,
+  ManagedKeyType,
+  Request,
+  RequestContext,
+  ResponseWith,
+} from '@coffer/sdk';
 import { KEY_TYPES, REDACTED } from './key-fields.ts';
 import type { optionFields } from './key-fields.ts';
 import type { ManagedKeyService } from './managed-key-service.ts';

@@ -1,4 +1,5 @@
 /* The other paths that the administration of an entity's TOTP secret obeys. */
+import { identityPathsOf } from '@coffer/core-api';
 import type { OtherPath, PathLookup } from '@coffer/sdk';
 import { configOf } from './methods.ts';
 import type { MfaService } from './mfa-service.ts';
@@ -12,8 +13,11 @@ export async function pathsOfEntity(
 ): Promise<readonly OtherPath[]> {
   const entity = await service.findEntity(entityId, request.namespace.id);
   if (!entity) return [];
-  const paths = [`/identity/entity/id/${entity.id}`, `/identity/entity/name/${entity.name}`];
-  return paths.map((path) => ({ path, operation: 'update', onlyParameters: [] }));
+  return identityPathsOf('entity', entity).map((path) => ({
+    path: `/identity/${path}`,
+    operation: 'update',
+    onlyParameters: [],
+  }));
 }
 
 /** For a route that takes a method's ID: the same action by the method's name, and the paths of the entity. */

@@ -1,4 +1,4 @@
-import { backoffMs, sleep } from '@coffer/kernel';
+import { pollUntil } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { StoredNamespace } from './records.ts';
@@ -16,15 +16,14 @@ export async function awaitDeletion(
   clock: Clock,
   signal: AbortSignal,
 ): Promise<void> {
-  const untilMs = clock.monotonicMs() + WAIT_MS_MAX;
-  for (let polls = 0; ; polls++) {
-    // A namespace without `ending` is a new one of the same name.
-    const ending = (await read())?.ending;
-    if (!ending) return;
-    if (ending.error !== undefined)
-      throw badRequest(`the namespace no longer serves, but its deletion has failed, and is retried: ${ending.error}`);
-    if (clock.monotonicMs() >= untilMs)
-      throw badRequest('the namespace no longer serves, but is still being deleted: repeat the request to wait');
-    await sleep(clock, backoffMs(polls, 10, 250), signal);
-  }
+  const ending = await pollUntil(
+    (found) => found === undefined || found.error !== undefined,
+    { clock, limitMs: WAIT_MS_MAX, signal },
+    async () => (await read())?.ending,
+  );
+  // A namespace without `ending` is a new one of the same name.
+  if (!ending) return;
+  if (ending.error !== undefined)
+    throw badRequest(`the namespace no longer serves, but its deletion has failed, and is retried: ${ending.error}`);
+  throw badRequest('the namespace no longer serves, but is still being deleted: repeat the request to wait');
 }

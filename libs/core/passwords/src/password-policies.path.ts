@@ -66,12 +66,9 @@ export const passwordPolicyPaths: readonly PathDeclaration<PasswordPolicyService
         if (!ENTROPY_SOURCES.includes(source))
           throw badRequest(`entropy_source: unsupported entropy source ${source}; expected "platform" or "seal"`);
         if (source === 'seal')
-          context.warn(
-            'entropy_source "seal" has no effect: passwords come from the random generator of the server',
-          );
+          context.warn('entropy_source "seal" has no effect: passwords come from the random generator of the server');
         const written = { text: policyText(policy), ...(source === '' ? {} : { entropySource: source }) };
-        policies.write(coreContext(context).transaction, context.request.namespace, own, written, context.warn,
-        );
+        policies.write(coreContext(context).transaction, context.request.namespace, own, written, context.warn);
       },
     },
     delete: {

@@ -67,7 +67,8 @@ async function register(
     // Processes outlive a deregistration, so there may be some to stop without an earlier registration.
     afterCommit: async () => {
       const stopped = await service.stopDisallowed({ ...registration, kind, name });
-      for (const warning of withdrawalWarnings(before?.allowedNamespaces ?? stopped, registration)) context.warn(warning);
+      for (const warning of withdrawalWarnings(before?.allowedNamespaces ?? stopped, registration))
+        context.warn(warning);
       return undefined;
     },
   };

@@ -228,7 +228,10 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
       summary: 'Write a policy; omitted settings are kept',
       response: returns.empty,
       handler: async (policies: PolicyService, fields, context) => {
-        const warnings = await write(policies, context, fields.name, { text: fields.policy, ...settingsOf(fields, context.nowMs) });
+        const warnings = await write(policies, context, fields.name, {
+          text: fields.policy,
+          ...settingsOf(fields, context.nowMs),
+        });
         return { ...(await findingsIn(policies, context, fields.policy)), warnings };
       },
     },

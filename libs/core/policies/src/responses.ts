@@ -67,9 +67,7 @@ export const trialResponse = returns.data({
   changes: schema.array('Changes for a token with this policy alone.', changeShape),
   holders: schema.array('Holders whose access changes.', {
     name: schema.string('Name of the holder.'),
-    client_name: schema
-      .string('Names of its first clients, such as `worker (AppRole)`.')
-      .optional(),
+    client_name: schema.string('Names of its first clients, such as `worker (AppRole)`.').optional(),
     tokens: schema.int('Number of its tokens.'),
     changes: schema.array('Its changes.', changeShape),
   }),

@@ -2,7 +2,7 @@ import { rejectIfPaused } from '@coffer/core-records';
 import { TAKE_OVER } from '@coffer/core-api';
 import type { CoreRemoval, CoreRequestContext } from '@coffer/core-api';
 import { coreContext } from '@coffer/core-authorizer';
-import { asFolder, backoffMs, sleep, trustedMs } from '@coffer/kernel';
+import { asFolder, pollUntil, trustedMs } from '@coffer/kernel';
 import {
   ROOT_NAMESPACE,
   RequestError,
@@ -132,14 +132,11 @@ async function outcome(
   const { barrier, clock } = service.deps;
   const stored = await readConfig(barrier);
   const paused = service.pausedMessage(stored);
-  const untilMs = clock.monotonicMs() + (paused ? 0 : WAIT_MS_MAX);
-  const [found, left] = await service.removals.watch(association.id, async () => {
-    for (let polls = 0; ; polls++) {
-      const read = await readAssociation(barrier, target);
-      if (!read || !isUnsettled(read) || clock.monotonicMs() >= untilMs) return read;
-      await sleep(clock, backoffMs(polls, 10, 100));
-    }
-  });
+  const limit = { clock, limitMs: paused ? 0 : WAIT_MS_MAX };
+  const isSettled = (read: Association | undefined): boolean => !read || !isUnsettled(read);
+  const [found, left] = await service.removals.watch(association.id, () =>
+    pollUntil(isSettled, limit, () => readAssociation(barrier, target)),
+  );
   const nowMs = clock.nowMs();
   const verifiedMs = association.copies.length > 0 ? nowMs : association.verifiedMs;
   const current = found ?? {

@@ -1,7 +1,7 @@
 /* Keeps copies from being stranded when their mount or namespace goes. */
 import type { DisabledMount, MountEntry } from '@coffer/core-api';
 import { prefixOf } from '@coffer/core-router';
-import { backoffMs, isCorrupt, sleep, trustedMs } from '@coffer/kernel';
+import { isCorrupt, pollUntil, trustedMs } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import { associationsOf, beginRemoval, idPages, isAlmostRemoved } from './association-store.ts';
@@ -59,20 +59,17 @@ async function findRemaining(
 
 /** See `SecretsSync.confirmRemoval`. @param paused why sync sends nothing */
 export async function confirmRemoval(deps: SyncDeps, mount: DisabledMount, paused: string | undefined): Promise<void> {
-  const { clock } = deps;
-  const untilMs = clock.monotonicMs() + WAIT_MS_MAX;
-  for (let polls = 0; ; polls++) {
-    const remaining = await findRemaining(deps, mount);
-    if (!remaining) return;
-    if (paused !== undefined || clock.monotonicMs() >= untilMs) {
-      const reason = paused ?? remaining.failures[0]?.message ?? 'the destination is slow';
-      throw badRequest(
-        `the mount is disabled, but synced copies of its secrets remain: ${reason}. ` +
-          'Sync keeps trying: see "coffer sync status"',
-      );
-    }
-    await sleep(clock, backoffMs(polls, 10, 100));
-  }
+  const remaining = await pollUntil(
+    (found) => found === undefined,
+    { clock: deps.clock, limitMs: paused === undefined ? WAIT_MS_MAX : 0 },
+    () => findRemaining(deps, mount),
+  );
+  if (!remaining) return;
+  const reason = paused ?? remaining.failures[0]?.message ?? 'the destination is slow';
+  throw badRequest(
+    `the mount is disabled, but synced copies of its secrets remain: ${reason}. ` +
+      'Sync keeps trying: see "coffer sync status"',
+  );
 }
 
 /** See `SecretsSync.checkMove`. */

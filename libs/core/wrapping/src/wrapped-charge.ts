@@ -23,11 +23,7 @@ export const chargeKey = (saltedId: string, { owner, bytes }: WrappedCharge): st
  *
  * @returns undefined for a login
  */
-export function chargeWrapped(
-  tx: Transaction,
-  saltedId: string,
-  responseBytes: number,
-): WrappedCharge | undefined {
+export function chargeWrapped(tx: Transaction, saltedId: string, responseBytes: number): WrappedCharge | undefined {
   const writer = writerOf(tx);
   if (!writer?.token) return undefined;
   const charge = {

@@ -327,7 +327,7 @@ export class WrappingService implements Wrapping, WrappingImport, TokenBelonging
     });
     // A rewrapped response keeps its owner.
     if (wrapped.charge) tx.put(chargeKey(entry.saltedId, wrapped.charge), EMPTY);
-    const charge = wrapped.charge ?? (chargeWrapped(tx, entry.saltedId, encodeJson(wrapped).length));
+    const charge = wrapped.charge ?? chargeWrapped(tx, entry.saltedId, encodeJson(wrapped).length);
     tx.put(wrappedKey(entry.saltedId), encodeJson({ ...wrapped, charge }));
     const info: WrapInfo = {
       token: token.reveal(),

@@ -36,9 +36,7 @@ export async function confirmServingSites(
     return ids.map((id) => unconfirmedWarning({ id, untilMs: Infinity, isUnfenced: true }));
   }
   if (!leader)
-    return [
-        'the active node has changed: performance secondaries may honor withdrawn access for up to max_staleness',
-      ];
+    return ['the active node has changed: performance secondaries may honor withdrawn access for up to max_staleness'];
   const sites = await awaitServingSites(leader.context, leader.shipper.acknowledgements);
   if (sites.length > 0) deps.meter.count('replication.performance.unconfirmed_writes');
   return sites.map(unconfirmedWarning);

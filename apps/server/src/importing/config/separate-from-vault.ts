@@ -1,4 +1,4 @@
-import { parseServerConfig, ConfigError } from '@coffer/config';
+import { isStorageType } from '@coffer/config';
 import { isOn, membersOf, nameOf, textOf } from './settings-tree.ts';
 import type { Setting } from './settings-tree.ts';
 
@@ -34,16 +34,6 @@ function rename(
   if (!old) return;
   setting.value = text(setting.key, to(old), setting.origin).value;
   note('changed', trail, `is now "${to(old)}": ${why}`);
-}
-
-function isAvailable(type: string): boolean {
-  try {
-    parseServerConfig(`storage ${JSON.stringify(type)} {}`);
-    return true;
-  } catch (error) {
-    if (!(error instanceof ConfigError)) throw error;
-    return !/storage ".*" is not (available|known)/.test(error.message);
-  }
 }
 
 function separateStorage(block: Setting, note: Note): void {
@@ -87,7 +77,7 @@ export function separateFromVault(settings: readonly Setting[], note: Note): Set
     return reason === undefined;
   });
   const storage = kept.find(({ key }) => key === 'storage') ?? kept.find(({ key }) => key === 'backend');
-  const isReplaced = storage !== undefined && !isAvailable(storage.labels[0] ?? '');
+  const isReplaced = storage !== undefined && !isStorageType(storage.labels[0] ?? '');
   for (const setting of kept) {
     if (STORAGE.includes(setting.key) && isReplaced) continue;
     if (STORAGE.includes(setting.key)) separateStorage(setting, note);

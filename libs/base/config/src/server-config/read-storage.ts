@@ -32,6 +32,9 @@ const KNOWN_ELSEWHERE: ReadonlySet<string> = new Set([
 const MIGRATION =
   '. To move its data, run "coffer operator import" against the running Vault (docs/getting-started/migrate-from-vault.md)';
 
+/** Whether `readStorage` knows a type of storage. */
+export const isStorageType = (type: string): boolean => ['raft', 'file', 'inmem'].includes(type) || isDatabase(type);
+
 /** `storage "…" { … }`. @throws ConfigError, also for a kind of storage that this program does not have */
 export function readStorage(
   file: string,

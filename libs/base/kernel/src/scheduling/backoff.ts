@@ -69,3 +69,23 @@ export async function retryWhile<T>(
     await sleep(clock, backoffMs(retries, 250, 1000), signal);
   }
 }
+
+/**
+ * Calls `read` until its result is final or the time is up, with pauses that grow from 10 to 100 ms. It calls `read` at
+ * least once.
+ *
+ * @returns the last result, which is not final if the time is up
+ * @throws what `read` throws; the signal's reason if it ends a pause
+ */
+export async function pollUntil<T>(
+  isFinal: (result: T) => boolean,
+  { clock, limitMs, signal }: Omit<RetryLimit, 'signal'> & { readonly signal?: AbortSignal },
+  read: () => Promise<T>,
+): Promise<T> {
+  const untilMs = clock.monotonicMs() + limitMs;
+  for (let polls = 0; ; polls++) {
+    const result = await read();
+    if (isFinal(result) || clock.monotonicMs() >= untilMs) return result;
+    await sleep(clock, backoffMs(polls, 10, 100), signal);
+  }
+}

@@ -32,7 +32,9 @@ const fields = {
   }),
   metadata: field.keyValues('Metadata, as key=value.'),
   member_entity_ids: field.commaStrings('IDs of the entities in the group.', { itemsMax: IDS_MAX }),
-  member_group_ids: field.commaStrings('IDs of subgroups, whose members are also members of this group.', { itemsMax: IDS_MAX }),
+  member_group_ids: field.commaStrings('IDs of subgroups, whose members are also members of this group.', {
+    itemsMax: IDS_MAX,
+  }),
   scim_client_id: scimClientField,
 };
 

@@ -43,8 +43,7 @@ const isComparable = (response: Response | undefined): boolean =>
 
 /** For a read that `wantsEtag`. */
 export async function withEtag(run: ServingRun, outcome: Answered): Promise<Answered> {
-  if (!isComparable(outcome.response))
-    return outcome;
+  if (!isComparable(outcome.response)) return outcome;
   return { ...outcome, etag: await etagOf(run, outcome.response) };
 }
 

@@ -51,11 +51,14 @@ describe('a write on a primary', () => {
     expect(await write('revocation')).toMatchObject({ status: 503, text: expect.stringContaining('"value"') });
   });
 
-  it.each(['revocation', 'irreversible', 'withdrawal'] as const)('keeps the 204 of an unconfirmed %s', async (effect) => {
-    const { write, state } = replicatedWorld({ confirm: () => Promise.resolve('unconfirmed') });
-    state.handler = () => undefined;
-    expect(await write(effect)).toMatchObject({ status: 204, headers: { 'x-coffer-warning': 'unconfirmed' } });
-  });
+  it.each(['revocation', 'irreversible', 'withdrawal'] as const)(
+    'keeps the 204 of an unconfirmed %s',
+    async (effect) => {
+      const { write, state } = replicatedWorld({ confirm: () => Promise.resolve('unconfirmed') });
+      state.handler = () => undefined;
+      expect(await write(effect)).toMatchObject({ status: 204, headers: { 'x-coffer-warning': 'unconfirmed' } });
+    },
+  );
 
   it('says in headers that another site may honor withdrawn access', async () => {
     const { write, state } = replicatedWorld({ confirmServingSites: () => Promise.resolve(['site b']) });

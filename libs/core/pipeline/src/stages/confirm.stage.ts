@@ -73,10 +73,7 @@ async function confirmedByServingSites(
   response: Promise<Outcome>,
 ): Promise<Outcome> {
   if (!gate.confirmServingSites) return response;
-  const [warnings, [result]] = await Promise.all([
-    gate.confirmServingSites(effect),
-    Promise.allSettled([response]),
-  ]);
+  const [warnings, [result]] = await Promise.all([gate.confirmServingSites(effect), Promise.allSettled([response])]);
   if (result.status === 'rejected') throw withWarnings(result.reason, warnings);
   const outcome = result.value;
   if (outcome.kind !== 'answered' || warnings.length === 0) return outcome;

@@ -42,8 +42,7 @@ export async function requireDataFormatToForward(run: UnsealedRun, context: Stag
 const needsFormatCheck = ({ request }: UnsealedRun, { node }: StageContext): boolean =>
   node.formats?.isUpgrading === true && WRITES.has(request.operation);
 
-const featureOf = ({ path, request }: UnsealedRun): RequiredFormat | undefined =>
-  path && requiredFormat(path, request);
+const featureOf = ({ path, request }: UnsealedRun): RequiredFormat | undefined => path && requiredFormat(path, request);
 
 /** A standby may not have loaded a mount that the leader has just created. @throws RequestError `unavailable` */
 export async function locateOnNewestState(

@@ -12,7 +12,5 @@ export async function serveDuringPause(
   rejectIfPaused(sources, kind, 'sign credentials');
   const warning = pauseWarning(sources, kind, 'what it returns here is valid in production');
   const outcome = await serve();
-  return warning && outcome.kind === 'answered'
-    ? { ...outcome, warnings: [...outcome.warnings, warning] }
-    : outcome;
+  return warning && outcome.kind === 'answered' ? { ...outcome, warnings: [...outcome.warnings, warning] } : outcome;
 }

@@ -127,8 +127,7 @@ export class PolicyHistory {
       return await this.#context.transaction.getParsed(key, parse);
     } catch (error) {
       if (!isCorrupt(error)) throw error;
-      if (key.startsWith(this.#folder))
-        this.#context.warn('a damaged record of the policy history was skipped');
+      if (key.startsWith(this.#folder)) this.#context.warn('a damaged record of the policy history was skipped');
       return undefined;
     }
   }

@@ -91,10 +91,10 @@ export class ExpiryMonitor {
     for (const mount of this.#watched.values()) if (mount.dueMs <= trustedMs(clock)) await this.#visit(mount);
 
     if (found.isIndexed || this.#watched.values().some(({ needsRebuild }) => needsRebuild)) return;
-      await transactor.run((transaction) => {
-        this.#stopped.signal.throwIfAborted();
-        transaction.put(EXPIRY_INDEXED_RECORD, encodeJson(true));
-      });
+    await transactor.run((transaction) => {
+      this.#stopped.signal.throwIfAborted();
+      transaction.put(EXPIRY_INDEXED_RECORD, encodeJson(true));
+    });
     found.isIndexed = true;
   }
 

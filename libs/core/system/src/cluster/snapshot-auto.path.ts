@@ -117,7 +117,9 @@ export function snapshotAutoPaths(schedules: SnapshotSchedules): readonly PathDe
           checkSchedule(schedule);
           const { kind } = schedule.target;
           view.putJson(SCHEDULES + key, schedule);
-          const warnings = unusedFields(sent, kind).map((unused) => `${unused} has no effect with storage_type=${kind}`);
+          const warnings = unusedFields(sent, kind).map(
+            (unused) => `${unused} has no effect with storage_type=${kind}`,
+          );
           return { ...told(), warnings };
         },
       },

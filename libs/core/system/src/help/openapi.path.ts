@@ -59,14 +59,9 @@ export function openApiPaths(deps: OpenApiDeps): readonly PathDeclaration<unknow
         return { mount, part, plugin, number: numberOf(plugin ?? mount.type.paths) };
       }),
     );
-    const key = JSON.stringify([
-      isRoot,
-      ...shown.map(({ mount, part, number }) => [mount.prefix, number, part]),
-    ]);
+    const key = JSON.stringify([isRoot, ...shown.map(({ mount, part, number }) => [mount.prefix, number, part])]);
     const build = async (): Promise<Buffer> => {
-      const sources = await mapSharing(shown, ({ mount, part, plugin }) =>
-        sourceOf(mount, part, isRoot, plugin),
-      );
+      const sources = await mapSharing(shown, ({ mount, part, plugin }) => sourceOf(mount, part, isRoot, plugin));
       const json = await openApiJson(deps.version, sources);
       kept.set(key, json);
       return json;

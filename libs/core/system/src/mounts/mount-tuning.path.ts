@@ -53,7 +53,7 @@ export const tuneFields = {
   trim_request_trailing_slashes: field.bool('Trim the trailing slash from the path of write requests.'),
   allowed_managed_keys: field.commaStrings('Managed keys that the mount may use, by name or UUID.'),
   identity_token_key: field.string(
-    "Name of the identity/oidc key that signs plugin identity tokens. Defaults to 'default'."
+    "Name of the identity/oidc key that signs plugin identity tokens. Defaults to 'default'.",
   ),
   force_no_cache: field.bool('Accepted for compatibility.', {
     noEffect: 'it can be set only when the mount is enabled',

@@ -41,7 +41,7 @@ const mountFields = {
   backend_uuid: field.string("Backend UUID to keep when migrating an external plugin's mount. Requires import_hold."),
   import_hold: field.string(
     'ID of the server that the mount is imported from. Until sys/import-cut-over, the mount revokes no leases and ' +
-      'changes no external credentials. Requires a root token.'
+      'changes no external credentials. Requires a root token.',
   ),
   force: field.bool('Disable the mount even if the cloud accounts of its roles cannot be deleted.', {
     usedBy: ['delete'],
@@ -89,11 +89,7 @@ export function mountPaths(table: 'secret' | 'auth', deps: MountPathDeps): reado
     mountPath(`${at}/:path+`, table, deps),
     tunePath(`${at}/:path+/tune`, table, deps, table === 'auth' ? { sudo: true } : {}),
     // As in Vault, this is the way to tune auth methods without `sudo`.
-    ...(table === 'secret'
-      ? [
-          tunePath('mounts/auth/:path+/tune', 'auth', deps, {}),
-        ]
-      : []),
+    ...(table === 'secret' ? [tunePath('mounts/auth/:path+/tune', 'auth', deps, {})] : []),
   ];
 }
 

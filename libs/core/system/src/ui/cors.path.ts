@@ -46,10 +46,7 @@ export const corsPaths: readonly PathDeclaration<unknown>[] = [
         headers.forEach(checkHeaderName);
         view.putJson(CORS_KEY, {
           allowedOrigins: origins,
-          allowedHeaders: [
-            ...CORS_STANDARD_HEADERS,
-            ...headers,
-          ],
+          allowedHeaders: [...CORS_STANDARD_HEADERS, ...headers],
           allowCredentials: fields.allow_credentials,
         } satisfies CorsConfig);
         return undefined;

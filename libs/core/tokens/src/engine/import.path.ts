@@ -23,7 +23,9 @@ const fields = {
   creation_time: field.time('When it was issued.', { default: 0 }),
   last_renewal_time: field.time('When it was last renewed; 0 for never.', { default: 0 }),
   expire_time: field.time('When it expires; 0 for never.', { default: 0 }),
-  ancestor_expire_time: field.time('When the first of its ancestors expires. After that, nothing is imported.', { default: 0 }),
+  ancestor_expire_time: field.time('When the first of its ancestors expires. After that, nothing is imported.', {
+    default: 0,
+  }),
   ttl: field.duration('Its initial TTL.', { default: 0 }),
   explicit_max_ttl: field.duration('Its explicit maximum TTL.', { default: 0 }),
   period: field.duration('Its period.', { default: 0 }),

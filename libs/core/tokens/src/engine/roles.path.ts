@@ -1,4 +1,16 @@
-import { NO_TOKEN_PARAMETERS, applyTokenFields, badRequest, definePath, field, foldName, listResponse, policyNames, returns, shortCidr, tokenFields } from '@coffer/sdk';
+import {
+  NO_TOKEN_PARAMETERS,
+  applyTokenFields,
+  badRequest,
+  definePath,
+  field,
+  foldName,
+  listResponse,
+  policyNames,
+  returns,
+  shortCidr,
+  tokenFields,
+} from '@coffer/sdk';
 import { coreContext } from '@coffer/core-authorizer';
 import type { DataOf, FieldValues, PathDeclaration, RequestContext, TokenParameters } from '@coffer/sdk';
 import { roles } from './role.ts';
@@ -119,9 +131,7 @@ function warningsOf(sent: RoleFields, role: TokenRole, context: RequestContext):
   const warnings: string[] = [];
   for (const older of OLDER) {
     if (sent[older] !== undefined && sent[`token_${older}`] !== undefined)
-      warnings.push(
-        `Both 'token_${older}' and deprecated '${older}' value supplied, ignoring the deprecated value`,
-      );
+      warnings.push(`Both 'token_${older}' and deprecated '${older}' value supplied, ignoring the deprecated value`);
   }
   const asked = role.parameters.explicitMaxTtlSeconds;
   const most = coreContext(context).mount.context.system.maxLeaseTtlSeconds();

@@ -34,9 +34,7 @@ export async function credentialGuard(context: RequestContext): Promise<Credenti
   const isAllowed = await context.mayMoveCredentials?.();
   return (move) => {
     if (isAllowed) {
-      context.warn(
-        `${move.credential} is now used with the new server settings: check that they are correct`,
-      );
+      context.warn(`${move.credential} is now used with the new server settings: check that they are correct`);
       return;
     }
     const terraform = move.remedy === undefined ? ' (in Terraform, raise its _wo_version, if it has one)' : '';

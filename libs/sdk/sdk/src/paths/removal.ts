@@ -11,8 +11,6 @@ export interface Removal {
   readonly values?: 'deleted' | 'expiring' | 'kept' | 'moved' | 'replaced';
   /** Prefixes, below the mount, of the leases that it has issued, such as `creds/app/`. */
   readonly leases?: readonly string[];
-  /** Revoking those leases needs the object, as it needs a connection. */
-  readonly blocksRevocation?: boolean;
   /** Paths, below the mount, of the roles that cannot work without it. */
   readonly roles?: readonly string[];
   /** For the revocation of a CA certificate: the issuers that stop issuing, in any mount of the cluster. */

@@ -7,7 +7,8 @@ import type {
   PathDeclaration,
   RequestContext,
   Response,
-  ResponseOf, ResponseWith,
+  ResponseOf,
+  ResponseWith,
 } from '@coffer/sdk';
 import { transactionOf } from '../../identity-paths.ts';
 import type { IdentityPathDeps } from '../../identity-paths.ts';
