@@ -47,8 +47,8 @@ function probeEngine() {
   const effects = [];
   const record = (effect) => () => void effects.push(effect);
   const creating = defineIntent('user', { undo: () => undefined });
-  const rotation = defineTask('rotation', { rotates: true, run: record('rotate') });
-  const signing = defineTask('signing', { runsWhileHeld: true, run: record('sign') });
+  const rotation = defineTask('rotation', { work: 'rotation', run: record('rotate') });
+  const signing = defineTask('signing', { work: 'derived-data', run: record('sign') });
   const validation = defineTask('validation', { work: 'validation', run: record('validate') });
   const handlers = {
     creds: (_, __, { outside }) =>

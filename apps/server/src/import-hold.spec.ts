@@ -22,7 +22,7 @@ const user = defineSecretType('user', {
 });
 const creating = defineIntent('user', { undo: () => undefined });
 const rotation = defineTask('rotation', { run: (mount: MountContext) => note(mount, 'rotate') });
-const signing = defineTask('signing', { runsWhileHeld: true, run: (mount: MountContext) => note(mount, 'sign') });
+const signing = defineTask('signing', { work: 'derived-data', run: (mount: MountContext) => note(mount, 'sign') });
 
 const path = (name: string, handler: (mount: MountContext, context: RequestContext) => Promise<object | undefined>) =>
   definePath(name, {

@@ -35,11 +35,6 @@ describe('the list of plugins', () => {
       for (const name of names) expect([name, await registry.engine(kind, name)]).toEqual([name, expect.anything()]);
   });
 
-  it.each(['secret', 'auth'] as const)('has no %s plugin whose warnings change a status', async (kind) => {
-    for (const name of registry.list(kind).flatMap(({ names }) => names))
-      expect([name, (await registry.engine(kind, name))?.warningsKeepStatus]).toEqual([name, true]);
-  });
-
   // The contract takes a minute for all of them, so that it runs once, where what a request needs is prepared.
   it.each(globSync('libs/plugins/{auth,secrets}/*/', { cwd: workspace }))(
     'has %s, whose spec keeps the contract',

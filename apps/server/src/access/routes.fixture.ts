@@ -2,10 +2,9 @@ import { readFileSync } from 'node:fs';
 import type { Express } from 'express';
 import { effectOf, isServedWhileLocked } from '@coffer/core-authorizer';
 import type { LiveMount } from '@coffer/core-api';
-import { formatRulesOf } from '@coffer/core-pipeline';
 import { WELL_KNOWN } from '@coffer/gateway';
 import { assert, silentLog } from '@coffer/kernel';
-import type { NamespaceRef, Operation, PathDeclaration, ServerTraits, SinceFormat } from '@coffer/sdk';
+import type { NamespaceRef, Operation, PathDeclaration, ServerTraits } from '@coffer/sdk';
 import { builtInterface } from '../interface/built-interface.ts';
 import { SESSION_API } from '../interface/session-front.ts';
 import { pageApplication } from '../pages/page-application.ts';
@@ -55,17 +54,6 @@ const WORDS: Readonly<
   checksOtherPaths: '+other-paths',
 };
 
-const formatWords = (since: SinceFormat | undefined, field?: string): readonly string[] =>
-  formatRulesOf(since).map(({ format, when, member, value }) =>
-    [
-      `+format${String(format)}`,
-      when && '?',
-      field && `:${field}`,
-      member && `.${member}`,
-      value && `=${String(value)}`,
-    ].join(''),
-  );
-
 /** What those words must be, by the route's declarations. */
 export function declaredPropertiesOf({ declared, path }: Route): string {
   const isSystem = path.startsWith('sys/');
@@ -77,8 +65,6 @@ export function declaredPropertiesOf({ declared, path }: Route): string {
       if (!value) return [];
       return value === true ? word : `${word}=${String(value)}`;
     }),
-    ...formatWords(declared.sinceFormat),
-    ...Object.entries(declared.fields).flatMap(([name, { sinceFormat }]) => formatWords(sinceFormat, name)),
   ].join(' ');
 }
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { jest } from '@jest/globals';
 import type { PauseReason, WorkKind } from '@coffer/core-api';
-import { PAUSE_TABLE, isRotation, pauseOf, warningOf, workOfTask } from '@coffer/core-records';
+import { PAUSE_TABLE, pauseOf, warningOf } from '@coffer/core-records';
 import { observeWork } from './probe-work.fixture.ts';
 
 const REASONS: readonly PauseReason[] = [
@@ -78,12 +78,6 @@ it.each(REASONS.filter((reason) => !/^(webhook|snapshot)-/.test(reason)))(
     }
   },
 );
-
-it('maps the released flags of a task onto kinds', () => {
-  const tasks = [{}, { rotates: true }, { runsWhileHeld: true }, { runsDuringClockHold: true, rotates: true }] as const;
-  expect(tasks.map(workOfTask)).toEqual(['scheduled', 'rotation', 'derived-data', 'maintenance']);
-  expect(tasks.map(isRotation)).toEqual([false, true, false, true]);
-});
 
 it('is documented', () => {
   const page = readFileSync(new URL('../../../../docs/operations/paused-work.md', import.meta.url), 'utf8');

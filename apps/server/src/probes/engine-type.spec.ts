@@ -157,8 +157,6 @@ const authType: EngineType<null> = {
     }),
   ],
   create: () => null,
-  periodic: () => void calls.push('a minute of the method'),
-  periodicDuringClockHold: true,
   renewLogin: () => {
     throw new RequestError('bad-request', 'the method renews nobody');
   },
@@ -240,7 +238,6 @@ const upgradeOnce = (): Promise<void> => (upgrading ??= upgrade());
 // `renewsLocally` changes no response: renew.path.spec.ts probes it.
 // `externalSessions` takes a database: e2e/engines/database-sessions.test.mjs probes it.
 // `externalAccounts` takes several mounts: ../shared-accounts.spec.ts probes it.
-// `warningsKeepStatus` takes two types: warnings.spec.ts probes it.
 // `syncSource` takes a destination: the specs in ../sync probe it.
 // `expiringIssuers` takes a CA: production-checks.spec.ts probes it.
 // So does `revokedIssuers`: e2e/conditions/revoked-issuer.test.mjs.
@@ -267,7 +264,6 @@ const TYPE_PROBES: Readonly<
       | 'externalSessions'
       | 'externalAccounts'
       | 'renewsLocally'
-      | 'warningsKeepStatus'
     >,
     () => Promise<void>
   >
@@ -351,14 +347,6 @@ const TYPE_PROBES: Readonly<
     node.time.errorMs = 86_400_000;
     node.minute();
     await called('a minute of maintenance').finally(() => (node.time.errorMs = 0));
-    expect(calls).not.toContain('a minute');
-  },
-  async periodicDuringClockHold() {
-    await authMount();
-    await mount();
-    node.time.errorMs = 86_400_000;
-    node.minute();
-    await called('a minute of the method').finally(() => (node.time.errorMs = 0));
     expect(calls).not.toContain('a minute');
   },
   async renewLogin() {

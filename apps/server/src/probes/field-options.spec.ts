@@ -7,7 +7,9 @@ import { probedNode } from './probed-node.fixture.ts';
 /** A field for each option, and what handlers get of them. */
 const fields = {
   plain: field.string('Has no options.'),
-  newer: field.string('Newer.', { sinceFormat: 5 }),
+  newer: field.string('Newer.', { sinceFormat: 8 }),
+  newer_value: field.string('Has a newer value.', { sinceFormat: { format: 8, value: /^new$/ } }),
+  newer_member: field.map('Has a newer member.', { sinceFormat: { format: 8, member: 'new' } }),
   defaulted: field.string('Has a default.', { default: 'the default' }),
   required: field.string('Is shown as required.', { required: true }),
   page: field.int('Is of reads.', { inQuery: true }),
@@ -95,8 +97,14 @@ const PROBES: Readonly<Record<keyof FieldOptions<unknown>, () => Promise<void>>>
     const upgrading = jest.spyOn(formats, 'isUpgrading', 'get').mockReturnValue(true);
     const required = jest.spyOn(formats, 'require');
     for (const newer of ['', 'x']) await write({ newer });
+    for (const name of ['old', 'new']) await write({ newer_value: name });
+    for (const name of ['old', 'new']) await write({ newer_member: { [name]: 'x' } });
     upgrading.mockRestore();
-    expect(required.mock.calls).toEqual([['the field "newer"', 5]]);
+    expect(required.mock.calls).toEqual([
+      ['the field "newer"', 8],
+      ['"new" in the field "newer_value"', 8],
+      ['the field "newer_member.new"', 8],
+    ]);
   },
   async required() {
     expect((await schema()).required).toEqual(['required']);

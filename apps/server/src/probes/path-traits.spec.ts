@@ -7,7 +7,7 @@ import type { EngineType, PathDeclaration, PathTraits, Request, RequestContext, 
 import type { DelegatedLogin, ServerTraits } from '@coffer/sdk';
 import { NEVER_ABORTED, RequestError } from '@coffer/sdk';
 import { Secret, systemClock } from '@coffer/kernel';
-import { PROBED_LOGIN, probedNode, probedNodeWith } from './probed-node.fixture.ts';
+import { PROBED_LOGIN, probedNode } from './probed-node.fixture.ts';
 import type { ProbedNode } from './probed-node.fixture.ts';
 
 const startDrill = () =>
@@ -73,7 +73,6 @@ const type: EngineType<null> = {
     pathWith('opened-by', { enabledByListener: 'unauthenticated-rekey' }),
     pathWith('opened-to-all', { openedToAllBy: 'unauthenticated-rekey' }),
     pathWith('sudo', { sudo: true }),
-    pathWith('legacy-sudo', { legacySudo: { rule: 'sudo-paths' } }),
     pathWith('client-certificates', { clientCertificates: true }),
     loginPath('login', { login: true }),
     loginPath('local-login', { login: true, localLogin: true }),
@@ -85,8 +84,7 @@ const type: EngineType<null> = {
     pathWith('headers', { headers: ['content-type'] }),
     pathWith('answer-headers', { answerHeaders: ['replay-nonce'] }),
     pathWith('signs', { work: 'credential-signing' }),
-    pathWith('drill-rejects', { inDrill: 'reject' }),
-    pathWith('drill-warns', { inDrill: 'warn' }),
+    pathWith('uses-key', { work: 'key-use' }),
     pathWith('never-wrapped', { neverWrapped: true }),
     pathWith('answered-unrecorded', { answerDespiteAuditFailure: true }),
     pathWith('served-unrecorded', { serveDespiteAuditFailure: true }),
@@ -192,19 +190,6 @@ const PROBES: Readonly<Record<Exclude<keyof PathTraits, keyof ServerTraits>, () 
     expect((await node.askOpen('GET', 'probe/opened-to-all', undefined, nobody)).status).toBe(200);
     expect((await node.askOpen('GET', 'probe/opened-to-all', undefined, { token: 'old' })).status).toBe(200);
   },
-  async legacySudo() {
-    const legacy = await probedNodeWith('0.3', [plugin]);
-    try {
-      await legacy.ask('POST', 'sys/mounts/probe', { type: 'probe' });
-      const statusAt = async (own: ProbedNode): Promise<number> => {
-        const token = await own.tokenWith('path "probe/*" { capabilities = ["read"] }');
-        return (await own.ask('GET', 'probe/legacy-sudo', undefined, { token })).status;
-      };
-      expect([await statusAt(node), await statusAt(legacy)]).toEqual([200, 403]);
-    } finally {
-      await legacy.close();
-    }
-  },
   async sudo() {
     const token = await node.tokenWith('path "probe/*" { capabilities = ["read"] }');
     expect(await both('sudo', (path) => node.ask('GET', path, undefined, { token }))).toEqual([403, 200]);
@@ -279,15 +264,9 @@ const PROBES: Readonly<Record<Exclude<keyof PathTraits, keyof ServerTraits>, () 
     expect((await node.ask('GET', 'probe/plain')).headers).not.toHaveProperty('replay-nonce');
   },
   async work() {
-    const drill = startDrill();
-    const statuses = await both('signs', (path) => node.ask('GET', path));
-    drill.mockRestore();
-    expect(statuses).toEqual([400, 200]);
-  },
-  async inDrill() {
     const outcomes = async () => [
-      await both('drill-rejects', (path) => node.ask('GET', path)),
-      (await node.ask('GET', 'probe/drill-warns')).body.warnings,
+      await both('signs', (path) => node.ask('GET', path)),
+      (await node.ask('GET', 'probe/uses-key')).body.warnings,
     ];
     const drill = startDrill();
     const during = await outcomes();

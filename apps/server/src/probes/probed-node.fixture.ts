@@ -79,10 +79,7 @@ export type ProbedNode = Awaited<ReturnType<typeof probedNode>>;
  * An unsealed node in this process, asked over HTTP: all that a request passes in earnest, and no engines but those of
  * the test.
  */
-export const probedNode = (...types: readonly Plugin[]) => probedNodeWith(undefined, types);
-
-/** The same with a `compatibility` setting. */
-export async function probedNodeWith(compatibility: '0.3' | undefined, types: readonly Plugin[]) {
+export async function probedNode(...types: readonly Plugin[]) {
   const audit = { lines: [] as string[], files: [] as string[], refuses: (line: string): boolean => line === '' };
   const rounds = new Set<() => void>();
   const time = { errorMs: 0 };
@@ -116,7 +113,6 @@ export async function probedNodeWith(compatibility: '0.3' | undefined, types: re
       listeners: [listenerAt(port, []), listenerAt(openPort, ['unauthenticated-rekey'])],
       defaultLeaseTtlSeconds: 3600,
       maxLeaseTtlSeconds: 3600,
-      compatibility,
     },
     { clock, plugins },
   );

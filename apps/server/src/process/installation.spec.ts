@@ -21,7 +21,7 @@ describe('the condition restart-required', () => {
     return join(home, 'coffer');
   }
 
-  it('is active while the launcher leads to another build, to an older release, or nowhere', async () => {
+  it('is active while the launcher leads to another build, to one without an ID, or nowhere', async () => {
     const running = programIn(install('a', '1-a'), link('a'));
     const found = (text: string) => [{ message: `The node runs build 1-a, but ${running.launcher} ${text}.` }];
     install('b', '1-b');
@@ -31,8 +31,8 @@ describe('the condition restart-required', () => {
       ['a', []],
       ['b', found('starts 1-b')],
       ['copy', []],
-      ['older', found('is missing or starts an older release')],
-      ['none', found('is missing or starts an older release')],
+      ['older', found('is missing or starts an unknown build')],
+      ['none', found('is missing or starts an unknown build')],
     ] as const) {
       link(target);
       expect(await restartFindings(running)).toEqual(expected);

@@ -16,7 +16,7 @@ describe('a mount that is gone', () => {
     await clock.advance(1000);
     expect(await tell('read', `entity/id/${first}`)).toMatchObject({ aliases: [{ name: 'first' }], group_ids: [] });
     expect(await tell('read', `entity/id/${second}`)).toMatchObject({ aliases: [] });
-    expect(await tell('read', `group/id/${group}`)).toMatchObject({ alias: {}, member_entity_ids: null });
+    expect(await tell('read', `group/id/${group}`)).toMatchObject({ alias: {}, member_entity_ids: [] });
     expect(keys('entity-alias-name/')).toEqual(['userpass_1/first']);
     expect(keys('gone/')).toEqual([]);
     expect(await service.count(ROOT_NAMESPACE)).toBe(300);

@@ -1,22 +1,17 @@
 import { jest } from '@jest/globals';
-import { DATA_FORMAT_RECORD, encodeDataFormat } from '@coffer/core-records';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import { SHOP, leaseWorld } from './lease-world.fixture.ts';
 import { irrevocableKey } from './records.ts';
 import { revocationFailing, revocationUnconfirmed } from './revocation.conditions.ts';
 import { putUnconfirmed } from './unconfirmed-revocations.ts';
 
-it.each([
-  [7, 1],
-  [6, 0],
-])('at data format %d, the next leader finds %d failed revocation before it is irrevocable', async (format, count) => {
+it('the next leader finds a failed revocation before it is irrevocable', async () => {
   const { store, transactor, grant, leases, faults } = leaseWorld();
-  await transactor.run((tx) => tx.put(DATA_FORMAT_RECORD, encodeDataFormat(format)));
   const { leaseId } = await grant('ann', 60, { namespace: SHOP });
   faults.revoke = 1;
   await expect(leases.revoke(SHOP, leaseId, { sync: true })).rejects.toThrow('down');
   const next = leaseWorld(store).leases;
-  expect(await revocationFailing.detect(next, ROOT_NAMESPACE)).toHaveLength(count);
+  expect(await revocationFailing.detect(next, ROOT_NAMESPACE)).toHaveLength(1);
   await transactor.run((tx) => tx.put(irrevocableKey(SHOP.id, leaseId), new Uint8Array()));
   expect(await revocationFailing.detect(next, ROOT_NAMESPACE)).toMatchObject([
     { namespace: SHOP, path: 'database/creds/r' },

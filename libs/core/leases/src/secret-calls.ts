@@ -64,7 +64,6 @@ function contextOf(
     outside: nothingOutside,
     leaseTerms: (terms) => leaseEnd(mount, { maxTtlSeconds: lease.maxTtlSeconds, ...terms }, moment),
     stepUp: () => Promise.reject(new RequestError('permission-denied')),
-    validUntil: () => undefined,
     transaction: tx,
     mount,
   };

@@ -100,8 +100,9 @@ describe('identity/mfa/method/totp/…', () => {
       ) as string,
     });
     const sent = { method_id: id, entity_id: 'ann' };
-    expect(await ask('update', 'mfa/method/totp/admin-generate', sent)).toEqual({});
-    expect(asker.warnings).toEqual(['Entity already has a secret for MFA method ""']);
+    expect(await ask('update', 'mfa/method/totp/admin-generate', sent)).toEqual({
+      warnings: ['Entity already has a secret for MFA method ""'],
+    });
     await ask('update', 'mfa/method/totp/admin-destroy', sent);
     expect((await ask('update', 'mfa/method/totp/admin-generate', sent))?.data?.url).not.toBe(own?.data?.url);
   });

@@ -91,7 +91,6 @@ export function world() {
   const paths = worldPaths(run);
   const mountOf = (path: string, type: string, paths: readonly PathDeclaration<unknown>[]): LiveMount => {
     const engine: EngineType = {
-      warningsKeepStatus: true,
       help: { synopsis: type, description: type },
       paths,
       create: () => undefined,

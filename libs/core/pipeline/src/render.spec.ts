@@ -1,4 +1,4 @@
-import { RequestError, withJson } from '@coffer/sdk';
+import { RequestError } from '@coffer/sdk';
 import type { Request, Response, TokenAuth } from '@coffer/sdk';
 import { loopIterationsDuring } from '@coffer/testing';
 import { render } from './render.ts';
@@ -29,11 +29,6 @@ describe('an answer that has its data at the top level, too', () => {
 });
 
 describe('an answer', () => {
-  it('has the data that is audited, whatever JSON its handler gave', () => {
-    const data = withJson({ by: 'data' }, '{"by":"handler"}');
-    expect(rendered({ data }).data).toEqual({ by: 'data' });
-  });
-
   it('says that it gives a token, and only where it does', () => {
     const answered = { kind: 'answered', response: { data: { auth: 'x' } }, warnings: [], mountType: 'kv' } as const;
     expect(render(request, { ...answered, auth: { clientToken: 't' } as TokenAuth })).toHaveProperty(

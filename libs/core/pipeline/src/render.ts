@@ -151,10 +151,6 @@ export function isEmpty({ response, auth, demand }: Answered): boolean {
   );
 }
 
-/** As the SDK's `legacy200`: only for warnings that a release returned with 200 and an envelope. */
-export const withLegacy200 = (outcome: Answered): Answered =>
-  isEmpty(outcome) && !outcome.response?.raw ? { ...outcome, response: { ...outcome.response, status: 200 } } : outcome;
-
 function headersOf(response: Response | undefined): Readonly<Record<string, string>> {
   return withHeaders(JSON_HEADERS, response?.headers);
 }

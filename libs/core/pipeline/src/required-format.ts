@@ -18,11 +18,9 @@ export function requiredFormat(
 ): RequiredFormat | undefined {
   if (request.operation === 'delete' && (operations.update ?? operations.patch)) return undefined;
   const used: RequiredFormat[] = [];
-  const applying = (since: SinceFormat | undefined): readonly FormatRule[] =>
-    formatRulesOf(since).filter(({ when }) => when?.(request) ?? true);
-  for (const { format } of applying(sinceFormat)) used.push({ format, name: 'this endpoint' });
+  for (const { format } of formatRulesOf(sinceFormat)) used.push({ format, name: 'this endpoint' });
   for (const [key, field] of Object.entries(fields))
-    for (const rule of applying(field.sinceFormat)) {
+    for (const rule of formatRulesOf(field.sinceFormat)) {
       const name = usedPart(key, field, rule, request.data);
       if (name !== undefined) used.push({ format: rule.format, name });
     }

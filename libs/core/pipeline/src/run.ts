@@ -47,8 +47,6 @@ export interface Run {
   /** That of the request, until `authorize` tells `create` from `update`. */
   operation: Operation;
   readonly warnings: string[];
-  /** A warning was added that a release returned with status 200: see `legacy200`. */
-  isLegacy200?: boolean;
   /** Added to the response, whichever node gives it. */
   headers: Readonly<Record<string, string>> | undefined;
   /** The request is retried after a change of leader: rate limits have counted it. */

@@ -104,7 +104,7 @@ describe('sys/policies/acl', () => {
 
   it('writes, reads, lists and deletes', async () => {
     const { ask, tell } = await world();
-    expect(await ask('update', 'policies/acl/team/app', { policy: RULES })).toBeUndefined();
+    expect(await ask('update', 'policies/acl/team/app', { policy: RULES })).toEqual({ warnings: [] });
     expect(await tell('read', 'policy/team/app')).toMatchObject({ name: 'team/app', rules: RULES, version: 1 });
     expect(await tell('read', 'policies/acl/team/app')).toEqual({
       allow_slashes_in_identity_templates: false,
@@ -123,8 +123,8 @@ describe('sys/policies/acl', () => {
 
   it('takes names in any case, and says what became of them', async () => {
     const { asker, tell } = await world();
-    await asker.ask('update', 'policies/acl/APP', { policy: RULES });
-    expect(asker.warnings).toEqual(['Policy name was converted to "app"']);
+    const response = await asker.ask('update', 'policies/acl/APP', { policy: RULES });
+    expect(response?.warnings).toEqual(['Policy name was converted to "app"']);
     expect(await tell('read', 'policies/acl/aPP')).toMatchObject({ name: 'app' });
     await asker.ask('delete', 'policies/acl/App');
     expect(await asker.ask('read', 'policies/acl/app')).toBeUndefined();
@@ -197,7 +197,7 @@ describe('sys/policies/acl', () => {
       'check-and-set parameter required for this call',
     ]);
     await ask('update', 'policies/acl/p', { policy: RULES, cas_required: true, cas: -1 });
-    expect(await ask('patch', 'policies/acl/p', { cas: 1, ttl: 60 })).toEqual({ status: 200 });
+    expect(await ask('patch', 'policies/acl/p', { cas: 1, ttl: 60 })).toEqual({ status: 200, warnings: [] });
     expect(await tell('read', 'policies/acl/p')).toMatchObject({
       policy: RULES,
       version: 2,
@@ -210,7 +210,7 @@ describe('sys/policies/acl', () => {
     const { ask, tell } = await world();
     const flags = { allow_slashes_in_identity_templates: true, allow_wildcards_in_identity_templates: true };
     await ask('update', 'policies/acl/p', { policy: RULES, ...flags });
-    expect(await ask('patch', 'policies/acl/p', { cas_required: true })).toEqual({ status: 200 });
+    expect(await ask('patch', 'policies/acl/p', { cas_required: true })).toEqual({ status: 200, warnings: [] });
     expect(await tell('read', 'policies/acl/p')).toMatchObject({ ...flags, version: 2, cas_required: true });
     expect(await tell('patch', 'policies/acl/p', { ttl: 60 })).toEqual([
       400,
@@ -252,8 +252,8 @@ describe('sys/policies/acl', () => {
 describe('sys/policy', () => {
   it('is the same under older names', async () => {
     const { asker, tell } = await world();
-    await asker.ask('update', 'policy/p', { rules: RULES });
-    expect(asker.warnings).toEqual(["'rules' is deprecated, please use 'policy' instead"]);
+    const response = await asker.ask('update', 'policy/p', { rules: RULES });
+    expect(response?.warnings).toEqual(["'rules' is deprecated, please use 'policy' instead"]);
     await asker.ask('update', 'policy/q', { policy: RULES });
     expect(asker.warnings).toEqual([]);
     expect(await asker.ask('read', 'policy/p')).toMatchObject({

@@ -1,11 +1,11 @@
 import { jest } from '@jest/globals';
 import type { CreatedToken } from '@coffer/core-api';
 import { BATCH_KEYS_RECORD } from './batch-keys.ts';
-import { worldOfFormat } from './world.fixture.ts';
+import { world } from './world.fixture.ts';
 
 /** All clusters have copies of one keyring. */
-async function cluster(id: string, format = 5) {
-  const w = await worldOfFormat(format);
+function cluster(id: string) {
+  const w = world();
   w.site.id = id;
   const accepts = (...issued: CreatedToken[]) =>
     Promise.all(issued.map(async ({ token }) => (await w.tokens.lookup(token)) !== undefined));
@@ -14,7 +14,7 @@ async function cluster(id: string, format = 5) {
 }
 
 it.each([4, 5])("accepts a drill's tokens only in that drill, in data format %i", async (format) => {
-  const [production, drill] = [await cluster('first', format), await cluster('second', format)];
+  const [production, drill] = [cluster('first'), cluster('second', format)];
   drill.site.isDrill = true;
   const issued = [await production.issue(), await drill.issue()];
   expect(await drill.accepts(...issued)).toEqual([true, true]);
@@ -24,7 +24,7 @@ it.each([4, 5])("accepts a drill's tokens only in that drill, in data format %i"
 });
 
 it("accepts a copy's tokens only once the copy's key is replicated", async () => {
-  const [original, copy] = [await cluster('first'), await cluster('second')];
+  const [original, copy] = [cluster('first'), cluster('second')];
   await original.clock.advance(50_000);
   const issued = [await original.issue(), await copy.issue()];
   expect(await copy.accepts(...issued)).toEqual([true, true]);
@@ -36,7 +36,11 @@ it("accepts a copy's tokens only once the copy's key is replicated", async () =>
 });
 
 it('keeps existing tokens after a rotation, and rejects those that a copy issues with the old key', async () => {
-  const [production, copy] = [await cluster('first'), await cluster('second', 4)];
+  const [production, copy] = [cluster('first'), cluster('second')];
+  // Like a performance secondary, the copy adds no key of its own.
+  jest
+    .spyOn(copy.tokens.batchKeys, 'current')
+    .mockImplementation(async (tx) => (await copy.tokens.batchKeys.read(tx))[0]);
   const existing = [await production.issue(), await copy.issue()];
   await production.rotate();
   for (const { clock } of [production, copy]) await clock.advance(1);
@@ -46,7 +50,7 @@ it('keeps existing tokens after a rotation, and rejects those that a copy issues
 });
 
 it('accepts its own token that was issued while the rotation was being committed', async () => {
-  const [committed, pending] = [await cluster('first'), await cluster('first')];
+  const [committed, pending] = [cluster('first'), cluster('first')];
   await committed.rotate();
   await pending.clock.advance(100);
   expect(await committed.accepts(await pending.issue())).toEqual([true]);
@@ -55,7 +59,7 @@ it('accepts its own token that was issued while the rotation was being committed
 });
 
 it('finishes an interrupted revocation, and deletes its record after the token has expired', async () => {
-  const { tokens, transactor, clock, store, leases, issue } = await cluster('first', 6);
+  const { tokens, transactor, clock, store, leases, issue } = cluster('first');
   const { namespace, saltedId, expiresMs } = (await issue()).entry;
   const stored = () => store.keys({ from: 'sys/', to: '~' });
   await transactor.run((tx) => tokens.batchRevocations.revoke(tx, namespace, saltedId, expiresMs));
@@ -68,8 +72,8 @@ it('finishes an interrupted revocation, and deletes its record after the token h
   tokens.stop();
 });
 
-it.each([5, 6])('revives no revoked token when the clock is set back, in data format %i', async (format) => {
-  const { tokens, transactor, clock, store, issue, accepts } = await cluster('first', format);
+it('revives no revoked token when the clock is set back', async () => {
+  const { tokens, transactor, clock, store, issue, accepts } = cluster('first');
   let aheadDays = 0;
   jest.spyOn(clock, 'nowMs').mockImplementation(() => clock.monotonicMs() + aheadDays * 86_400_000);
   tokens.activate();
@@ -86,13 +90,13 @@ it.each([5, 6])('revives no revoked token when the clock is set back, in data fo
     await clock.advance(61_000);
   }
   aheadDays = 0;
-  expect(await store.list('sys/token/batch-revoked/id/')).toHaveLength(format === 5 ? 3 : 0);
+  expect(await store.list('sys/token/batch-revoked/id/')).toHaveLength(0);
   expect(await accepts(...revoked, await issue())).toEqual([false, false, false, true]);
   tokens.stop();
 });
 
 it('revives no token whose revoked period was pruned by a wrong clock', async () => {
-  const { tokens, transactor, clock, issue, accepts } = await cluster('first', 6);
+  const { tokens, transactor, clock, issue, accepts } = cluster('first');
   const issued = await issue();
   const { namespace, ttlSeconds } = issued.entry;
   const revokeAt = (ms: number) =>
@@ -107,7 +111,7 @@ it('revives no token whose revoked period was pruned by a wrong clock', async ()
 });
 
 it('does not return to its old key after a drill', async () => {
-  const [production, formerPrimary] = [await cluster('second'), await cluster('first')];
+  const [production, formerPrimary] = [cluster('second'), cluster('first')];
   formerPrimary.site.isDrill = true;
   formerPrimary.tokens.activate();
   await formerPrimary.clock.advance(1);

@@ -1,8 +1,8 @@
 import { tokenKey } from './records.ts';
-import { worldOfFormat } from './world.fixture.ts';
+import { world } from './world.fixture.ts';
 
-async function family(format = 5) {
-  const w = await worldOfFormat(format);
+async function family() {
+  const w = world();
   const { entry: subject } = await w.create();
   const valid = async () =>
     (await Array.fromAsync(w.tokens.descendants(subject.saltedId)))
@@ -58,15 +58,14 @@ it('finds children that were orphaned, and their children', async () => {
   expect(await valid()).toEqual([child.entry.saltedId, grandchild.entry.saltedId]);
 });
 
-it('stores nothing for logins and children, or before data format 5', async () => {
-  const [now, before] = [await family(), await family(4)];
+it('stores nothing for logins and children', async () => {
+  const now = await family();
   for (const type of ['service', 'batch'] as const) {
     await now.create({ type });
     await now.create({ type, parent: now.subject });
-    await before.create({ type, creator: before.subject.saltedId });
   }
   await now.tokens.revokeTree(now.subject.saltedId);
-  expect([await now.index(), await before.index()]).toEqual([[], []]);
+  expect(await now.index()).toEqual([]);
 });
 
 it('tidies the link to a token that was deleted without a revocation', async () => {

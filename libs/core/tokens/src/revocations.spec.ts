@@ -111,7 +111,8 @@ describe('the revocation of a deep tree', () => {
       tx.put(childKey(parent, entry.saltedId), new Uint8Array(0));
     });
     await w.tokens.revokeTree(entry.saltedId);
-    expect(w.store.keys({ from: '', to: '~' })).toEqual([]);
+    const isLineage = (key: string): boolean => /\/(created|summary)\/|prune-lineage/.test(key);
+    expect((await w.store.keys({ from: '', to: '~' })).filter((key) => !isLineage(key))).toEqual([]);
   });
 });
 

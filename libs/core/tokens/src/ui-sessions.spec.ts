@@ -1,9 +1,9 @@
 import type { ShownBy } from '@coffer/core-api';
-import { worldOfFormat } from './world.fixture.ts';
+import { world } from './world.fixture.ts';
 
 describe.each(['service', 'batch'] as const)('the %s token of a UI session', (type) => {
   async function session() {
-    const w = await worldOfFormat(5);
+    const w = world();
     const { token, entry } = await w.create({ type });
     await w.transactor.run((tx) => w.tokens.uiSessions.extend(tx, entry));
     // Without a dependent, the lock would revoke it.

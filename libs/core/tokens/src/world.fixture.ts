@@ -1,6 +1,5 @@
 import { hkdfSync } from 'node:crypto';
 import { Secret, silentLog, systemRandom } from '@coffer/kernel';
-import { DATA_FORMAT_RECORD, encodeDataFormat } from '@coffer/core-records';
 import { NO_TOKEN_PARAMETERS, ROOT_NAMESPACE, RequestError } from '@coffer/sdk';
 import type { EngineType, LoginAuth, NamespaceRef } from '@coffer/sdk';
 import type {
@@ -114,13 +113,6 @@ export const ACTIVE = { state: () => ({ role: 'active', epoch: 1, sinceMs: 0 }) 
 /** A token store with fakes around it. */
 export function world(store = new TestStore(), clock = new ManualClock()) {
   return worldOn(store, clock);
-}
-
-/** The same, with data of a format. */
-export async function worldOfFormat(format: number) {
-  const made = world();
-  await made.transactor.run((tx) => tx.put(DATA_FORMAT_RECORD, encodeDataFormat(format)));
-  return made;
 }
 
 /** The same, on a store of any kind. */

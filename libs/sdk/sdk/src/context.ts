@@ -6,7 +6,6 @@ import type { OffLoopWork } from './work/off-loop-work.ts';
 import type { AccountClaim } from './outbound/external-account.ts';
 import type { Request } from './request.ts';
 import type { StorageView } from './storage-view.ts';
-import type { IsLegacy } from './compatibility.ts';
 
 /** The caller, as far as an engine may know. */
 export interface Caller {
@@ -65,9 +64,7 @@ export interface RequestContext {
   readonly relativePath: string;
   /** Wall-clock milliseconds, one moment for the whole run. */
   readonly nowMs: number;
-  /** As `SystemView.isLegacy`, for the handlers of paths. */
-  readonly isLegacy?: IsLegacy | undefined;
-  /** Adds a warning to the envelope or, without one, to `X-Coffer-Warning`. See `EngineType.warningsKeepStatus`. */
+  /** Adds a warning to the envelope or, without one, to `X-Coffer-Warning`. It never changes the status. */
   warn(text: string): void;
   /**
    * For an `ordinary` operation of which only some requests have another `WriteEffect`, such as a login that consumes a
@@ -108,9 +105,6 @@ export interface RequestContext {
    * and the like. In `renew` it judges from the lease's issue on, and `ttlSeconds` is 0 where nothing is left.
    */
   leaseTerms(terms: Pick<GrantTerms, 'ttlSeconds' | 'maxTtlSeconds'>): LeaseEnd;
-  /** @deprecated Has no effect: responses are not cached. */
-  // eslint-disable-next-line tidy/unread-member -- existing engines call it
-  validUntil(endMs: number): void;
   /**
    * For logins that learn only from a server outside whose password they try: a directory finds one user by several
    * names, and each name would have its own guesses. Undefined where nobody is locked out.

@@ -1,5 +1,4 @@
 import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
-import type { IsLegacy } from './compatibility.ts';
 import type { DatabasePlugins } from './database-plugin.ts';
 import type { ExternalSessions } from './external-sessions.ts';
 import type { ImportedLogin, LoginRenewal, LoginToRenew, OverdueCrl } from './login.ts';
@@ -32,11 +31,9 @@ export interface SystemView {
   readonly clusterId: () => string;
   /**
    * The newest form of data that all nodes of the cluster read (`DATA_FORMAT`). Ask in the transaction that would write
-   * a record of a later form than the first.
+   * a record that the previous release would misread.
    */
   dataFormat(view: StorageView): MaybePromise<number>;
-  /** The server's `compatibility` setting. Absent in external plugins. */
-  readonly isLegacy?: IsLegacy;
   /** Where clients reach this node: each has an address of its own, so what tells it runs on the active one. */
   readonly apiAddress: () => string;
   /** Whether this node writes (active) or serves reads as a replica. */
@@ -227,11 +224,6 @@ export interface EngineType<E = unknown> {
   /** One line, then details. */
   readonly help: { readonly synopsis: string; readonly description: string };
   readonly paths: readonly PathDeclaration<E>[];
-  /**
-   * Declare it in every new engine. Without it, `context.warn` turns an empty response into 200, as up to 0.5.0.
-   * Ignored in an external plugin: its protocol has no warning without a body.
-   */
-  readonly warningsKeepStatus?: true;
   /** Kinds of leased secrets: `defineSecretType`. */
   readonly secretTypes?: readonly SecretType<E>[];
   /** Kinds of effects outside of the store: `defineIntent`. */
@@ -316,8 +308,6 @@ export interface EngineType<E = unknown> {
   periodic?(engine: E, signal: AbortSignal): MaybePromise<void>;
   /** Decides when `periodic` is paused; `scheduled` if left out. */
   readonly periodicWork?: Exclude<BackgroundWork, 'rotation'>;
-  /** The earlier form of `periodicWork: 'maintenance'`. */
-  readonly periodicDuringClockHold?: true;
   /**
    * Auth methods: whether and how a login may be renewed; undefined leaves the token as it is, without a word, and
    * refuses a login that has none yet.

@@ -140,3 +140,6 @@ export interface Request {
   /** Of a request that a standby forwards. */
   readonly slot?: ForwardSlot | undefined;
 }
+
+/** For whom something is done. */
+export type Asker = Pick<Request, 'connection' | 'signal'>;

@@ -178,7 +178,7 @@ ${builtIn('@SecretsEngine()\n')}export class ${className} implements EngineType<
     synopsis: 'Keeps values by name.',
     description: 'Values are written to items/<name> and read from there.',
   };
-${builtIn('  readonly warningsKeepStatus = true;\n')}  readonly paths = [itemsPath, itemPath];
+  readonly paths = [itemsPath, itemPath];
 
   create(): null {
     return null;
@@ -365,7 +365,7 @@ ${builtIn('@AuthMethod()\n')}export class ${className} implements EngineType<Mou
     synopsis: 'Logs in with the secret of a role.',
     description: 'Roles are made under roles/; logins go to login/<name>.',
   };
-${builtIn('  readonly warningsKeepStatus = true;\n')}  readonly paths = [rolesPath, rolePath, loginPath];
+  readonly paths = [rolesPath, rolePath, loginPath];
 
   create(mount: MountContext): MountContext {
     return mount;

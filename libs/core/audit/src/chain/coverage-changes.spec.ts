@@ -13,7 +13,7 @@ const messages = (coverage: typeof upgraded | undefined, sinceMs?: number) =>
   new Verification(coverage, 'file/').result(sinceMs).problems.map(({ message }) => message);
 
 it('covers nothing before the upgrade', () => {
-  expect(messages(undefined, 2000)).toEqual([expect.stringContaining('older release')]);
+  expect(messages(undefined, 2000)).toEqual([expect.stringContaining('not recorded yet')]);
   expect(messages(upgraded, 999)).toEqual([expect.stringMatching(/^before 1970-01-01T00:00:01.*unverifiable/)]);
   expect(messages(upgraded, 1000)).toEqual([]);
 });

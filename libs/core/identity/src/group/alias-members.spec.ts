@@ -1,16 +1,14 @@
 import { ROOT_NAMESPACE } from '@coffer/sdk';
-import { DATA_FORMAT_RECORD, encodeJson } from '@coffer/core-records';
 import { world } from '../identity-world.fixture.ts';
 import { groupById, putGroup } from './groups.ts';
 
 const ALIAS = { name: 'eng', mount_accessor: 'ldap_1' };
 
 /** Nothing runs in the background until `sweep`. */
-async function groupOf(size: number, format = 7) {
+async function groupOf(size: number) {
   const all = world();
   const { service, transactor, make, logIn, tell, clock } = all;
   service.deactivate();
-  await transactor.run((tx) => tx.put(DATA_FORMAT_RECORD, encodeJson({ format })));
   const group = await make('group', { name: 'eng', type: 'external', policies: ['eng'] });
   const path = `group-alias/id/${await make('group-alias', { ...ALIAS, canonical_id: group })}`;
   const follow = (id: string, names?: readonly string[]) =>
@@ -72,13 +70,6 @@ describe('the memberships that a group alias granted', () => {
     await sweep();
     expect([await holders(), await members(), keys('gone/')]).toEqual([again, again, []]);
     expect(await tell('list', 'group/id')).toMatchObject({ key_info: { [group]: { num_member_entities: 130 } } });
-  });
-
-  it('end by the cleanup alone beside an older node', async () => {
-    const { ask, path, holders, sweep, store, group } = await groupOf(130, 6);
-    await ask('delete', path);
-    await sweep();
-    expect([await holders(), (await groupById(store, group))?.aliasVersion]).toEqual([[], undefined]);
   });
 
   it('count after a merge and an import', async () => {

@@ -58,7 +58,7 @@ describe('methods of MFA providers', () => {
     await expect(ask('delete', `mfa/method/duo/${id}`)).rejects.toThrow('still used by an enforcement');
   });
 
-  it('are not stored where release 0.3.0 would take them for TOTP', async () => {
+  it('are stored apart from the TOTP methods', async () => {
     const { store, id } = await withDuo();
     const config = await store.transactor().run((tx) => readConfig(tx, { id: 'root' }));
     expect(config).toMatchObject({ methods: [], rules: [{ methodIds: [id] }] });

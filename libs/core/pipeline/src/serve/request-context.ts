@@ -1,6 +1,6 @@
 import { clientName } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
-import type { Caller, LeaseEnd, OffLoopWork, Operation, Request, Warn } from '@coffer/sdk';
+import type { Caller, LeaseEnd, OffLoopWork, Operation, Request } from '@coffer/sdk';
 import type { Access, CoreRequestContext, HeldRequest, LiveMount, TokenEntry } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
 import { isHiddenFromScan, permits } from '@coffer/core-authorizer';
@@ -27,7 +27,7 @@ export function contextFor(run: RoutedRun, transaction: Transaction, warnings: s
     view: new MountView(transaction, mount.storagePrefix),
     relativePath: route.relativePath,
     nowMs: run.nowMs,
-    warn: warnFor(run, warnings),
+    warn: (text) => void warnings.push(text),
     mayMoveCredentials: () => mayMoveCredentials(run, transaction),
     claim: (claim) =>
       isServing(run)
@@ -39,7 +39,6 @@ export function contextFor(run: RoutedRun, transaction: Transaction, warnings: s
         ? run.effects.perform(run, intent, work)
         : Promise.reject(new RequestError('internal', 'only handlers do something outside')),
     leaseTerms: (terms) => leaseTerms(run, terms),
-    validUntil: () => undefined,
     account: isServing(run) ? run.loginAttempt?.account : undefined,
     transaction,
     mount,
@@ -71,19 +70,6 @@ export function contextFor(run: RoutedRun, transaction: Transaction, warnings: s
       leadToReason(run);
     },
   };
-}
-
-function warnFor(run: RoutedRun, warnings: string[]): Warn {
-  const warn = (text: string): void => {
-    const { partOfCore, type } = run.route.mount;
-    if (!partOfCore && !type.warningsKeepStatus) run.isLegacy200 = true;
-    warnings.push(text);
-  };
-  warn.legacy200 = (text: string): void => {
-    run.isLegacy200 = true;
-    warn(text);
-  };
-  return warn;
 }
 
 async function mayMoveCredentials({ decision }: RoutedRun, transaction: Transaction): Promise<boolean> {

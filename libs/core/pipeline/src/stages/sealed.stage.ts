@@ -44,7 +44,6 @@ export async function serveSealed(run: LocatedRun, { node }: StageContext): Prom
     offLoop: () => Promise.reject(new RequestError('sealed')),
     outside: () => Promise.reject(new RequestError('sealed')),
     leaseTerms: sealed,
-    validUntil: () => undefined,
   });
   return { kind: 'answered', response, warnings, mountType: route.mount.entry.type };
 }

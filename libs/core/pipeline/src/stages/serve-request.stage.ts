@@ -1,4 +1,4 @@
-import { pauseOf, warningOf, workOfPath } from '@coffer/core-records';
+import { pauseOf, warningOf } from '@coffer/core-records';
 import { askEngine } from '@coffer/core-engine-host';
 import type { Route } from '@coffer/core-api';
 import { describeHelp } from '@coffer/core-system';
@@ -40,7 +40,7 @@ export async function serveRequest(authorized: CallerRun, context: StageContext)
     (wantsEtag(run) ? serve(run).then((outcome) => withEtag(run, outcome)) : serve(run)).then((outcome) =>
       guardLongResponse(run, context, outcome),
     );
-  const kind = workOfPath(run.path);
+  const kind = run.path.work;
   const isAffected = kind && (pauseOf(context.node, kind) ?? warningOf(context.node, kind));
   return forOneUse(run, isAffected ? () => serveDuringPause(context.node, kind, work) : work);
 }

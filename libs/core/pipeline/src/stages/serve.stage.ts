@@ -108,11 +108,14 @@ async function afterCommit(
 
 const WRITES: ReadonlySet<Operation> = new Set(['create', 'update', 'patch']);
 
+/** A handler may always return its list of warnings. With nothing else, an empty one is no response. */
+const isNothing = (response: Response | undefined): boolean =>
+  response?.warnings?.length === 0 && Object.keys(response).length === 1;
+
 async function handle(run: ServingRun, transaction: Transaction, pass: number | undefined): Promise<Answered> {
   const { declared, fields, reauthorization, effects, conditionalWrite, heldWrite } = run;
   const { mount } = run.route;
   const warnings: string[] = [];
-  run.isLegacy200 = false;
   const context = contextFor(run, transaction, warnings);
   await recheckCreateOrUpdate(run, context);
   if (conditionalWrite && !reauthorization.hasWritten) await conditionalWrite.check(transaction);
@@ -129,7 +132,7 @@ async function handle(run: ServingRun, transaction: Transaction, pass: number | 
   if (warnOfLimits) await warnOfLimits();
   if (followGrant) warnings.push(...(await followGrant()));
   noteKept(run, transaction);
-  const response = withAllowedHeaders(mount, handled, run.path);
+  const response = withAllowedHeaders(mount, isNothing(handled) ? undefined : handled, run.path);
   // On the active node a change waits for those who are within.
   if (transaction.epoch === undefined && pass !== undefined) mount.gate?.confirm(pass);
   effects.afterHandler(context.view);

@@ -3,14 +3,14 @@ import type { TokenEntry } from '@coffer/core-api';
 import type { Response } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { Answered } from '../outcome.ts';
-import { envelope, withLegacy200 } from '../render.ts';
+import { envelope } from '../render.ts';
 import { eventsOf } from '../request-events.ts';
 import type { ServingRun } from '../run.ts';
 import { writerFor } from '../writer-for.ts';
 import { auditIn } from './audit.stage.ts';
 
 export function answer(run: ServingRun, response: Response | undefined, warnings: readonly string[]): Answered {
-  const outcome: Answered = {
+  return {
     kind: 'answered',
     response,
     warnings,
@@ -18,7 +18,6 @@ export function answer(run: ServingRun, response: Response | undefined, warnings
     auth: response?.auth,
     events: eventsOf(run, response),
   };
-  return run.isLegacy200 && warnings.length > 0 ? withLegacy200(outcome) : outcome;
 }
 
 /** As in Vault, paths that need no token and wrapping tokens name no type; what is unwrapped names its own mount's. */

@@ -5,8 +5,7 @@ const LIBS = join(import.meta.dirname, '../../../..');
 
 /** Each way to look at one reason, with the files that may: they store, begin, end or report that reason. */
 const RULES: readonly (readonly [check: RegExp, allowed?: RegExp])[] = [
-  [/\b(runsWhileHeld|(runs|periodic)DuringClockHold|rotates: true)\b|\.(hasPause|isDrill(\?\.)?)\(/],
-  [/\binDrill\b/, /\/check-plugin\.ts/],
+  [/\.(hasPause|isDrill(\?\.)?)\(/],
   [/\bisClockHeld\b|trust\??\.isHeld/, /^node\/src\/clock\//],
   [/\.heldFor\b/, /\/(import-hold|mount-service)\.ts/],
   [/records(\(\))?\.isHeld|site\??\.isDrill/, /\/(write-waits|node-replication|coffer-node|restore-hold\.path)\.ts/],

@@ -66,7 +66,6 @@ function engineWorld() {
         offLoop: () => Promise.reject(new Error('not here')),
         outside: () => Promise.reject(new Error('not here')),
         leaseTerms: () => ({ ttlSeconds: 0, expiresMs: 0 }),
-        validUntil: () => undefined,
         transaction,
         mount,
         token: caller.entry,

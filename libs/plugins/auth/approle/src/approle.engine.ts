@@ -31,7 +31,6 @@ export class AppRoleMethod implements EngineType<AppRole> {
   readonly lostWrites = lostWrites;
   readonly renewsLocally = true;
   readonly clientNameKey = 'role_name';
-  readonly warningsKeepStatus = true;
   readonly paths = [rolesPath, rolePath, roleIdPath, ...ownFieldPaths, ...secretIdPaths, importPath, loginPath];
 
   create(mount: MountContext): AppRole {

@@ -43,7 +43,6 @@ export class AwsMethod implements EngineType<AwsMount> {
       'fallback-credentials/': null,
     },
   };
-  readonly warningsKeepStatus = true;
   readonly paths = [
     loginPath,
     ...rolePaths,

@@ -48,7 +48,6 @@ export class AzureMethod implements EngineType<AzureMount> {
       'fallback-credentials/': null,
     },
   };
-  readonly warningsKeepStatus = true;
   readonly paths = [configPath, rotateRootPath, rolesPath, rolePath, loginPath];
   readonly intentTypes: readonly IntentType<AzureMount>[] = [addingSecret];
   readonly taskTypes: readonly TaskType<AzureMount>[] = [switchingSecret, rootRotation, renewingSecret];

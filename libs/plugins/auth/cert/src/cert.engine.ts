@@ -30,7 +30,6 @@ export class CertMethod implements EngineType<CertLogins> {
       'certs/ holds the certificate roles: trusted CAs or client certificates, and the properties of their tokens. crls/ holds certificate revocation lists (CRLs).',
   };
   readonly lostWrites = { records: { 'cert/': lostAccessRecord('role', 'certs/') } };
-  readonly warningsKeepStatus = true;
   readonly paths = [configPath, certsPath, certPath, listsPath, revocationListPath, importListPath, loginPath];
   readonly periodicWork = 'maintenance';
 

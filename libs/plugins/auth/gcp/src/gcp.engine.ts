@@ -38,7 +38,6 @@ export class GcpMethod implements EngineType<GcpMount> {
       'fallback-credentials/': null,
     },
   };
-  readonly warningsKeepStatus = true;
   readonly paths = [configPath, rotateRootPath, ...rolePaths, loginPath];
   readonly intentTypes = [creatingKey];
   readonly taskTypes = [deletingFormerKey, rootRotation];

@@ -24,7 +24,6 @@ export class GithubMethod implements EngineType<Github> {
   };
   readonly lostWrites = { records: { 'user/': lostAccessRecord('user'), 'team/': lostAccessRecord('group') } };
   readonly loginGrants = loginGrants;
-  readonly warningsKeepStatus = true;
   readonly paths = [configPath, ...mapPaths, loginPath];
 
   create(mount: MountContext): Github {

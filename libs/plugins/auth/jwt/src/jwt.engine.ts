@@ -32,7 +32,6 @@ export class JwtMethod implements EngineType<JwtMount> {
   };
   readonly lostWrites = { records: { 'role/': lostAccessRecord('role', 'role/') } };
   readonly renewsLocally = true;
-  readonly warningsKeepStatus = true;
   readonly paths = [configPath, checkPath, rolesPath, rolePath, loginPath, authUrlPath, callbackPath, pollPath];
   readonly intentTypes = [askingForCode, exchangingCode];
 

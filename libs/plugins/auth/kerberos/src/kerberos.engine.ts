@@ -19,7 +19,6 @@ export class KerberosMethod implements EngineType<Kerberos> {
   readonly externalAccounts = configAccount(peopleConfig, bindUse);
   readonly lostWrites = { records: { 'group/': lostAccessRecord('group') } };
   readonly loginGrants = loginGrants;
-  readonly warningsKeepStatus = true;
   readonly paths = [configPath, directoryConfigPath, groupsPath, groupPath, loginPath];
 
   create(mount: MountContext): Kerberos {

@@ -20,7 +20,6 @@ export class KubernetesMethod implements EngineType<Kubernetes> {
       'config names the Kubernetes API server, which validates each token through the TokenReview API. A role defines which service accounts may log in, and the properties of their tokens.',
   };
   readonly lostWrites = { records: { 'role/': lostAccessRecord('role', 'role/') } };
-  readonly warningsKeepStatus = true;
   readonly paths = [configPath, checkPath, rolesPath, rolePath, loginPath];
   protected readonly pod: PodFiles = new PodFiles();
   protected readonly environment: Environment = process.env;

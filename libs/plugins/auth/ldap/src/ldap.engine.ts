@@ -34,7 +34,6 @@ export class LdapMethod implements EngineType<Ldap> {
   readonly lostWrites = lostWrites;
   readonly loginGrants = loginGrants;
   readonly clientNameKey = 'name';
-  readonly warningsKeepStatus = true;
   readonly paths = [configPath, checkPath, rotateRootPath, usersPath, userPath, groupsPath, groupPath, loginPath];
   readonly intentTypes = [servicePassword];
   readonly taskTypes = [rootRotation];

@@ -27,7 +27,6 @@ export class OktaMethod implements EngineType<Okta> {
   };
   readonly lostWrites = { records: { 'user/': lostAccessRecord('user'), 'group/': lostAccessRecord('group') } };
   readonly loginGrants = loginGrants;
-  readonly warningsKeepStatus = true;
   readonly paths = [configPath, ...mappingPaths, loginPath, verifyPath];
   /** In place of Okta's address, in tests. */
   protected readonly base: string | undefined = undefined;

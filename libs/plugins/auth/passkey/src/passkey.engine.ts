@@ -22,7 +22,6 @@ export class PasskeyMethod implements EngineType<PasskeyMount> {
   };
   readonly lostWrites = { records: { 'user/': lostAccessRecord('user', 'users/'), 'handle/': null } };
   readonly renewsLocally = true;
-  readonly warningsKeepStatus = true;
   readonly paths = [
     configPath,
     ...userPaths,

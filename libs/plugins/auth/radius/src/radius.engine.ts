@@ -26,7 +26,6 @@ export class RadiusMethod implements EngineType<Radius> {
   };
   readonly lostWrites = { records: { 'user/': lostAccessRecord('user') } };
   readonly loginGrants = loginGrants;
-  readonly warningsKeepStatus = true;
   readonly paths = [configPath, usersPath, userPath, loginPath];
 
   create(mount: MountContext): Radius {

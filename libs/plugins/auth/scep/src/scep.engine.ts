@@ -12,7 +12,6 @@ export class ScepMethod implements EngineType<MountContext> {
     description: "role/<name> defines a challenge and its policies. Name this method in a PKI mount's config/scep.",
   };
   readonly lostWrites = { records: { 'role/': lostAccessRecord('role', 'role/') } };
-  readonly warningsKeepStatus = true;
   readonly paths = [rolesPath, rolePath, loginPath];
 
   create(mount: MountContext): MountContext {

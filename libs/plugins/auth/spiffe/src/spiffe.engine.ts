@@ -27,7 +27,6 @@ export class SpiffeMethod implements EngineType<SpiffeMount> {
   };
   readonly lostWrites = { records: { 'role/': lostAccessRecord('role', 'role/') } };
   readonly renewsLocally = true;
-  readonly warningsKeepStatus = true;
   readonly paths = [configPath, rolesPath, rolePath, loginPath];
 
   create(mount: MountContext): SpiffeMount {

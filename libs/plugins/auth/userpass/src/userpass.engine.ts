@@ -21,7 +21,6 @@ export class UserpassMethod implements EngineType<null> {
   };
   readonly lostWrites = { records: { 'user/': lostUser, 'outlier/': null } };
   readonly renewsLocally = true;
-  readonly warningsKeepStatus = true;
   readonly paths = [usersPath, userPath, userPasswordPath, userPoliciesPath, importedUserPath, loginPath];
 
   create(): null {

@@ -20,7 +20,6 @@ export class AcmeEngine implements EngineType<Acme> {
       'accounts/<name> is an account with a CA, dns-providers/<name> publishes DNS-01 challenge records, ' +
       'certificates/<name> orders a certificate, and creds/<name> returns it with its key.',
   };
-  readonly warningsKeepStatus = true;
   readonly paths = [
     configPath,
     accountsPath,

@@ -28,7 +28,6 @@ export class AwsEngine implements EngineType<Aws> {
   readonly externalAccounts = externalAccounts;
   readonly lostWrites = lostWrites;
   readonly periodicWork = 'maintenance';
-  readonly warningsKeepStatus = true;
   readonly paths = [
     rootPath,
     checkPath,

@@ -31,7 +31,6 @@ export class AzureEngine implements EngineType<Azure> {
   };
   readonly externalAccounts = externalAccounts;
   readonly lostWrites = lostWrites;
-  readonly warningsKeepStatus = true;
   readonly paths: EngineType<Azure>['paths'] = [
     configPath,
     rotateRootPath,

@@ -21,7 +21,6 @@ export class ConsulEngine implements EngineType<Consul> {
     leaseDetails: ['accessor'],
   };
   readonly periodicWork = 'maintenance';
-  readonly warningsKeepStatus = true;
   readonly paths = [accessPath, checkPath, rolesPath, rolePath, credsPath];
   readonly secretTypes = [tokenSecret, sharedToken.secretType];
   readonly intentTypes = [makingToken, bootstrapping];

@@ -79,7 +79,6 @@ export class CubbyholeEngine implements EngineType<null> {
     description: 'What is written can be read by the same token only, and is destroyed with the token.',
   };
   readonly lostWrites = { records: { '': lostEntry } };
-  readonly warningsKeepStatus = true;
   readonly paths = [ownSpacePath];
 
   create(): null {

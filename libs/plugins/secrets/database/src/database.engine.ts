@@ -37,7 +37,6 @@ export class DatabaseEngine implements EngineType<Database> {
   readonly syncSource = syncSource;
   readonly periodicWork = 'maintenance';
   readonly unverifiedConnections = unverifiedConnections;
-  readonly warningsKeepStatus = true;
   readonly paths = [
     connectionsPath,
     connectionPath,

@@ -29,7 +29,6 @@ export class GcpEngine implements EngineType<Gcp> {
   readonly externalAccounts = externalAccounts;
   readonly lostWrites = lostWrites;
   readonly periodicWork = 'maintenance';
-  readonly warningsKeepStatus = true;
   readonly paths = [
     configPath,
     rotateRootPath,

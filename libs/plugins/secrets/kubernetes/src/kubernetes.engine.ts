@@ -21,7 +21,6 @@ export class KubernetesEngine implements EngineType<Cluster> {
     leaseDetails: ['objects'],
   };
   readonly periodicWork = 'maintenance';
-  readonly warningsKeepStatus = true;
   readonly paths = [configPath, checkPath, rolesPath, rolePath, credsPath];
   readonly secretTypes = [tokenSecret];
   readonly intentTypes = [makingAccess];

@@ -13,7 +13,6 @@ export class KvEngine implements EngineType<Kv1> {
     synopsis: 'Key/value store.',
     description: 'Stores arbitrary secrets. Version 1 keeps only the latest value; version 2 keeps a version history.',
   };
-  readonly warningsKeepStatus = true;
   readonly paths = kv1Type.paths;
   readonly secrets = kv1Secrets;
 

@@ -31,7 +31,6 @@ export class LdapEngine implements EngineType<Ldap> {
   readonly externalAccounts = externalAccounts;
   readonly lostWrites = lostWrites;
   readonly periodicWork = 'maintenance';
-  readonly warningsKeepStatus = true;
   readonly paths = [
     configPath,
     checkPath,

@@ -21,7 +21,6 @@ export class NomadEngine implements EngineType<Nomad> {
     leaseDetails: ['accessorId'],
   };
   readonly periodicWork = 'maintenance';
-  readonly warningsKeepStatus = true;
   readonly paths = [accessPath, leasePath, rolesPath, rolePath, credsPath];
   readonly secretTypes = [tokenSecret];
   readonly intentTypes = [creatingToken, bootstrapping];

@@ -50,7 +50,6 @@ export class PkiEngine implements EngineType<Pki> {
       'with its key. revoke revokes a certificate; crl and ocsp publish revocations.',
   };
   readonly lostWrites = lostWrites;
-  readonly warningsKeepStatus = true;
   readonly paths = [
     ...rootPaths,
     ...selfIssuedPaths,

@@ -22,7 +22,6 @@ export class RabbitmqEngine implements EngineType<Rabbitmq> {
     leaseDetails: ['username'],
   };
   readonly periodicWork = 'maintenance';
-  readonly warningsKeepStatus = true;
   readonly paths = [connectionPath, checkPath, leaseConfigPath, rolesPath, rolePath, credsPath];
   readonly secretTypes = [userSecret, sharedUser.secretType];
   readonly intentTypes = [makingUser];

@@ -19,7 +19,6 @@ export class SpiffeEngine implements EngineType<MountContext> {
     records: { 'role/': lostAccessRecord('role', 'role/') },
     credentials: { 'role/': ({ name }: { readonly name: string }) => ({ text: `JWTs of the role ${name}` }) },
   };
-  readonly warningsKeepStatus = true;
   readonly paths = [configPath, rolesPath, rolePath, mintPath, bundlePath, discoveryPath, keysPath];
   readonly taskTypes = [rotation];
 

@@ -30,7 +30,6 @@ export class SshEngine implements EngineType<Ssh> {
     records: { 'role/': lostAccessRecord('role', 'roles/'), 'issuer/': lostKeyRecord('issuer') },
     credentials: { 'role/': ({ name }: { readonly name: string }) => ({ text: `credentials of the role ${name}` }) },
   };
-  readonly warningsKeepStatus = true;
   readonly paths = [
     caPath,
     publicKeyPath,

@@ -13,7 +13,6 @@ export class TotpEngine implements EngineType<MountContext> {
       'Acts as an authenticator for keys imported from other services, or as a provider that validates the codes of your users.',
   };
   readonly lostWrites = { records: { 'key/': lostKeyRecord('key') } };
-  readonly warningsKeepStatus = true;
   readonly paths = [keysPath, keyPath, codePath];
 
   create(mount: MountContext): MountContext {

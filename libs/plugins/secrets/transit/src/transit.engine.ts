@@ -29,7 +29,6 @@ export class TransitEngine implements EngineType<Transit> {
       'the data is not stored. datakey/… generates keys for envelope encryption.',
   };
   readonly lostWrites = lostWrites;
-  readonly warningsKeepStatus = true;
   readonly paths = [
     keysPath,
     keyPath,

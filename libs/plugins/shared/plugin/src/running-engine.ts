@@ -181,7 +181,6 @@ export class RunningEngine {
           offLoop: (job, ...args) => IN_THIS_THREAD.run(job, args),
           outside: isHandler ? (intent, effect) => outside.do(intent, effect) : nothingOutside,
           leaseTerms: (terms) => leaseEnd(live, terms, { issuedMs: nowMs, nowMs }),
-          validUntil: () => undefined,
         };
         const value = await askEngine(live, () => body(context, warnings));
         // The server has given the request up, and would store no lease for what it issued.

@@ -19,7 +19,6 @@ import { spell } from '../paths/spelling.ts';
 import { unusedInput } from './unused-input.ts';
 import type { UnusedInput } from './unused-input.ts';
 import { valueOfNull } from './zero-value.ts';
-import type { IsLegacy } from '../compatibility.ts';
 
 /*
  * Where Vault is lenient, so are we, and only here: numbers as texts, "true" and 1 as booleans, "a,b" as a list, `k=v`
@@ -65,13 +64,12 @@ export function coerceFields(
   captures: Readonly<Record<string, string>>,
   data: JsonObject,
   arbitrary: boolean,
-  isLegacy?: IsLegacy,
 ): Coerced {
   const values = Object.create(null) as Record<string, unknown>;
   for (const name in fields) {
     const declared = fields[name] as Field<unknown>;
     const given = Object.hasOwn(captures, name) ? captures[name] : sentValue(data, name, declared);
-    const sent = given === null && !isLegacy?.('null-fields') ? valueOfNull(declared.kind) : (given ?? undefined);
+    const sent = given === null ? valueOfNull(declared.kind) : given;
     values[name] = sent === undefined ? declared.default : coerce(name, declared, sent);
   }
   return { values, ...unusedInput({ fields, captures, data, values }, arbitrary) };

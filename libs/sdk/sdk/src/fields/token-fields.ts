@@ -1,4 +1,3 @@
-import { legacy200 } from '../warn.ts';
 import { field } from './field.ts';
 import type { FieldValues } from './field.ts';
 import type { SystemView } from '../engine.ts';
@@ -125,7 +124,7 @@ export function warnOfMaxTtl(
   warn: (text: string) => void,
 ): void {
   if (maxTtlSeconds > system.maxLeaseTtlSeconds())
-    legacy200(warn)(
+    warn(
       "token_max_ttl is greater than the system or backend mount's maximum TTL value; issued tokens' max TTL value will be truncated",
     );
 }

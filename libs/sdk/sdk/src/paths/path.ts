@@ -1,14 +1,12 @@
 import type { MaybePromise } from '@coffer/kernel';
 import type { RequestContext } from '../context.ts';
 import type { DelegatedLogin, DelegationContext } from '../delegated-login.ts';
-import type { Draftable } from './draft.ts';
 import type { IssuedCredential } from './issued-credential.ts';
 import type { Fields, FieldValues } from '../fields/field.ts';
 import type { ListenerOpening, Operation, Request } from '../request.ts';
 import type { Response } from '../response.ts';
 import type { AnyData, ResponseDeclaration, ResponseWith } from '../responses/returns.ts';
 import type { ReadableView } from '../storage-view.ts';
-import type { CompatibilityRule } from '../compatibility.ts';
 import type { Removal, RemovalContext } from './removal.ts';
 import type { ServerTraits } from './server-traits.ts';
 import type { WriteEffect } from './write-effect.ts';
@@ -56,9 +54,6 @@ export interface OperationDeclaration<E, F extends Fields> {
   readonly resetsLimits?: readonly string[];
   /** Any unknown parameter is rejected: always, or if this boolean field is true. */
   readonly rejectsUnknown?: true | string;
-  /** @deprecated Has no effect: `handler` serves every request. */
-  // eslint-disable-next-line tidy/unread-member -- existing engines declare it
-  readonly draft?: Draftable;
   /** Statuses for OpenAPI, where `response` cannot describe them. It does not type the handler. */
   readonly responses?: Readonly<Record<number, { readonly description: string; readonly fields?: Fields }>>;
 }
@@ -100,8 +95,6 @@ export interface PathTraits extends ServerTraits {
   readonly openedToAllBy?: ListenerOpening;
   /** The policy must grant `sudo` besides. `true`: for all operations. */
   readonly sudo?: boolean | readonly Operation[];
-  /** Replaces `sudo` while a compatibility rule applies. Without `operations`, all of them need it. */
-  readonly legacySudo?: { readonly rule: CompatibilityRule; readonly operations?: readonly Operation[] };
   /**
    * Served while the node is sealed or not initialised. Of `sys/` alone, as the next: a sealed node has no other
    * mounts.
@@ -152,8 +145,6 @@ export interface PathTraits extends ServerTraits {
   readonly answerHeaders?: readonly string[];
   /** For a path that signs with a key, or exports one: decides whether a pause rejects it or adds a warning. */
   readonly work?: RequestWork;
-  /** The earlier form of `work`: `reject` is `credential-signing`, and `warn` is `key-use`. */
-  readonly inDrill?: 'reject' | 'warn';
   /**
    * For a login that a performance secondary may try itself, if its operator opts in. The handler changes nothing in
    * other systems, may run again on the primary, and takes no credential that can be guessed: failures are not stored.

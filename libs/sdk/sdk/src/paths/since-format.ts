@@ -1,6 +1,3 @@
-import type { IsLegacy } from '../compatibility.ts';
-import type { Request } from '../request.ts';
-
 /** Writes that members of an older data format would drop or misread. */
 export interface FormatRule {
   /** The first data format that has them. */
@@ -9,8 +6,6 @@ export interface FormatRule {
   readonly member?: string;
   /** For a field: only these values are new. */
   readonly value?: RegExp;
-  /** A further condition. */
-  readonly when?: (request: Request, isLegacy: IsLegacy) => boolean;
 }
 
 /** The data format that all members of a cluster must support before a write is accepted. */

@@ -23,12 +23,6 @@ export interface TaskType<E> {
   readonly atOnce?: number;
   /** Decides when it is paused; `scheduled` if left out. It has no effect in an external plugin. */
   readonly work?: BackgroundWork;
-  /** The earlier form of `work: 'derived-data'`. */
-  readonly runsWhileHeld?: true;
-  /** The earlier form of `work: 'maintenance'`. */
-  readonly runsDuringClockHold?: true;
-  /** The earlier form of `work: 'rotation'`. */
-  readonly rotates?: true;
   /**
    * For `operator check`: the paths of root credentials that it could rotate, but that have no active schedule; '' for
    * the mount's only one. Ignored in an external plugin.

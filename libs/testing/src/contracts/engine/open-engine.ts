@@ -175,7 +175,6 @@ export class OpenEngine {
       match.captures,
       sent,
       match.path.arbitraryFields ?? match.path.moreFields ?? false,
-      this.#node.home.options.system?.isLegacy,
     );
     if (asker.rawBody && !match.path.rawBody) throw new Error(`${match.path.pattern} does not declare rawBody`);
     const asked = this.#request(operation, path, sent, asker);

@@ -38,14 +38,12 @@ export async function served(
       request,
       view: new MountView(transaction, live.storagePrefix),
       nowMs,
-      isLegacy: options.system?.isLegacy,
       offLoop: (work, ...args) => runHere(work, args),
       outside: (intent, work) => {
         kinds.push(intent.kind);
         return outside.do(intent, work);
       },
       leaseTerms: (terms) => leaseEnd(live, terms, { issuedMs: nowMs, nowMs }),
-      validUntil: () => undefined,
     };
     const response = await handler(context);
     if (response?.secret) refuseUnlisted(live.type, 'secret', response.secret.type);

@@ -149,7 +149,6 @@ export const kv1Type: EngineType<Kv1> = {
     synopsis: 'Key/value store, version 1.',
     description: 'Stores the latest value written to each path, without versions.',
   },
-  warningsKeepStatus: true,
   paths: [entryPath],
   secrets: kv1Secrets,
   create: (mount) => ({ mount }),

@@ -80,7 +80,6 @@ export const kv2Type: EngineType<Kv2> = {
     synopsis: 'Key/value store, version 2.',
     description: 'Stores versioned secrets, with check-and-set, soft deletion and metadata.',
   },
-  warningsKeepStatus: true,
   paths: [
     ...[dataPath, metadataPath, deletePath, undeletePath, destroyPath, subkeysPath].map(belowSlash),
     detailedMetadataPath,
