@@ -1,7 +1,6 @@
-/** Compares what the API has gained since a release with the `sinceFormat` declarations in the route table. */
-import { readFileSync } from 'node:fs';
+/** Compares what the API has gained since a release with the `sinceFormat` declarations of this build. */
+import { declaredFormats } from './declared-formats.mjs';
 
-const TABLE = readFileSync(new URL('../../apps/server/src/access/route-table.txt', import.meta.url), 'utf8');
 const MOUNT_PATHS = { secret: 'sys/mounts/*', auth: 'sys/auth/*', audit: 'sys/audit/*' };
 /** These must work while the format is held. An older leader responds with 404. */
 const FORMAT_INDEPENDENT = [
@@ -26,17 +25,7 @@ function routesOf(pattern) {
   return [mounted, mounted.replace(/\/:\w+[?*]$/, '')].map((route) => route.replace(/:\w+[?*+]?/g, '*'));
 }
 
-const FEATURES = TABLE.split('\n').flatMap((line) =>
-  [...line.matchAll(/ \+format(\d+)(\?)?(?::([\w.]+))?(?:=\/(\S+)\/(\w*))?/g)].map(
-    ([, format, when, field, source, flags]) => ({
-      routes: routesOf(line.split(' ')[0]),
-      format: Number(format),
-      when,
-      field,
-      values: source && new RegExp(source, flags),
-    }),
-  ),
-);
+const FEATURES = (await declaredFormats()).map((rule) => ({ ...rule, routes: routesOf(rule.pattern) }));
 
 const featuresAt = (route, releasedFormat) =>
   FEATURES.filter(({ format, routes }) => format > releasedFormat && routes.includes(route));
@@ -56,7 +45,7 @@ export function ungatedAdditions(released, current, releasedFormat) {
     const [first, second] = name.split('/');
     if (first === 'auth' ? isGatedType('auth', second) : isGatedType('secret', first)) return [];
     const features = featuresAt(name, releasedFormat);
-    if (features.some(({ field, when }) => !field && !when)) return [];
+    if (features.some(({ field }) => !field)) return [];
     if (!isWrite(before) || (hasBody(entries) && !hasBody(before))) return [subject];
     return added.flatMap((entry) => {
       const [, field, value] = /^(\w+)(?::|=(.*))/.exec(entry) ?? [];
