@@ -1,6 +1,7 @@
 /** An unknown member of a field that is an object draws a warning, as an unknown field does, unless it protects. */
 import assert from 'node:assert/strict';
 import { after, it } from 'node:test';
+import { warningsFrom } from '../harness/call.mjs';
 import { must, startDevServer } from '../harness/cluster.mjs';
 
 const server = await startDevServer();
@@ -21,7 +22,7 @@ for (const [method, path, body, expected] of [
 ]) {
   it(`${method} ${path} warns of ${expected}`, async () => {
     const headers = method === 'PATCH' ? { 'content-type': 'application/merge-patch+json' } : {};
-    const response = await must(server, method, path, body, { headers });
-    assert.deepEqual(response?.warnings, [`Endpoint ignored these unrecognized parameters in ${expected}`]);
+    const warnings = await warningsFrom(server, method, path, body, { headers });
+    assert.deepEqual(warnings, [`Endpoint ignored these unrecognized parameters in ${expected}`]);
   });
 }

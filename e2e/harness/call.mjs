@@ -54,3 +54,16 @@ export async function must({ url, token }, method, path, body, options = {}) {
   assert.ok(answer.status < 300, `${path}: ${JSON.stringify(answer)}`);
   return answer.body;
 }
+
+/** @returns {string[]} the warnings of a response: those of its body or, without one, of its header */
+export function warningsOf({ body, headers }) {
+  const inHeader = headers.get('x-coffer-warning')?.split(' | ').map(decodeURIComponent);
+  return body?.warnings ?? inHeader ?? [];
+}
+
+/** As `must`. @returns {Promise<string[]>} the warnings of the response */
+export async function warningsFrom({ url, token }, method, path, body, options = {}) {
+  const response = await call(url, method, path, { token, body, ...options });
+  assert.ok(response.status < 300, `${path}: ${JSON.stringify(response)}`);
+  return warningsOf(response);
+}

@@ -9,6 +9,7 @@ import { SECRETS_ENGINES } from '../../apps/ui/src/engines/layouts/secrets-engin
 import { KEEP_SECRETS, declaredFields, groupsOf } from '../../apps/ui/src/engines/setting.ts';
 import { AzureDirectory, GoogleIam } from '../../libs/testing/dist/clouds/index.js';
 import { SLAPD_ADMIN, runSlapd } from '../../libs/testing/dist/databases/index.js';
+import { warningsFrom } from '../harness/call.mjs';
 import { must, startDevServer } from '../harness/cluster.mjs';
 import { root } from '../harness/program.mjs';
 import { startClouds } from '../vault/cloud-logins/clouds.mjs';
@@ -213,7 +214,7 @@ describe('the layouts of the web UI', () => {
         await must(server, 'POST', path, sample);
         const stored = await read();
         const draft = { stored, edits: new Map(Object.entries(texts)) };
-        const reply = await must(
+        const warnings = await warningsFrom(
           server,
           'POST',
           path,
@@ -224,7 +225,7 @@ describe('the layouts of the web UI', () => {
             fields.some(({ name }) => name === KEEP_SECRETS),
           ),
         );
-        assert.doesNotMatch(String(reply?.warnings), /unrecognized|no effect/);
+        assert.doesNotMatch(warnings.join(), /unrecognized|no effect/);
         const now = await read();
         const differs = (name) => JSON.stringify(now[name]) !== JSON.stringify(stored[name]);
         assert.deepEqual(

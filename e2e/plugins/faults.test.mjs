@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { appendFileSync, copyFileSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { warningsFrom } from '../harness/call.mjs';
 import { call, must, startDevServer } from '../harness/cluster.mjs';
 import { eventually } from '../harness/program.mjs';
 import {
@@ -324,7 +325,7 @@ describe('external plugins', { skip: skipWithoutGo }, () => {
     // Vault's clients cannot send the namespaces.
     await register(server, directory, 'secret', 'shared', 'secrets');
     assert.equal(await pidOf('team/app'), ofTeam);
-    const { warnings } = await register(server, directory, 'secret', 'shared', 'secrets', { allowed_namespaces: '' });
+    const warnings = await register(server, directory, 'secret', 'shared', 'secrets', { allowed_namespaces: '' });
     assert.equal(processesOf(directory).includes(ofTeam), false);
     assert.match(warnings.join(), /no longer includes team\//);
     assert.match(await errorOf('GET', 'team/app/echo'), /^500 .*is not running/);
@@ -339,7 +340,7 @@ describe('external plugins', { skip: skipWithoutGo }, () => {
   });
 
   it('removing a pin that downgrades a mount warns, as does deregistering a plugin in use', async () => {
-    const warningsOf = async (path) => (await must(server, 'DELETE', `sys/plugins/${path}`))?.warnings?.join() ?? '';
+    const warningsOf = async (path) => (await warningsFrom(server, 'DELETE', `sys/plugins/${path}`)).join();
     await mount('aging', 'secrets', { version: 'v1.0.0' });
     for (const version of ['v2.0.0', 'v3.0.0'])
       await register(server, directory, 'secret', 'aging', 'secrets', { version });
@@ -361,7 +362,7 @@ describe('external plugins', { skip: skipWithoutGo }, () => {
     await must(server, 'POST', 'db/config/main', { plugin_name: 'lines', allowed_roles: '*', file, ...secrets });
     assert.doesNotMatch(JSON.stringify(await must(server, 'GET', 'db/config/main')), /hunter2/);
     const moved = { file: `${file}.other`, password: 'another' };
-    const { warnings } = await must(server, 'POST', 'db/config/main', moved);
+    const warnings = await warningsFrom(server, 'POST', 'db/config/main', moved);
     assert.match(warnings[0], /^api_token, connection_url is now used with the new server settings/);
     await must(server, 'POST', 'db/config/main', { file, ...secrets });
     await must(server, 'POST', 'db/roles/app', { db_name: 'main' });

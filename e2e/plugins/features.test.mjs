@@ -10,6 +10,7 @@ import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { after, before, describe, it } from 'node:test';
 import { createLocalJWKSet, jwtVerify } from 'jose';
+import { warningsFrom } from '../harness/call.mjs';
 import { codeOf } from '../harness/authenticator.mjs';
 import { Cluster, call, must } from '../harness/cluster.mjs';
 import { eventually, freePort } from '../harness/program.mjs';
@@ -126,9 +127,9 @@ describe('external plugins', { skip: skipWithoutGo }, () => {
     await must(server, 'POST', 'team/sys/mounts/app', { type: 'shared' });
     await must(server, 'DELETE', 'sys/plugins/catalog/secret/shared');
     await must(server, 'GET', 'team/app/echo');
-    const registered = await register(server, directory, 'secret', 'shared', 'secrets');
+    const warnings = await register(server, directory, 'secret', 'shared', 'secrets');
     assert.equal((await ask('GET', 'team/app/echo')).status, 500);
-    assert.match(registered.warnings.join(), /no longer includes team\//);
+    assert.match(warnings.join(), /no longer includes team\//);
   });
 
   it('count toward the tenant quota, in child namespaces too', async () => {
@@ -202,7 +203,7 @@ describe('external plugins', { skip: skipWithoutGo }, () => {
       assert.equal((await must(server, 'GET', 'db/config/cloud')).data.connection_details.use_psc, true);
       const builtIn = { plugin_name: 'postgresql-database-plugin', connection_url: 'postgres://127.0.0.1/a' };
       for (const path of ['config/built-in', 'import/config/imported']) {
-        const { warnings } = await must(server, 'POST', `db/${path}`, { ...builtIn, ...fields, color: 'red' });
+        const warnings = await warningsFrom(server, 'POST', `db/${path}`, { ...builtIn, ...fields, color: 'red' });
         assert.deepEqual(
           warnings.map((text) => /"(\w+)" has no effect|\[(color)\]/.exec(text).findLast(Boolean)),
           ['color', 'service_account_json', 'use_private_ip', 'use_psc'],

@@ -13,7 +13,8 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { cleanEnvironment, must } from '../harness/cluster.mjs';
+import { warningsFrom } from '../harness/call.mjs';
+import { cleanEnvironment } from '../harness/cluster.mjs';
 import { root } from '../harness/program.mjs';
 
 export const built = join(root, 'node_modules/.cache/test-plugins');
@@ -86,9 +87,9 @@ export function devFlags(directory) {
   return [`-config=${file}`];
 }
 
-/** Registers a program of the directory. @param {{url: string, token: string}} server */
+/** Registers a program of the directory, and returns the warnings. @param {{url: string, token: string}} server */
 export const register = (server, directory, type, name, command, more = {}) =>
-  must(server, 'POST', `sys/plugins/catalog/${type}/${name}`, {
+  warningsFrom(server, 'POST', `sys/plugins/catalog/${type}/${name}`, {
     command,
     sha256: sha256Of(directory, command),
     ...more,

@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { after, before, describe, it } from 'node:test';
 import { REDIS_ADMIN, runRedis } from '../../libs/testing/dist/databases/index.js';
+import { warningsOf } from '../harness/call.mjs';
 import { call, must, startDevServer } from '../harness/cluster.mjs';
 import { eventually } from '../harness/program.mjs';
 import { buildPlugins, pluginDirectory, skipWithoutGo } from './programs.mjs';
@@ -63,7 +64,7 @@ describe('published plugins', { skip: skipWithoutGo }, () => {
       token,
       body: { host: 'localhost', verify_connection: false },
     });
-    assert.match(moved.body.warnings[0], /^password is now used with the new server settings/);
+    assert.match(warningsOf(moved)[0], /^password is now used with the new server settings/);
   });
 
   it("a plugin built with OpenBao's SDK writes, and lists in pages", async () => {

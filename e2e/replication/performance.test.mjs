@@ -5,6 +5,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, afterEach, before, describe, it } from 'node:test';
+import { warningsOf } from '../harness/call.mjs';
 import { isLong } from '../harness/long.mjs';
 import { eventually } from '../harness/program.mjs';
 import { PERFORMANCE, PLAINTEXT, linkRegion, logIn, prepare, read } from './regions.mjs';
@@ -219,7 +220,7 @@ describe('performance replication', () => {
     const token = await newToken(a);
     await a.must('POST', settingsOf('c'), { max_staleness: 5 });
     await cut();
-    const { warnings } = await a.must('POST', 'auth/token/revoke', { token });
+    const warnings = warningsOf(await a.request('POST', 'auth/token/revoke', { token }));
     const untilMs = Date.parse(/"b" has not confirmed .* until (\S+Z)/.exec(warnings.join('\n'))[1]);
     assert.ok(untilMs > Date.now() + 1_800_000 && untilMs < Date.now() + 3_600_000);
     const unknown = await newToken(a);

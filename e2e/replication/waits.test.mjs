@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import pg from 'pg';
 import { runPostgresqlWithPasswords } from '../../libs/testing/dist/databases/index.js';
+import { warningsOf } from '../harness/call.mjs';
 import { eventually } from '../harness/program.mjs';
 import { DR, Site, caughtUp, link } from '../harness/sites.mjs';
 
@@ -63,13 +64,13 @@ describe('a primary whose secondary is unreachable', () => {
     await database?.program.remove();
   });
 
-  it('warns from the first moment, and keeps the status of configuration writes', async (t) => {
+  it('warns from the first moment, and keeps the status', async (t) => {
     t.after(heal);
     await cut();
     for (let count = 0; count < 2; count++)
       assert.match(String((await a.must('GET', 'database/creds/r')).warnings), UNCONFIRMED);
     assert.equal((await a.request('PUT', 'sys/policies/acl/p', POLICY)).status, 204);
-    assert.match(String((await post('database/rotate-root/pg')).warnings), UNCONFIRMED);
+    assert.match(warningsOf(await a.request('POST', 'database/rotate-root/pg')).join(), UNCONFIRMED);
   });
 
   it('postpones scheduled rotations until the secondary is back', async (t) => {

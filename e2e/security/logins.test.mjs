@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { request } from 'node:http';
 import { after, before, beforeEach, describe, it } from 'node:test';
+import { warningsOf } from '../harness/call.mjs';
 import { Cluster, call } from '../harness/cluster.mjs';
 import { eventually, pause } from '../harness/program.mjs';
 
@@ -258,9 +259,9 @@ describe('logins of one role', () => {
     await ok('POST', 'auth/approle/role/former/role-id', { role_id: 'newer' });
     await ok('DELETE', 'auth/approle/role/deleted');
     for (const name of ['former', 'deleted']) {
-      const { status, body } = await roleId('taker', `id-of-${name}`);
-      assert.equal(status, 200);
-      assert.match(body.warnings[0], new RegExp(`belonged to the role "${name}"`));
+      const taken = await roleId('taker', `id-of-${name}`);
+      assert.equal(taken.status, 204);
+      assert.match(warningsOf(taken)[0], new RegExp(`belonged to the role "${name}"`));
       assert.equal((await appRoleLogin({ role_id: `id-of-${name}`, secret_id: 'x' })).status, 400);
       assert.equal((await roleId(name, `id-of-${name}`)).status, 400);
     }

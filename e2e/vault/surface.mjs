@@ -5,6 +5,7 @@
  */
 import { randomBytes } from 'node:crypto';
 import { parseArgs } from 'node:util';
+import { warningsOf } from '../harness/call.mjs';
 
 const USAGE = `Usage: surface.mjs --reference ADDR --subject ADDR --token TOKEN [options]
 
@@ -75,7 +76,8 @@ class Server {
     });
     const text = await response.text();
     const json = response.headers.get('Content-Type')?.includes('json') && text ? JSON.parse(text) : {};
-    return { status: response.status, json, errors: (json.errors ?? []).join(' ') };
+    const warnings = warningsOf({ body: json, headers: response.headers });
+    return { status: response.status, json, warnings, errors: (json.errors ?? []).join(' ') };
   }
 
   async read(path) {
@@ -173,8 +175,8 @@ const isUnserved = ({ status, errors }) =>
 /** A field is unknown if the server answers it as it answers a name that nobody has. */
 async function unknownFields(server, method, path, fields) {
   const answerTo = async (field) => {
-    const { status, errors, json } = await ask(server, method, path, field);
-    return `${status} ${errors} ${json.warnings ?? ''}`.replace(new RegExp(`\\b${field}\\b`, 'g'), UNKNOWN_FIELD);
+    const { status, errors, warnings } = await ask(server, method, path, field);
+    return `${status} ${errors} ${warnings}`.replace(new RegExp(`\\b${field}\\b`, 'g'), UNKNOWN_FIELD);
   };
   const unknown = [];
   for (const field of fields) {

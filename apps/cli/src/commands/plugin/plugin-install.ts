@@ -79,8 +79,7 @@ async function run(context: CommandContext): Promise<number> {
       path: `sys/plugins/catalog/${type}/${name}`,
       body: { ...body, version },
     });
-    const response = await withErrorPrefix(`Error registering plugin ${name}`, sent);
-    for (const warning of response?.warnings ?? []) print.error(visibleLine(`WARNING! ${warning}`));
+    await withErrorPrefix(`Error registering plugin ${name}`, sent);
     if (registered) print.error('Mounts and connections that run it change over at their next "plugin reload".');
   }
   if (!print.value({ type, name, version, sha256: body.sha256, changed }))

@@ -88,8 +88,8 @@ export function EnableAuditDevice({ close }: { readonly close: () => void }): Re
   const save = async (values: DeviceValues): Promise<void> => {
     const { type, description } = values;
     const path = segmentOf('Name', values.name);
-    const response = await ask('POST sys/audit/{path}', { path, type, description, options: optionsOf(values) });
-    done([`Enabled the audit device ${path}.`, ...(response?.warnings ?? [])].join(' Warning: '));
+    await ask('POST sys/audit/{path}', { path, type, description, options: optionsOf(values) });
+    done(`Enabled the audit device ${path}.`);
   };
   return (
     <FormDialog
