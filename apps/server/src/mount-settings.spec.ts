@@ -64,7 +64,7 @@ describe('the plugin version of a mount', () => {
     ['v1.21.0+coffer.0.3.0+builtin.coffer', RUNNING],
   ])('may be %s, with a warning, and reads back as %s', async (sent, shown) => {
     const path = sent.replaceAll(/\W/g, '');
-    expect(String((await mount(path, { plugin_version: sent })).body.warnings)).toContain(RUNNING);
+    expect((await mount(path, { plugin_version: sent })).headers['x-coffer-warning']).toContain(RUNNING);
     await node.ask('POST', `sys/mounts/${path}/tune`, { plugin_version: sent });
     const { data } = await node.ask('GET', `sys/mounts/${path}`);
     expect(data).toMatchObject({ plugin_version: shown, running_plugin_version: RUNNING });
@@ -80,9 +80,8 @@ describe('the plugin version of a mount', () => {
 describe('settings of a mount that have no effect', () => {
   it('draw a warning unless they are empty', async () => {
     const config = { allowed_managed_keys: ['a'], colour: 'red', identity_token_key: '', force_no_cache: true };
-    expect((await mount('idle', { config })).body.warnings).toEqual([
-      'config: these settings have no effect: [colour]',
-    ]);
+    const { status, headers } = await mount('idle', { config });
+    expect([status, headers['x-coffer-warning']]).toEqual([204, 'config: these settings have no effect: [colour]']);
   });
 });
 

@@ -105,12 +105,25 @@ describe('the status of a write with a warning', () => {
   it.each<[string, Data, number]>([
     ['database/roles/a', { db_name: 'postgresql', creation_statements: 'CREATE USER "{{name}}"' }, 204],
     ['database/roles/b', { db_name: 'postgresql', revocation_statements: "ALTER USER a PASSWORD '{{password}}'" }, 204],
-    ['database/roles/c', { db_name: 'mssql', creation_statements: 'CREATE LOGIN [{{name}}_{{nmae}}]' }, 200],
-    ['database/roles/d', { db_name: 'mssql', renew_statements: 'SELECT 1' }, 200],
+    ['database/roles/c', { db_name: 'mssql', creation_statements: 'CREATE LOGIN [{{name}}_{{nmae}}]' }, 204],
+    ['database/roles/d', { db_name: 'mssql', renew_statements: 'SELECT 1' }, 204],
     ['database/roles/d', { max_ttl: 60 }, 204],
     ['auth/approle/role/r', { token_max_ttl: '100000h' }, 200],
     ['sys/policies/acl/Upper', { policy: '# none' }, 200],
-  ])('is that of 0.4.0: %s %j', async (path, body, status) => {
+    ['sys/policy/rules', { rules: '# none' }, 200],
+    ['sys/policies/acl/unknown', { policy: '# none', colour: 'red' }, 204],
+    ['sys/mounts/unknown', { type: 'kv', config: { colour: 'red' } }, 204],
+    [
+      'sys/policies/password/p',
+      { policy: 'length = 8\nrule "charset" { charset = "ab" }', entropy_source: 'seal' },
+      204,
+    ],
+    ['sys/internal/counters/config', { retention_months: 99 }, 200],
+    ['sys/internal/counters/config', { enabled: 'disable' }, 200],
+    ['identity/oidc/config', { issuer: 'https://a.example' }, 200],
+    ['identity/oidc/provider/p', { issuer: 'https://a.example' }, 200],
+    ['auth/token/roles/r', { period: 5, token_period: 6 }, 200],
+  ])('is that of Vault 2.0.1: %s %j', async (path, body, status) => {
     expect(await write(path, body)).toEqual({ status, warnings: expect.stringMatching(/./) as unknown });
   });
 });

@@ -259,7 +259,6 @@ export class ServiceLifecycle {
       sites: knownSites(() => parts.cluster?.clusterId?.(), this.replication),
       clusterId: () => this.#info?.id ?? '',
       positionAt: this.replication?.positionAt.bind(this.replication),
-      requireFormat: (feature, format) => this.formats.require(feature, format),
       raftClusterId: () => parts.cluster?.clusterId?.(),
       ownClusterId: () => this.replication?.ownerId ?? parts.cluster?.clusterId?.(),
     });

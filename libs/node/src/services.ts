@@ -9,7 +9,6 @@ import type {
   ExternalEffects,
   NodeLockout,
   OtherNodes,
-  PartContext,
   PluginSettings,
   PluginSource,
   Sites,
@@ -22,7 +21,7 @@ import type { CoreServices, StatePosition } from '@coffer/core-pipeline';
 import { OptimisticTransactor } from '@coffer/storage';
 import type { Backend, HaCoordinator } from '@coffer/storage';
 import type { Meter } from '@coffer/metrics';
-import type { IsLegacy, ManagedKeyProviders, ReservedFolder } from '@coffer/sdk';
+import type { ManagedKeyProviders, ReservedFolder } from '@coffer/sdk';
 import { cubbyholeLimit } from './limits/cubbyhole-limit.ts';
 import { diskReserve } from './limits/disk-reserve.ts';
 import { metadataLimit } from './limits/metadata-limit.ts';
@@ -46,7 +45,6 @@ export interface ServiceDeps {
   readonly ownClusterId: () => string | undefined;
   readonly positionAt?: ((index: number) => StatePosition) | undefined;
   readonly raftClusterId: () => string | undefined;
-  readonly requireFormat: PartContext['requireFormat'];
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
@@ -80,7 +78,6 @@ const STATE_KEY_BYTES = 32;
 /** Makes the services of a node that was just unsealed. Nothing runs yet. */
 export function makeServices(deps: ServiceDeps): NodeServices {
   const { barrier, ha, offLoop, clusterId } = deps;
-  const isLegacy: IsLegacy = () => false;
   const transactor = new OptimisticTransactor(barrier, ha, deps.clock);
   const sizeLimits = { ...DEFAULT_SIZE_LIMITS, ...deps.sizeLimits };
   transactor.guard(metadataLimit(sizeLimits, barrier));
@@ -111,7 +108,6 @@ export function makeServices(deps: ServiceDeps): NodeServices {
       externalPlugins: deps.externalPlugins,
       managedKeyProviders: deps.managedKeyProviders,
     },
-    isLegacy,
     plugins: deps.plugins,
     builtIn: deps.builtIn,
     offLoop: offLoop.mounts,
@@ -119,7 +115,6 @@ export function makeServices(deps: ServiceDeps): NodeServices {
     clusterId,
     ownClusterId: deps.ownClusterId,
     raftClusterId: deps.raftClusterId,
-    requireFormat: deps.requireFormat,
     stateToken: (index) => stateTokens.issue(index),
     apiAddress: ha.self.apiAddress,
     effects: deps.effects,
@@ -136,7 +131,6 @@ export function makeServices(deps: ServiceDeps): NodeServices {
     barrier,
     transactor,
     stateTokens,
-    isLegacy,
     offLoop: offLoop.requests,
   };
 }

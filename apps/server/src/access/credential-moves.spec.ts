@@ -2,6 +2,7 @@ import { generateKeyPairSync } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { parseWarningHeader } from '@coffer/kernel';
 import { ROOT_TOKEN, TestServer } from './test-server.fixture.ts';
 
 const SETTING = 'sys/config/credential-moves';
@@ -105,15 +106,15 @@ describe('sending a stored credential to a new address', () => {
   let initial: unknown;
 
   const write = async (path: string, body: object, token = ROOT_TOKEN): Promise<string> => {
-    const { status, text } = await server.call({ method: 'POST', path, body, token });
-    return `${String(status)} ${text}`;
+    const { status, text, headers } = await server.call({ method: 'POST', path, body, token });
+    return `${String(status)} ${text || parseWarningHeader(headers['x-coffer-warning']).join()}`;
   };
   const tokenWith = async (name: string, capabilities: readonly string[]): Promise<string> => {
     await server.write(`sys/policies/acl/${name}`, { policy: JSON.stringify({ path: { '*': { capabilities } } }) });
     return (await server.write('auth/token/create', { policies: [name] })).auth.client_token;
   };
   const REJECTED = /^400 .*use a root token, or sudo on this path if sys\/config\/credential-moves/;
-  const MOVED = /^200 .*is now used with the new server settings/;
+  const MOVED = /^20[04] .*is now used with the new server settings/;
 
   beforeAll(async () => {
     for (const mock of mocks) await once(mock.listen(0, '127.0.0.1'), 'listening');

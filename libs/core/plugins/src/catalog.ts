@@ -125,7 +125,7 @@ export class Catalog {
 
   /**
    * In this order: the pinned version, the wanted one, the plugin without a version, the built-in one, the newest.
-   * For a type that earlier releases lacked, the newest comes before the built-in one, as scripts expect.
+   * For a type of `wasExternalType`, the newest comes before the built-in one.
    *
    * @see ExternalPlugins.select
    */

@@ -42,7 +42,6 @@ export * from './fields/unknown-members.ts';
 export { protectionOf } from './fields/protections.ts';
 export { isBlank, isZeroValue, valueOfNull } from './fields/zero-value.ts';
 export * from './collection.ts';
-export * from './compatibility.ts';
 export * from './work/dear-key.ts';
 export type * from './delegated-login.ts';
 export * from './outbound/external-account.ts';

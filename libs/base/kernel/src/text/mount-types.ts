@@ -48,9 +48,6 @@ export function pluginInstallHint(kind: Table | 'database', name: string, versio
   return `build ${origin} (docs/operations/plugins.md), and ${install}`;
 }
 
-/** The data format with which the types of `wasExternalType` became built-in. */
-export const CLOUD_ENGINES_FORMAT = 7;
-
 /** Whether a stored catalog may hold an external plugin of this built-in type, which then takes precedence. */
 export const wasExternalType = (table: string, name: string): boolean =>
   table === 'secret' && (name === 'azure' || name === 'gcp');
