@@ -154,10 +154,7 @@ describe('a web UI session', () => {
 
   it('does not raise the data format, and neither does a policy write', async () => {
     const { formats } = server.node;
-    const spies = [
-      jest.spyOn(formats, 'current').mockResolvedValue(4),
-      jest.spyOn(formats, 'isUpgrading', 'get').mockReturnValue(true),
-    ];
+    const upgrading = jest.spyOn(formats, 'isUpgrading', 'get').mockReturnValue(true);
     const raise = jest.spyOn(formats, 'require').mockResolvedValue(undefined);
     try {
       const { send, lock } = await signIn('ann');
@@ -165,7 +162,7 @@ describe('a web UI session', () => {
       await server.write('sys/policies/acl/ordinary', { policy: POLICIES.developer });
       expect(raise).not.toHaveBeenCalled();
     } finally {
-      for (const spy of [...spies, raise]) spy.mockRestore();
+      for (const spy of [upgrading, raise]) spy.mockRestore();
     }
   });
 });

@@ -90,7 +90,7 @@ describe('identity/mfa/method', () => {
 
 describe('identity/mfa/method/totp/…', () => {
   it('gives the caller or an entity a key, once, until it is destroyed', async () => {
-    const { ask, asker, makeMethod } = world();
+    const { ask, makeMethod } = world();
     const id = await makeMethod({ qr_size: 0 });
     const own = await ask('update', 'mfa/method/totp/generate', { method_id: id }, 'ann');
     expect(own?.data).toEqual({

@@ -13,8 +13,8 @@ function cluster(id: string) {
   return { ...w, accepts, rotate, issue: () => w.create({ type: 'batch' }) };
 }
 
-it.each([4, 5])("accepts a drill's tokens only in that drill, in data format %i", async (format) => {
-  const [production, drill] = [cluster('first'), cluster('second', format)];
+it("accepts a drill's tokens only in that drill", async () => {
+  const [production, drill] = [cluster('first'), cluster('second')];
   drill.site.isDrill = true;
   const issued = [await production.issue(), await drill.issue()];
   expect(await drill.accepts(...issued)).toEqual([true, true]);

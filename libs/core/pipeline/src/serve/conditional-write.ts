@@ -82,7 +82,7 @@ export class ConditionalWrite {
 
   /** The read that returned the ETag had no parameters. */
   #asRead(): ServingRun {
-    const { request, path, route, services } = this.#run;
+    const { request, path, route } = this.#run;
     return {
       ...this.#run,
       request: { ...request, operation: 'read', data: {}, headers: { ...request.headers, [DETAILS_HEADER]: 'true' } },
