@@ -63,7 +63,7 @@ describe('a write on a primary', () => {
   it('says in headers that another site may honor withdrawn access', async () => {
     const { write, state } = replicatedWorld({ confirmServingSites: () => Promise.resolve(['site b']) });
     state.handler = () => undefined;
-    const headers = { 'x-coffer-warning': 'site b', '': 'access-may-remain' };
+    const headers = { 'x-coffer-warning': 'site b', 'x-coffer-codes': 'access-may-remain' };
     expect(await write('revocation')).toMatchObject({ status: 204, headers });
   });
 
