@@ -21,24 +21,29 @@ class World {
   olderSites: readonly string[] = [];
   isSecondary = false;
   stored = encodeDataFormat(MIN_FORMAT);
-  readonly keeper = new FormatKeeper({
-    ha: { state: () => this.state, self: { nodeId: 'self', apiAddress: '', clusterAddress: '' } },
-    barrier: {
-      getParsed: (_key: string, parse: (bytes: Uint8Array) => unknown) => parse(this.stored),
-      write: async ({ ops: [op] }: WriteBatch) => {
-        this.writes++;
-        await this.written();
-        if (op?.kind === 'put') this.stored = op.value;
-      },
-    } as unknown as AesGcmBarrier,
-    peers: { members: () => this.members, holders: () => this.holders, refresh: () => Promise.resolve() },
-    olderSites: () => this.olderSites,
-    holdingSites: () => this.holdingSites,
-    markStorage: () => this.markStorage(),
-    isSecondary: () => this.isSecondary,
-    clock: this.clock,
-    log: silentLog,
-  });
+  readonly keeper: FormatKeeper;
+
+  constructor(othersWrite = false) {
+    this.keeper = new FormatKeeper({
+      ha: { state: () => this.state, self: { nodeId: 'self', apiAddress: '', clusterAddress: '' } },
+      barrier: {
+        getParsed: (_key: string, parse: (bytes: Uint8Array) => unknown) => parse(this.stored),
+        write: async ({ ops: [op] }: WriteBatch) => {
+          this.writes++;
+          await this.written();
+          if (op?.kind === 'put') this.stored = op.value;
+        },
+      } as unknown as AesGcmBarrier,
+      peers: { members: () => this.members, holders: () => this.holders, refresh: () => Promise.resolve() },
+      olderSites: () => this.olderSites,
+      holdingSites: () => this.holdingSites,
+      markStorage: () => this.markStorage(),
+      isSecondary: () => this.isSecondary,
+      othersWrite,
+      clock: this.clock,
+      log: silentLog,
+    });
+  }
 
   async lead(): Promise<void> {
     await this.keeper.start();
@@ -170,7 +175,10 @@ describe('a held data format', () => {
     expect(world.writes).toBe(0);
   });
 
-  it('is not stored before the storage is marked', async () => {
+  it('is not stored before the database is marked', async () => {
+    world = new World(true);
+    await world.lead();
+    await world.formatAfter(3);
     world.markStorage = () => Promise.reject(new Error('unreachable'));
     await expect(world.keeper.finalize()).rejects.toThrow('unreachable');
     await expect(world.keeper.initialize()).rejects.toThrow('unreachable');

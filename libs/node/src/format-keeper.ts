@@ -263,7 +263,8 @@ export class FormatKeeper {
   }
 
   async #store(format: number): Promise<void> {
-    await this.#deps.markStorage?.(format);
+    // Each Raft node marks its own directory when the record reaches it.
+    if (this.#deps.othersWrite) await this.#deps.markStorage?.(format);
     await writeRecord(this.#deps, DATA_FORMAT_RECORD, encodeDataFormat(format));
     await this.current();
   }

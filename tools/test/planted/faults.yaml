@@ -336,6 +336,24 @@ older-peer-counts-as-newer:
     file: libs/node/src/peer-formats.spec.ts
     name: tells the releases of its peers apart
 
+migration-beside-silent-member:
+  kind: upgrade
+  file: libs/node/src/upgrade/upgrade-window.ts
+  find: ' && this.#silentMembers().length === 0;'
+  replace: ;
+  test:
+    file: libs/node/src/upgrade/upgrade-window.spec.ts
+    name: beside a member that is down
+
+old-policy-rules-open-silently:
+  kind: upgrade
+  file: libs/node/src/upgrade/compatibility-guard.ts
+  find: record.previousRelease === 'legacy'
+  replace: 'false'
+  test:
+    file: libs/node/src/upgrade/upgrade-window.spec.ts
+    name: is refused for the rules of 0.3, unless the setting or the record says "none"
+
 older-node-joins:
   kind: upgrade
   file: libs/node/src/format-keeper.ts

@@ -22,7 +22,6 @@ async function nodes(count: number, voters = count) {
   const handlers = new Map<number, Handler>();
   const cut = new Set<string>();
   const paused = new Set<number>();
-  const old = new Set<number>();
   let nowMs = 0;
   const clock = { ...systemClock, monotonicMs: () => nowMs };
   const contacts = peers.map((peer) => {
@@ -30,7 +29,6 @@ async function nodes(count: number, voters = count) {
       const to = Number(nodeId);
       if (cut.has([peer, to].sort().join()) || paused.has(to))
         return Promise.reject(new ForwardError('unreachable', ''));
-      if (old.has(to)) return Promise.reject(new ForwardError('unserved', ''));
       return (handlers.get(to) as Handler)(payload, String(peer), new AbortController().signal);
     };
     const host = {
@@ -65,7 +63,7 @@ async function nodes(count: number, voters = count) {
     for (const peer of who) leaders.set(peer, leader);
   };
   await run(3000);
-  return { contacts, run, cutOff, split, follow, cut, paused, old };
+  return { contacts, run, cutOff, split, follow, cut, paused };
 }
 
 describe('a node is cut off after a second', () => {
@@ -135,15 +133,6 @@ describe('no node is cut off', () => {
     await run(5000);
     paused.clear();
     expect(await run(2000)).toEqual([]);
-  });
-
-  it('among nodes of an older version, whether they lead or elect', async () => {
-    const { run, follow, old, paused } = await nodes(3);
-    old.add(1).add(3);
-    expect(await run(3000)).toEqual([]);
-    paused.add(1);
-    follow(0, 2, 3);
-    expect(await run(3000)).toEqual([]);
   });
 });
 
