@@ -109,6 +109,6 @@ describe('checking and installing a plugin', { skip: skipWithoutGo }, () => {
     const { data } = await cluster.must('POST', 'sys/plugins/check/unknown/late', proposal());
     assert.deepEqual([data.status, data.type, byNode(data, 'status')[down.id]], ['unknown', 'secret', 'unknown']);
     const { stderr } = await cluster.cli(await cluster.active(), ['plugin', 'install', join(built, 'secrets')]);
-    assert.match(stderr, /catalog is unchanged.*Start, unseal or upgrade/s);
+    assert.match(stderr, /catalog is unchanged.*Start or unseal/s);
   });
 });
