@@ -37,7 +37,7 @@ describe('how the server is reached', () => {
   it('takes a file of authorities before those that the environment holds, as Vault does', () => {
     const env = { VAULT_CACERT_BYTES: 'of all pods' };
     expect(settings([], env).caCertPem).toBe('of all pods');
-    const file = process.execPath;
+    const file = import.meta.filename;
     expect(settings([], { ...env, VAULT_CACERT: file })).toMatchObject({ caCertFile: file, caCertPem: undefined });
   });
 
