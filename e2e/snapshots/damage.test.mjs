@@ -53,7 +53,7 @@ const checkEnds = (site, status) =>
 
 it('reports damage in data without checksums, and keeps it from the backups', async (t) => {
   const name = 'd327d131';
-  const cluster = await placeDirectory(t, name, '');
+  const cluster = await placeDirectory(t, name);
   const [node] = cluster.nodes;
   await flipCompacted(node, 'metadata/valid');
   await cluster.restart(node);

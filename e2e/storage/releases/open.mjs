@@ -7,13 +7,15 @@ import { verifyStorage } from '../../harness/verify.mjs';
 import { STORED_CORRECTIONS } from '../../releases/corrections.mjs';
 import { descriptionOf, extractDirectory, snapshotOf } from './frozen-data.mjs';
 import { statusOfRead } from './kinds.mjs';
-import { recordsOf } from './records.mjs';
+import { ALL_RECORDS } from './records.mjs';
 
 /** @typedef {import('node:test').TestContext} TestContext */
 
-/** Configures a node, which does not run yet. @param {TestContext} t @param {string} name @param {string} settings */
-export async function placeDirectory(t, name, settings) {
-  const cluster = await Cluster.start({ nodes: 0, initialise: false, settings });
+/** @typedef {{settings?: string, runtime?: () => object}} Options as `Cluster.start` takes them */
+
+/** Configures a node, which does not run yet. @param {TestContext} t @param {string} name @param {Options} [options] */
+export async function placeDirectory(t, name, options) {
+  const cluster = await Cluster.start({ nodes: 0, initialise: false, ...options });
   t.after(() => cluster.stop());
   const { keys, token } = descriptionOf(name);
   Object.assign(cluster, { keys, token });
@@ -23,19 +25,28 @@ export async function placeDirectory(t, name, settings) {
   return cluster;
 }
 
-/** Starts a sealed node on a data directory. @param {TestContext} t @param {string} name @param {string} settings */
-export async function startOnDirectory(t, name, settings) {
-  const cluster = await placeDirectory(t, name, settings);
+/** Starts a sealed node on a data directory. @param {TestContext} t @param {string} name @param {Options} [options] */
+export async function startOnDirectory(t, name, options) {
+  const cluster = await placeDirectory(t, name, options);
   await cluster.launch(cluster.nodes[0]);
   return cluster;
 }
 
-/** Restores a snapshot into a new node, which seals. @param {TestContext} t @param {string} name @param {string} settings */
-export async function startOnSnapshot(t, name, settings) {
-  const cluster = await Cluster.start({ nodes: 1, settings });
+/** @param {TestContext} t @param {Options} [options] */
+export async function startEmpty(t, options) {
+  const cluster = await Cluster.start({ nodes: 1, ...options });
   t.after(() => cluster.stop());
-  const [node] = cluster.nodes;
-  const restored = await restore(cluster, node, snapshotOf(name), { force: true, query: '?take_over=true' });
+  return cluster;
+}
+
+/** Restores a snapshot of another cluster, and takes over its leases. @param {Cluster} cluster @param {string} name */
+export const forceRestore = (cluster, name) =>
+  restore(cluster, cluster.nodes[0], snapshotOf(name), { force: true, query: '?take_over=true' });
+
+/** Restores a snapshot into a new node, which seals. @param {TestContext} t @param {string} name @param {Options} [options] */
+export async function startOnSnapshot(t, name, options) {
+  const cluster = await startEmpty(t, options);
+  const restored = await forceRestore(cluster, name);
   assert.ok(restored.status < 300, restored.text);
   await eventually('the node is sealed', () => isSealed(cluster));
   const { keys, token } = descriptionOf(name);
@@ -43,9 +54,33 @@ export async function startOnSnapshot(t, name, settings) {
 }
 
 /** @param {Cluster} cluster */
-export async function isSealed(cluster) {
+async function isSealed(cluster) {
   const { body } = await cluster.request(cluster.nodes[0], 'GET', 'sys/seal-status');
   return body.sealed;
+}
+
+/** @param {Cluster} cluster @param {RegExp} remedy what the error must name */
+export async function assertStaysSealed(cluster, remedy) {
+  const share = { body: { key: cluster.keys[0] } };
+  const { status, body } = await cluster.request(cluster.nodes[0], 'PUT', 'sys/unseal', share);
+  assert.equal(status, 400, JSON.stringify(body));
+  assert.match(body.errors[0], remedy);
+  assert.equal(await isSealed(cluster), true);
+}
+
+/** Starts the node with other settings. It is sealed afterwards. @param {Cluster} cluster @param {string} settings */
+export async function relaunch(cluster, settings) {
+  const [node] = cluster.nodes;
+  await node.process.end();
+  cluster.settings = settings;
+  cluster.configure(node);
+  await cluster.launch(node);
+}
+
+/** @param {Cluster} cluster */
+export async function unseal(cluster) {
+  await cluster.unseal(cluster.nodes[0]);
+  await cluster.ready();
 }
 
 /** Returns the members of `now` that `then` has, at any depth: responses may gain fields. */
@@ -55,9 +90,9 @@ function sameMembers(now, then) {
 }
 
 /** Asserts that every field reads as the release returned it. @param {Cluster} cluster @param {string} name */
-export async function assertSameFields(cluster, name, corrections = STORED_CORRECTIONS) {
+async function assertSameFields(cluster, name) {
   for (const [path, recorded] of Object.entries(descriptionOf(name).reads)) {
-    const expected = { ...recorded, ...corrections[path] };
+    const expected = { ...recorded, ...STORED_CORRECTIONS[path] };
     const { data } = await cluster.must('GET', path);
     assert.deepEqual({ [path]: sameMembers(data, expected) }, { [path]: expected });
   }
@@ -76,8 +111,7 @@ async function assertLogins(cluster) {
 export async function assertWhole(t, cluster, name) {
   await t.test('returns every field as the release did', () => assertSameFields(cluster, name));
   await t.test('lets its users log in and read', () => assertLogins(cluster));
-  const kinds = recordsOf({ format: Infinity });
   for (const [kind, kept] of Object.entries(descriptionOf(name).records))
-    await t.test(`keeps its ${kind}`, () => kinds[kind].check(cluster, kept));
+    await t.test(`keeps its ${kind}`, () => ALL_RECORDS[kind].check(cluster, kept));
   await t.test('ends with intact storage', () => verifyStorage(cluster));
 }
