@@ -95,14 +95,18 @@ export class Load {
   answered = 0;
   /** When each good write was answered, in milliseconds. */
   writtenAtMs = [];
+  /** The last acknowledged value of each path. */
+  written = new Map();
   #name;
+  #keysPerClient;
   /** Between two writes of a client. */
   #restMs;
   #stopped = false;
   #running;
 
   /** @param {{nodes: {id: string, url: string}[], token: string}} cluster clients are spread over its nodes */
-  constructor(cluster, { tolerant = false, name = 'moves', restMs = 10 } = {}) {
+  constructor(cluster, { tolerant = false, name = 'moves', restMs = 10, keysPerClient = 1 } = {}) {
+    this.#keysPerClient = keysPerClient;
     this.#name = name;
     this.#restMs = restMs;
     this.#running = Promise.all(
@@ -116,16 +120,18 @@ export class Load {
     for (let count = 0; !this.#stopped; count++) {
       if (this.#restMs > 0) await pause(this.#restMs);
       const value = `${number}-${count}`;
-      const write = ['PUT', `kv/${this.#name}-${number}`, { value }];
+      const path = `kv/${this.#name}-${number + CLIENTS * (count % this.#keysPerClient)}`;
+      const write = ['PUT', path, { value }];
       const written = await this.#one(client, write, (answer) => answer.status === 204, tolerant);
       if (!written) {
         await pause(5);
         continue;
       }
+      this.written.set(path, value);
       this.writtenAtMs.push(performance.now());
       await this.#one(
         client,
-        ['GET', `kv/${this.#name}-${number}`],
+        ['GET', path],
         (answer) => answer.status === 200 && JSON.parse(answer.text).data.value === value,
         tolerant,
       );

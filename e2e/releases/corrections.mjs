@@ -1,6 +1,6 @@
 /**
- * Where this build differs from the latest release on purpose, by that release's short commit. Only a wrong or unsafe
- * result may be corrected: matching Vault is no reason. `changes` are the lines that the failing test prints.
+ * Where this build differs from the latest release on purpose, by that release's short commit. Each corrects a wrong
+ * or unsafe result, or has an upgrade step in the changelog. `changes` are the lines that the failing test prints.
  */
 import assert from 'node:assert/strict';
 

@@ -9,6 +9,7 @@ import { eventually, root, serverCommand } from '../harness/program.mjs';
 import { verifyStorage } from '../harness/verify.mjs';
 import {
   allHealthyVoters,
+  assertNoneLost,
   autopilotState,
   currentFormat,
   formatReached,
@@ -46,10 +47,30 @@ export async function rolling(t, release) {
   t.after(() => cluster.stop());
   const token = await fill(cluster);
   await assertServes(cluster, token, release.version + editionOf(release));
-  await underLoad(t, cluster, async (load) => {
+  const written = await underLoad(t, cluster, async (load) => {
     await rollingUpgrade(cluster, load);
     await formatReached(cluster, format);
   });
+  await assertNoneLost(cluster, written);
+  await assertServes(cluster, token, version + editionOf(release));
+  await verifyStorage(cluster);
+}
+
+export async function withRollback(t, release) {
+  const format = await currentFormat();
+  const options = await optionsFor(release);
+  const cluster = await Cluster.start({ ...options, settings: `${options.settings}hold_data_format = true\n` });
+  t.after(() => cluster.stop());
+  const token = await fill(cluster);
+  const written = await underLoad(t, cluster, async (load) => {
+    await rollingUpgrade(cluster, load);
+    await rollingUpgrade(cluster, load, options.command);
+    await assertServes(cluster, token, release.version + editionOf(release));
+    await rollingUpgrade(cluster, load);
+    await cluster.must('PUT', 'sys/upgrade/finalize');
+    await formatReached(cluster, format);
+  });
+  await assertNoneLost(cluster, written);
   await assertServes(cluster, token, version + editionOf(release));
   await verifyStorage(cluster);
 }

@@ -1,4 +1,5 @@
 /** The steps of docs/operations/upgrades.md, under load. */
+import assert from 'node:assert/strict';
 import { Cluster } from '../harness/cluster.mjs';
 import { Load } from '../harness/load.mjs';
 import { eventually } from '../harness/program.mjs';
@@ -9,9 +10,12 @@ const settings = 'raw_storage_endpoint = true\n';
 /** For `Cluster.start` and `Site.start`: the release with default timing. Raw storage shows the data format. */
 export const optionsFor = async (release) => ({ command: await serverCommandOf(release), settings });
 
-/** Runs `steps` while clients that never retry use `kv/` on all nodes, and asserts that no request failed. */
+/**
+ * Runs `steps` while clients that never retry use `kv/` on all nodes, and asserts that no request failed.
+ * @returns {Promise<Map<string, string>>} the acknowledged writes
+ */
 export async function underLoad(t, cluster, steps) {
-  const load = new Load(cluster, { name: 'upgrade', restMs: 150 });
+  const load = new Load(cluster, { name: 'upgrade', restMs: 150, keysPerClient: Infinity });
   try {
     await load.goesOn();
     await steps(load);
@@ -23,6 +27,7 @@ export async function underLoad(t, cluster, steps) {
     if (load.failures.length > 0) t.diagnostic(cluster.logs(4000));
   }
   load.assertNothingFailed();
+  return load.written;
 }
 
 export const autopilotState = async (cluster) => (await cluster.must('GET', 'sys/storage/raft/autopilot/state')).data;
@@ -33,12 +38,19 @@ export const allHealthyVoters = (cluster) =>
     return healthy && voters.length === cluster.nodes.length;
   });
 
-/** The standbys first, and the active node last. */
-export async function rollingUpgrade(cluster, load) {
+/** @param {Cluster} cluster @param {Map<string, string>} written the values by path */
+export async function assertNoneLost(cluster, written) {
+  const active = await cluster.active();
+  for (const [path, value] of written)
+    assert.deepEqual((await cluster.request(active, 'GET', path)).body.data, { value }, path);
+}
+
+/** The standbys first, and the active node last. @param {string[]} [command] by default that of this build */
+export async function rollingUpgrade(cluster, load, command) {
   await allHealthyVoters(cluster);
   const active = await cluster.active();
   for (const node of [...cluster.nodes.filter((other) => other !== active), active]) {
-    await cluster.upgrade(node);
+    await cluster.upgrade(node, command);
     await cluster.ready();
     await allHealthyVoters(cluster);
     await load.goesOn();

@@ -471,7 +471,7 @@ tasks:
     cores: 0.75
     tests: [foreign-snapshot, restore-rules, undone-revocations]
   in-process/storage/database-rules: { tier: fast, seconds: 8, cores: 0.75 }
-  in-process/storage/releases: { tier: core, seconds: 60, needs: [netns] }
+  in-process/storage/releases: { tier: core, seconds: 65, needs: [netns] }
   in-process/sync/sites: { tier: rotating, seconds: 35, cores: 0.5 }
 
   access/model: { tier: core, seconds: 100, run: e2e/access/run.mjs --seeds=100 --seed=101 }
@@ -789,7 +789,7 @@ tasks:
   plugins/soak: { tier: rotating, seconds: 330, needs: [go-plugins], run: e2e/plugins/soak.mjs }
 
   releases/changed-objects: { tier: core, seconds: 30, needs: [netns, openssl, releases, vault] }
-  releases/full-stop: { tier: rotating, seconds: 40, needs: [postgresql, releases] }
+  releases/full-stop: { tier: rotating, seconds: 60, needs: [history, postgresql] }
   releases/requests: { tier: rotating, seconds: 306, needs: [mariadb, netns, postgresql, releases, slapd] }
   releases/rollback: { tier: rotating, seconds: 140, needs: [postgresql, releases] }
   releases/rolling-upgrade: { tier: core, seconds: 18, cores: all, needs: [releases] }
@@ -798,7 +798,8 @@ tasks:
     tier: rotating
     seconds: 134
     needs: [influxdb, mariadb, moto, netns, openssl, postgresql, rabbitmq, redis, releases, slapd, vault]
-  releases/upgrades: { tier: rotating, seconds: 164, cores: all, needs: [releases] }
+  releases/unsupported-members: { tier: rotating, seconds: 65, needs: [history] }
+  releases/upgrades: { tier: rotating, seconds: 215, cores: all, needs: [releases] }
   releases/withdrawn-access: { tier: rotating, seconds: 15, needs: [releases] }
 
   replication/cli-warnings: { tier: rotating, seconds: 15 }
