@@ -20,7 +20,7 @@ export interface StoredAlias {
   readonly metadata: Readonly<Record<string, string>> | null;
   readonly customMetadata: Readonly<Record<string, string>> | null;
   readonly local: boolean;
-  /** It came from another server. Releases up to 0.6.0 do not record this. */
+  /** It came from another server. Optional in stored records. */
   readonly isImported?: true;
   /**
    * A user who is created with its name is meant to get its entity: an operator wrote it, or kept it when the user was

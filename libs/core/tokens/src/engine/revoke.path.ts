@@ -52,7 +52,7 @@ async function revokeBatch(deps: TokenEngineDeps, entry: TokenEntry, context: Re
   const revokeLeases = await deps
     .tokens()
     .batchRevocations.revoke(coreContext(context).transaction, namespace, saltedId, expiresMs);
-  const warnings = ['leases that this token obtained before the upgrade to 0.4.0 are not revoked: revoke them by ID'];
+  const warnings = ['some leases of this token may not record it, and are not revoked: revoke them by ID'];
   return {
     afterCommit: async () => {
       await withLeases(deps, context, { subject: saltedId, saltedIds: [saltedId] }, revokeLeases);
