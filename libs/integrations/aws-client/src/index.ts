@@ -3,7 +3,7 @@ export type { AccessKey, BegunKey, IamAsker } from './access-keys.ts';
 export { allPages } from './all-pages.ts';
 export { askAws, awsEndpoint } from './ask-aws.ts';
 export type { AskOptions } from './ask-aws.ts';
-export { authenticateKey, userArnOfKey } from './authenticate.ts';
+export { authenticateKey, serverKeyId, userArnOfKey } from './authenticate.ts';
 export { isMissing } from './aws-error.ts';
 export { awsClientConfig } from './client-config.ts';
 export type { ClientAccess } from './client-config.ts';

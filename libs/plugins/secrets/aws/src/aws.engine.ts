@@ -8,6 +8,7 @@ import { credsPath, stsPath } from './creds.path.ts';
 import { makingUser, sharedUser, userSecret } from './iam-user.ts';
 import { importStaticRolePath } from './import.path.ts';
 import { leaseConfigPath } from './lease-config.path.ts';
+import { storeOwnUser } from './own-identity.ts';
 import { removingEmptied } from './remove-user.ts';
 import { rolePath, rolesPath } from './roles.path.ts';
 import { removingFormerKey, rootPath, rootRotation, rotateRootPath } from './root.path.ts';
@@ -54,7 +55,8 @@ export class AwsEngine implements EngineType<Aws> {
     aws.forget();
   }
 
-  periodic(aws: Aws): Promise<void> {
-    return aws.servers.copies.sweep();
+  async periodic(aws: Aws): Promise<void> {
+    await aws.servers.copies.sweep();
+    await storeOwnUser(aws);
   }
 }

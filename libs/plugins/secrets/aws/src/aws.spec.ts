@@ -762,6 +762,19 @@ describe('the aws engine', () => {
     expect((await engine.read('static-creds/twice'))?.data).toHaveProperty('secret_key');
   });
 
+  it('serves a static role without STS on the next leader, also after a root rotation', async () => {
+    await iam.send(new CreateUserCommand({ UserName: 'steady' }));
+    const engine = await open();
+    await engine.update('static-roles/steady', { username: 'steady', rotation_period: '1h' });
+    await whileTimePasses(engine, engine.update('config/rotate-root'));
+    const next = await engine.takenOver();
+    engines.push(next);
+    const send = jest.spyOn(STSClient.prototype, 'send');
+    expect((await next.read('static-creds/steady'))?.data).toHaveProperty('secret_key');
+    expect(send).not.toHaveBeenCalled();
+    send.mockRestore();
+  });
+
   it('opens a session of its own role only with a policy, also if the role came first', async () => {
     const engine = await open();
     const role = { credential_type: 'assumed_role', role_arns: ROLE };

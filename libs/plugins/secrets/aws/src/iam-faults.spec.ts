@@ -88,6 +88,8 @@ it('replaces a key of a static user whose keys take two pages', async () => {
   const UserName = 'static';
   await iam.send(new CreateUserCommand({ UserName }));
   for (let keys = 0; keys < 2; keys++) await iam.send(new CreateAccessKeyCommand({ UserName }));
+  // Only moto's STS names the user of a key.
+  await engine.update('config/root', { sts_endpoint: moto.url });
   await engine.update('static-roles/static', { username: UserName, rotation_period: '1h' });
   const { AccessKeyMetadata: keys = [] } = await iam.send(new ListAccessKeysCommand({ UserName }));
   expect(keys.map((key) => key.AccessKeyId)).toContain((await engine.read('static-creds/static'))?.data?.access_key);

@@ -17,5 +17,6 @@ export const lostWrites: LostWritesDeclaration = {
     'retired-credentials/': null,
     'fallback-credentials/': null,
     'former-config/': null,
+    'key-user': null,
   },
 };

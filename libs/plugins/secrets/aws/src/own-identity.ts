@@ -1,7 +1,7 @@
 /* A key or an unrestricted session of the mount's own identity would give a client all of the mount's permissions. */
 import { ListAccessKeysCommand } from '@aws-sdk/client-iam';
 import { badRequest } from '@coffer/sdk';
-import type { ReadableView } from '@coffer/sdk';
+import type { ReadableView, StorageView } from '@coffer/sdk';
 import type { Aws } from './aws.ts';
 import { NO_ROOT, root } from './root.ts';
 import type { Root } from './root.ts';
@@ -61,23 +61,46 @@ export async function keysOfOtherUser(aws: Aws, username: string, signal: AbortS
 async function isRoleUser(aws: Aws, view: ReadableView, role: StaticRole, config: Root): Promise<boolean> {
   const served = [role.key.accessKey, ...(await retiredKeysOf(view, role.username))];
   if (served.includes(config.accessKey)) return true;
-  return (await aws.keyUser.nameOf(config)) === role.username.toLowerCase();
+  return (await aws.keyUser.nameOf(view, config)) === role.username.toLowerCase();
 }
 
-/** Rejects handing out a key of the mount's user. A read still works while AWS is unreachable. */
+/**
+ * Rejects serving or rotating a key of the mount's user. It asks AWS only while that user is unknown.
+ *
+ * @throws RequestError also if AWS does not name that user
+ */
 export async function refuseOwnKey(aws: Aws, view: ReadableView, role: StaticRole): Promise<void> {
-  const config = await root.get(view);
-  if (config && (await isRoleUser(aws, view, role, config))) throw isOwnUser(role.username);
+  const config = (await root.get(view)) ?? NO_ROOT;
+  if (await isRoleUser(aws, view, role, config)) throw isOwnUser(role.username);
 }
 
-/** Rejects a change of the configuration to any key of a static role's user. @throws RequestError */
-export async function refuseStaticKey(aws: Aws, view: ReadableView, before: Root, after: Root): Promise<void> {
-  if (after.accessKey === before.accessKey) return;
-  for (const name of await staticRoles.list(view)) {
+/** The same for the user of a new static role, whose reads then need no call to AWS. @throws RequestError */
+export async function refuseOwnUser(aws: Aws, view: StorageView, username: string): Promise<void> {
+  const config = (await root.get(view)) ?? NO_ROOT;
+  if ((await aws.keyUser.nameOf(view, config)) === username.toLowerCase()) throw isOwnUser(username);
+  await aws.keyUser.store(view, config);
+}
+
+/** Rejects a change of the configuration to a key of a static role's user, or of an unknown one. @throws RequestError */
+export async function refuseStaticKey(aws: Aws, view: StorageView, before: Root, after: Root): Promise<void> {
+  if (after.accessKey === before.accessKey && after.secretKey === before.secretKey) return;
+  const names = await staticRoles.list(view);
+  for (const name of names) {
     const role = await staticRoles.get(view, name);
     if (role && (await isRoleUser(aws, view, role, after)))
       throw badRequest(
         `access_key: the static role "${name}" hands out the keys of this user. Use another user, or delete that role first`,
       );
   }
+  if (names.length > 0) await aws.keyUser.store(view, after);
+}
+
+/** Stores the mount's user where no request has: after an import or an upgrade, or when the server's key changes. */
+export async function storeOwnUser({ mount, keyUser }: Aws): Promise<void> {
+  const names = await staticRoles.list(mount.view, '', { limit: 1 });
+  if (names.length === 0) return;
+  const config = (await root.get(mount.view)) ?? NO_ROOT;
+  // The lookup comes first, so that the transaction does not wait for AWS.
+  await keyUser.nameOf(mount.view, config);
+  await mount.transact((view) => keyUser.store(view, config));
 }

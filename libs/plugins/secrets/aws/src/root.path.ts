@@ -183,6 +183,7 @@ function rotateKey(aws: Aws, { outside }: RotationContext, warn?: (text: string)
           throw badRequest('access_key in config/root was changed during the rotation, and that value is kept');
         root.put(view, { ...config, ...key });
         await new RetiredAccessKeys(mount, view).add(config, key);
+        await aws.keyUser.followRotation(view, formerId, key.accessKey);
         await removingFormerKey.at(mount, view, `${formerId}/${username}`, mount.clock.nowMs());
       });
       return key.accessKey;

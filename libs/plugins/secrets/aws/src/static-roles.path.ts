@@ -5,7 +5,7 @@ import type { RequestContext, Response } from '@coffer/sdk';
 import { makingKey, storedKeys } from './access-key.ts';
 import { staticRoleUse } from './account-uses.ts';
 import type { Aws } from './aws.ts';
-import { keysOfOtherUser, refuseOwnKey } from './own-identity.ts';
+import { keysOfOtherUser, refuseOwnKey, refuseOwnUser } from './own-identity.ts';
 import { roleKeys } from './role-keys.ts';
 import { retireKey, staticRoles } from './static-role.ts';
 import type { StaticRole } from './static-role.ts';
@@ -56,6 +56,7 @@ export const staticRolePath = definePath('static-roles/:name', {
       if (username === '') throw badRequest('missing username');
       if (before && before.username !== username) throw badRequest('cannot update the username of a static role');
       checkPeriod(periodSeconds);
+      if (!before) await refuseOwnUser(aws, view, username);
       const key = before?.key ?? (await takeOver(aws, name, username, context));
       // No later than planned: whoever writes a role each hour would put the next key off for ever.
       const nextMs = Math.min(before?.nextMs ?? Number.POSITIVE_INFINITY, nowMs + periodSeconds * 1000);

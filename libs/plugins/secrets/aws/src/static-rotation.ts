@@ -4,7 +4,7 @@ import { defineTask, withRotationClaim } from '@coffer/sdk';
 import type { DefinedTask, RecordedIntent } from '@coffer/sdk';
 import { makingKey } from './access-key.ts';
 import type { Aws } from './aws.ts';
-import { keysOfOtherUser } from './own-identity.ts';
+import { keysOfOtherUser, refuseOwnKey } from './own-identity.ts';
 import { roleKeys } from './role-keys.ts';
 import { retireKey, staticRoles } from './static-role.ts';
 import type { StaticRole } from './static-role.ts';
@@ -16,6 +16,7 @@ export const rotatingKey: DefinedTask<Aws> = defineTask('static-role', {
     const role = await staticRoles.get(aws.mount.view, name);
     if (!role) return;
     // The configuration may have changed to this user, and the rotation would then delete the mount's key.
+    await refuseOwnKey(aws, aws.mount.view, role);
     const ids = await keysOfOtherUser(aws, role.username, signal);
     const claim = { key: staticRoles.key(name), moreIds: ids.map(accessKeyId) };
     await withRotationClaim(aws.mount, claim, () => rotate(aws, name, role, signal));
