@@ -1,6 +1,7 @@
 import type { JsonObject } from '@coffer/sdk';
 import { objectsWhere, textsOf } from './change.ts';
 import type { Change } from './change.ts';
+import { rolesWithUnknownUsages } from './pki-usages.ts';
 import { REVOKED_ISSUERS } from './revoked-issuers.ts';
 import { faultyDatabaseRoles } from './database-roles.ts';
 
@@ -80,6 +81,13 @@ export const ENGINE_CHANGES: readonly Change[] = [
     change: "The role's not_after also ends the certificates that sign-verbatim signs with it",
     remedy: 'For later dates, use a role without not_after',
     find: objectsWhere(PKI_ROLES, (role) => Boolean(role.not_after)),
+  },
+  {
+    code: 'pki-unknown-usages',
+    needsAction: true,
+    change: 'The role issues no certificates, because this field has only unknown names, and so restricts nothing',
+    remedy: 'Correct the names, or empty the field to allow every usage. Then replace the certificates of the role',
+    find: rolesWithUnknownUsages,
   },
   REVOKED_ISSUERS,
   {

@@ -1,2 +1,3 @@
+export { unknownUsageField } from './issuing/usages.ts';
 export * from './pki.engine.ts';
 export * from './pki.module.ts';

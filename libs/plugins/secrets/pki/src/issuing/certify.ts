@@ -19,7 +19,7 @@ import type { Role } from './role.ts';
 import { trustedNames } from '../names/subject.ts';
 import type { Subject } from '../names/subject.ts';
 import { urlExtensions, urlsFor } from '../issuers/urls.ts';
-import { usageExtensions } from './usages.ts';
+import { checkRoleUsages, usageExtensions } from './usages.ts';
 import type { TimeRules, Validity } from './validity.ts';
 import {
   EMPTY_NAME_BYTES,
@@ -45,12 +45,15 @@ export interface Wanted {
   readonly isNameless: boolean;
 }
 
-/** What a role says of a certificate besides its names. */
-const ofRole = onceForEach((role: Role) => [
-  ...usageExtensions(role),
-  ...(role.basic_constraints_valid_for_non_ca ? [extensions.basicConstraints(false)] : []),
-  ...(role.policy_identifiers.length > 0 ? [extensions.policies(role.policy_identifiers.map(policyOf))] : []),
-]);
+/** What a role says of a certificate besides its names. @throws RequestError as `checkRoleUsages` */
+const ofRole = onceForEach((role: Role) => {
+  checkRoleUsages(role);
+  return [
+    ...usageExtensions(role),
+    ...(role.basic_constraints_valid_for_non_ca ? [extensions.basicConstraints(false)] : []),
+    ...(role.policy_identifiers.length > 0 ? [extensions.policies(role.policy_identifiers.map(policyOf))] : []),
+  ];
+});
 
 /** A certificate for names that the role allows: `subjectFor` has judged them. */
 export function wantedFor(

@@ -33,9 +33,22 @@ const IMPOSSIBLE: Readonly<Record<KeyKind, readonly string[]>> = {
   'ml-dsa': SIGNS_ALONE,
 };
 
-/** Of the usages that a role names those that a key can have: roles are for keys of all kinds, and name more. */
-export const usagesFor = (names: readonly string[], kind: KeyKind): readonly string[] =>
-  names.filter((name) => !IMPOSSIBLE[kind].includes(plain(name)));
+/**
+ * Returns those of a role's usages that a key can have: roles are for keys of all kinds, and name more.
+ *
+ * @throws RequestError `bad-request` if that leaves none, since the certificate would then allow every usage
+ */
+export function usagesFor(names: readonly string[], kind: KeyKind): readonly string[] {
+  const possible = names.filter((name) => !IMPOSSIBLE[kind].includes(plain(name)));
+  if (possible.length < names.length && knownKeyUsages(possible).length === 0)
+    throw badRequest(`the role's key_usage has no usage for a key of type ${kind}: use another type of key`);
+  return possible;
+}
+
+function knownKeyUsages(names: readonly string[]) {
+  const known = new Map(extensions.KEY_USAGES.map((name) => [name.toLowerCase(), name]));
+  return names.flatMap((text) => known.get(plain(text)) ?? []);
+}
 
 type Usages = Pick<Role, 'key_usage' | 'ext_key_usage' | 'ext_key_usage_oids'> &
   Partial<Pick<Role, 'server_flag' | 'client_flag' | 'code_signing_flag' | 'email_protection_flag'>>;
@@ -46,29 +59,43 @@ export const unknownUsages = (names: readonly string[]): readonly string[] =>
     .filter((text) => text !== '' && !extensions.KEY_USAGES.some((name) => name.toLowerCase() === plain(text)))
     .map((text) => `key_usage: ${JSON.stringify(text)} is not a key usage and is ignored`);
 
+type UsageField = 'key_usage' | 'ext_key_usage';
+
 /**
- * An unknown name beside known ones only narrows a certificate. Alone, it would leave the extension out, and the key
- * would be good for everything.
- *
- * @throws RequestError `bad-request`
+ * Returns the field that has only unknown names, if any. An unknown name beside known ones only narrows a certificate.
+ * Alone, it would leave the extension out, and the key would be good for everything.
  */
+export function unknownUsageField(usages: Usages): UsageField | undefined {
+  const hasNames = (field: UsageField): boolean => usages[field].some((name) => name !== '');
+  if (hasNames('key_usage') && knownKeyUsages(usages.key_usage).length === 0) return 'key_usage';
+  if (hasNames('ext_key_usage') && usageExtensions({ ...usages, key_usage: [] }).length === 0) return 'ext_key_usage';
+  return undefined;
+}
+
+function expectedUsages(field: UsageField): string {
+  const known = field === 'key_usage' ? extensions.KEY_USAGES : EXTENDED.map(([name]) => name);
+  return `${known.join(', ')}, or an empty value`;
+}
+
+/** Rejects the usages of a request if they would restrict nothing. @throws RequestError `bad-request` */
 export function checkUsageNames(usages: Usages): void {
-  const none = { key_usage: [], ext_key_usage: [], ext_key_usage_oids: [] };
-  const checks = [
-    ['key_usage', { ...none, key_usage: usages.key_usage }, extensions.KEY_USAGES],
-    ['ext_key_usage', { ...usages, key_usage: [] }, EXTENDED.map(([name]) => name)],
-  ] as const;
-  for (const [field, alone, known] of checks)
-    if (usages[field].some((name) => name !== '') && usageExtensions(alone).length === 0)
-      throw badRequest(
-        `${field} has no known usage, so it would restrict nothing: expected ${known.join(', ')}, or an empty value`,
-      );
+  const field = unknownUsageField(usages);
+  if (field)
+    throw badRequest(`${field} has no known usage, so it would restrict nothing: expected ${expectedUsages(field)}`);
+}
+
+/** The same for a stored role, which may not have been checked when it was written. @throws RequestError */
+export function checkRoleUsages(role: Usages): void {
+  const field = unknownUsageField(role);
+  if (field)
+    throw badRequest(
+      `the role's ${field} has no known usage, so it would restrict nothing. Patch the role with ${expectedUsages(field)}`,
+    );
 }
 
 /** What a key may do, and what for. Names that nobody knows count for nothing, as in Vault. */
 export function usageExtensions(role: Usages): readonly Uint8Array[] {
-  const known = new Map(extensions.KEY_USAGES.map((name) => [name.toLowerCase(), name]));
-  const named = role.key_usage.flatMap((text) => known.get(plain(text)) ?? []);
+  const named = knownKeyUsages(role.key_usage);
   const flags = [
     role.server_flag && 'serverauth',
     role.client_flag && 'clientauth',
