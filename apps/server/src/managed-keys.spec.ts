@@ -243,6 +243,9 @@ describe('engines', () => {
     ['ssh/config/ca', { managed_key_id: 'none', generate_signing_key: true }, 'no such managed key'],
     ['transit/keys/new', { managed_key_name: 'ec' }, 'requires a key of type'],
     ['transit/keys/new', { ...ofType('ec'), derived: true }, 'derived is not supported'],
+    ['transit/keys/ec', {}, 'send type=managed_key'],
+    ['transit/keys/ec', ofType('rsa'), 'does not use the managed key'],
+    ['transit/keys/ec', { type: 'managed_key' }, 'does not use the managed key'],
     ['transit/keys/ec/rotate', {}, 'exactly one of'],
     ['transit/keys/ec/rotate', { managed_key_name: 'rsa' }, 'other versions are ecdsa-p256'],
     ['transit/keys/ec/config', { auto_rotate_period: '24h' }, 'auto_rotate_period is not'],
@@ -271,6 +274,7 @@ describe('engines', () => {
       await fails('transit/sign/outage', { input }, 'PERMISSION_DENIED', 503);
       await node.done('transit/keys/outage/rotate', { managed_key_name: 'ec' });
       expect(await node.done('transit/sign/outage', { input })).toMatchObject({ key_version: 2 });
+      expect(await node.done('transit/keys/outage', ofType('outage'))).toMatchObject({ latest_version: 2 });
       expect(await node.done('transit/verify/outage', { input, signature })).toEqual({ valid: true });
     } finally {
       google.mood = 'well';

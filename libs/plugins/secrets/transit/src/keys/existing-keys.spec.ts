@@ -11,7 +11,17 @@ it.each([
 ])('creates a key again only with the settings that it has: %j', async (settings) => {
   const engine = await openEngine(new TransitEngine());
   const created = await engine.update('keys/k', settings);
-  for (const again of [settings, {}]) expect((await engine.update('keys/k', again))?.data).toEqual(created?.data);
+  expect((await engine.update('keys/k', settings))?.data).toEqual(created?.data);
   await engine.update('keys/plain', {});
-  await expect(engine.update('keys/plain', settings)).rejects.toThrow('already exists with another type');
+  await expect(engine.update('keys/plain', settings)).rejects.toThrow('key plain already exists with');
+});
+
+it('takes a request without a type for one of the default type', async () => {
+  const engine = await openEngine(new TransitEngine());
+  const signing = await engine.update('keys/signing', { type: 'ed25519' });
+  await expect(engine.update('keys/signing', {})).rejects.toThrow('send type=ed25519');
+  expect((await engine.update('keys/signing', { type: 'ed25519' }))?.data).toEqual(signing?.data);
+  const exportable = await engine.update('keys/exportable', { exportable: true });
+  expect((await engine.update('keys/exportable', {}))?.data).toEqual(exportable?.data);
+  expect(engine.warnings).toEqual([]);
 });

@@ -1,11 +1,12 @@
 import { badRequest, definePath, field, listPath, managedKeyFields, rejectManagedKey, returns } from '@coffer/sdk';
+import type { ManagedKeySelector } from '@coffer/sdk';
 import { decodeBase64 } from '@coffer/byte-tools';
 import { rotation } from './auto-rotation.ts';
 import { describeKey } from './describe-key.ts';
 import { keys } from './key.ts';
 import type { Key } from './key.ts';
 import { KEY_TYPE_NAMES, MANAGED_KEY } from './key-types.ts';
-import { MANAGED_TYPE, checkManagedSettings, withManagedVersion } from './managed-key.ts';
+import { MANAGED_TYPE, checkManagedSettings, usesManagedKey, withManagedVersion } from './managed-key.ts';
 import { checkWish, newKey } from './new-key.ts';
 import type { KeyWish } from './new-key.ts';
 import type { Transit } from '../transit.ts';
@@ -20,9 +21,25 @@ const NO_HYBRID = { noEffect: 'hybrid keys are not supported' };
 
 export const keysPath = listPath('keys', keys, 'Lists the keys.', 'The keys');
 
-/** Whether a request to create a key asks for something that the existing key does not have. */
-function differs(key: Key, sent: KeyWish): boolean {
-  return Object.entries(sent).some(([name, value]) => Boolean(value) && value !== key[name as keyof KeyWish]);
+/**
+ * Creating a key again succeeds only if the key is what the request would have created: the client goes on to use it
+ * as that. Its settings may have been changed since, so those that the request leaves off are not compared.
+ *
+ * @throws RequestError `bad-request`
+ */
+function checkSameKey(name: string, key: Key, wish: KeyWish, selector: ManagedKeySelector): void {
+  if (key.type !== wish.type)
+    throw badRequest(
+      `key ${name} already exists with another type than ${wish.type}: choose another name, or send type=${key.type}`,
+    );
+  if (Object.entries(wish).some(([setting, value]) => Boolean(value) && value !== key[setting as keyof KeyWish]))
+    throw badRequest(
+      `key ${name} already exists with other settings: choose another name, or write keys/${name}/config`,
+    );
+  if (key.type === MANAGED_KEY && !usesManagedKey(key, selector))
+    throw badRequest(
+      `key ${name} already exists, and does not use the managed key in managed_key_name or managed_key_id: choose another name, or send that field to keys/${name}/rotate`,
+    );
 }
 
 export const keyPath = definePath('keys/:name', {
@@ -64,7 +81,7 @@ export const keyPath = definePath('keys/:name', {
     summary: 'Create a key; an existing key is left unchanged',
     effect: 'ordinary',
     response: keyResponse,
-    handler: async ({ mount }: Transit, sent, { view, request, offLoop, nowMs, warn }) => {
+    handler: async ({ mount }: Transit, sent, { view, offLoop, nowMs, warn }) => {
       const { name } = sent;
       const wish = {
         type: sent.type,
@@ -84,14 +101,7 @@ export const keyPath = definePath('keys/:name', {
       }
       const before = await keys.get(view, name);
       if (before) {
-        if (isManaged && !before.managedType) throw badRequest(`key ${name} already exists, and is not a managed key`);
-        // The default type is not something that the client has asked for.
-        if (!isManaged && differs(before, { ...wish, type: request.data.type ? wish.type : before.type }))
-          throw badRequest(
-            `key ${name} already exists with another type or other settings: choose another name, or write keys/${name}/config`,
-          );
-        if (isManaged || before.type !== wish.type)
-          warn(`key ${name} already existed, and keeps its type and settings`);
+        checkSameKey(name, before, wish, sent);
         return { data: await describeKey(name, before) };
       }
       const key = await (isManaged ? withManagedVersion(mount, view, sent) : newKey(mount, offLoop, wish));

@@ -27,6 +27,14 @@ export function checkManagedSettings(key: KeyWish): void {
     if (value) throw badRequest(`${name} is not supported for keys of type ${MANAGED_KEY}`);
 }
 
+/** Whether a version of the key is the managed key that a request selects. */
+export function usesManagedKey(key: Key, { managed_key_name: name, managed_key_id: id }: ManagedKeySelector): boolean {
+  if (!name && !id) return false;
+  return Object.values(key.versions).some(
+    ({ managedKey }) => (!name || managedKey?.name === name) && (!id || managedKey?.id === id),
+  );
+}
+
 /** A new key, or `before` with one more version. @throws RequestError */
 export async function withManagedVersion(
   { system, clock }: MountContext,
