@@ -52,12 +52,56 @@ describe("the destination mount's settings", () => {
     expect(Object.keys(await versionsOf(to, 'copy'))).toEqual(['4', '5']);
     expect(Object.keys(await versionsOf(to, 'move'))).toEqual(['1', '2', '3', '4', '5']);
   });
+});
 
-  it('warn where overwrite passes by cas_required', async () => {
+describe('check-and-set of an overwrite', () => {
+  const casOf = async (from: string, to: string): Promise<unknown> =>
+    (await made('', 'sys/secrets/copy', { from, to, dry_run: true })).cas;
+
+  it.each<[string, Data, Data]>([
+    ['copy', { cas_required: true }, {}],
+    ['move', { metadata_cas_required: true }, {}],
+    ['move', {}, { cas_required: true }],
+    ['copy', {}, { metadata_cas_required: true }],
+  ])('is required for a %s by a mount with %j, or a secret with %j', async (kind, config, metadata) => {
+    const [from, to] = [await store(), await store()];
+    for (const mount of [from, from, to]) await write(mount, 'a');
+    await made('', `${to}/metadata/a`, metadata);
+    await made('', `${to}/config`, config);
+    expect((await send(kind, `${from}/a`, `${to}/a`, { overwrite: true })).status).toBe(400);
+    expect(Object.keys(await versionsOf(to, 'a'))).toEqual(['1']);
+    const cas = await casOf(`${from}/a`, `${to}/a`);
+    expect((await send(kind, `${from}/a`, `${to}/a`, { dry_run: true })).warnings).toContain(`cas=${String(cas)}`);
+    expect(await send(kind, `${from}/a`, `${to}/a`, { overwrite: true, cas })).toEqual({ status: 200, warnings: '' });
+    expect(Object.keys(await versionsOf(to, 'a'))).toEqual(['1', '2']);
+  });
+
+  it('is not needed for a new secret', async () => {
     const [from, to] = [await store(), await store({ cas_required: true })];
     await write(from, 'a');
-    expect(await send('copy', `${from}/a`, `${to}/a`)).toEqual({ status: 200, warnings: '' });
-    expect((await send('copy', `${from}/a`, `${to}/a`, { overwrite: true })).warnings).toContain('cas_required');
+    expect(await send('copy', `${from}/a`, `${to}/a`, { overwrite: true })).toEqual({ status: 200, warnings: '' });
+  });
+
+  it.each<[string, (mount: string) => Promise<unknown>]>([
+    ['got a version', (mount) => write(mount, 'app/a')],
+    ['got other metadata', (mount) => made('', `${mount}/metadata/app/a`, { max_versions: 3 })],
+    ['was created', (mount) => write(mount, 'app/b')],
+    ['was deleted', (mount) => made('', `${mount}/metadata/app/a`, {}, 'delete')],
+  ])('fails if a secret at the destination %s after the dry run', async (_, change) => {
+    const [from, to] = [await store(), await store()];
+    for (const name of ['app/a', 'app/b']) await write(from, name);
+    await write(to, 'app/a');
+    const cas = await casOf(`${from}/app/`, `${to}/app/`);
+    await change(to);
+    expect((await send('move', `${from}/app/`, `${to}/app/`, { overwrite: true, cas })).status).toBe(400);
+    expect(Object.keys(await versionsOf(from, 'app/a'))).toEqual(['1']);
+  });
+
+  it('is rejected by a destination without versions', async () => {
+    const [from, to] = [await store(), await store({}, '1')];
+    await write(from, 'a');
+    const body = { from: `${from}/a`, to: `${to}/a`, overwrite: true, cas: 'abc' };
+    expect((await ask('', rootToken, 'update', 'sys/secrets/copy', body)).text).toContain('has no check-and-set');
   });
 });
 

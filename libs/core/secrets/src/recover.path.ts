@@ -9,6 +9,7 @@ import type { IncomingArchive } from './archive-room.ts';
 import { placeOf } from './secret-place.ts';
 import type { SecretPlace } from './secret-place.ts';
 import type { SecretsService } from './secrets-service.ts';
+import { casField } from './transfer-cas.ts';
 import { transfer } from './transfer.ts';
 
 /** Reads snapshots, as their own cluster may. */
@@ -30,6 +31,7 @@ interface Asked {
   readonly path: string;
   readonly to: string;
   readonly overwrite: boolean;
+  readonly cas: string | undefined;
   readonly isPreview: boolean;
 }
 
@@ -60,7 +62,7 @@ async function recover(
   service: SecretsService,
   core: CoreRequestContext,
   { pieces, keep }: IncomingArchive,
-  { path, to, overwrite, isPreview }: Asked,
+  { path, to, overwrite, cas, isPreview }: Asked,
 ): Promise<Response> {
   const asked = await service.transactor.run((transaction) => placeOf(service, { ...core, transaction }, 'path', path));
   const records = await snapshots.recordsIn(pieces, mayBeOf(asked), keep);
@@ -69,7 +71,7 @@ async function recover(
   const write = async (transaction: Transaction): ReturnType<typeof transfer> => {
     const now = { ...core, transaction, warn: (text: string) => void warnings.add(text) };
     const places = [await placeOf(service, now, 'path', path), await placeOf(service, now, 'to', to)] as const;
-    return transfer(service, now, ...places, { kind: 'copy', snapshot, overwrite, isPreview });
+    return transfer(service, now, ...places, { kind: 'copy', snapshot, overwrite, cas, isPreview });
   };
   const data = await service.recoveries.run(core.request, () => service.transactor.run(write));
   return { data, warnings: [...warnings] };
@@ -88,6 +90,7 @@ export function recoverPaths(
         overwrite: field.bool('Replace existing secrets, including all their versions.', {
           default: false,
         }),
+        cas: casField,
         dry_run: field.bool('Report what would change without writing anything.', { default: false }),
       },
       auditPublicFields: ['path', 'to'],
@@ -103,10 +106,10 @@ export function recoverPaths(
       checksOtherPaths: 'folders',
       update: {
         summary: 'Recover secrets from a snapshot',
-        handler: (_: unknown, { path, to, overwrite, dry_run: isPreview }, context): Response => {
+        handler: (_: unknown, { path, to, overwrite, cas, dry_run: isPreview }, context): Response => {
           const { bodyStream } = context.request;
           if (!bodyStream) throw badRequest('the request body must be a snapshot archive');
-          const asked = { path, to: to === '' ? path : to, overwrite, isPreview };
+          const asked = { path, to: to === '' ? path : to, overwrite, cas, isPreview };
           const work = (archive: IncomingArchive): Promise<Response> =>
             recover(snapshots, service(), coreContext(context), archive, asked);
           return { afterCommit: () => service().archives.hold(context.request, bodyStream, work) };

@@ -13,5 +13,6 @@ export const transferResponse = returns.data({
     versions: schema.int('Number of versions.'),
     replaces: schema.int('Number of versions overwritten at the destination.').optional(),
   }),
+  cas: schema.string('In a dry run that replaces secrets of KV version 2: the value for check-and-set.').optional(),
   ...DEPENDENTS_REPORT,
 });

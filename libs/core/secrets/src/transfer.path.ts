@@ -4,6 +4,7 @@ import { coreContext } from '@coffer/core-authorizer';
 import { placeOf } from './secret-place.ts';
 import type { SecretPlace } from './secret-place.ts';
 import type { SecretsService } from './secrets-service.ts';
+import { casField } from './transfer-cas.ts';
 import { transfer } from './transfer.ts';
 import { transferResponse } from './responses.ts';
 import { namesOf } from './transfer-names.ts';
@@ -21,6 +22,7 @@ function transferPath(kind: 'copy' | 'move', summary: string): PathDeclaration<S
       overwrite: field.bool('Replace existing secrets, including all their versions.', {
         default: false,
       }),
+      cas: casField,
       dry_run: field.bool('Report what would change without writing anything.', { default: false }),
     },
     auditPublicFields: ['from', 'to'],
@@ -60,9 +62,9 @@ function transferPath(kind: 'copy' | 'move', summary: string): PathDeclaration<S
         ];
         // Bad requests are rejected before they wait. After the wait, rights may have changed.
         await places();
-        const { overwrite, dry_run: isPreview } = fields;
+        const { overwrite, cas, dry_run: isPreview } = fields;
         const data = await service.transfers.run(context.request, async () =>
-          transfer(service, core, ...(await places()), { kind, overwrite, isPreview }),
+          transfer(service, core, ...(await places()), { kind, overwrite, cas, isPreview }),
         );
         return { data };
       },

@@ -9,6 +9,7 @@ import type { transferResponse } from './responses.ts';
 import type { SecretPlace } from './secret-place.ts';
 import type { SecretsService } from './secrets-service.ts';
 import { allows } from './sight.ts';
+import { checkCas } from './transfer-cas.ts';
 import { isFolder, namesOf } from './transfer-names.ts';
 import { transferTargets } from './transfer-targets.ts';
 
@@ -21,6 +22,8 @@ export interface Wish {
   readonly snapshot?: ReadableView;
   /** Replaces secrets that are there already. */
   readonly overwrite: boolean;
+  /** What a dry run has returned for the secrets that are replaced. */
+  readonly cas: string | undefined;
   /** Tells what would be done, and does nothing. */
   readonly isPreview: boolean;
 }
@@ -89,7 +92,7 @@ export async function transfer(
     const mark = await exposureMarks.get(from.view, name);
     if (mark) marks.set(target, mark);
   }
-  if (!wish.overwrite && !wish.isPreview) refuseExisting(to, pieces);
+  const cas = await checkOverwrite(to, pieces, wish, arrival.warn);
   if (!wish.isPreview) await context.auditAccesses?.(pieces.flatMap((piece) => accessesOf(from, to, wish, piece)));
   const targets = transferTargets(wish.kind, [from.mount, to.mount], pieces, nowMs);
   const report = await service.dependents().find(targets, context);
@@ -106,21 +109,29 @@ export async function transfer(
     for (const [target, mark] of marks) await carryMark(mark, to.view, target);
   };
   await (wish.isPreview ? to.transaction.rehearse(write) : write());
-  const secrets = pieces.map(({ name, target, admitted, replaces }) => ({
-    from: from.mount.prefix + name,
-    to: to.mount.prefix + target,
-    versions: admitted.versions.length,
-    ...(replaces === undefined ? {} : { replaces }),
-  }));
-  return { dry_run: wish.isPreview, secrets, ...report };
+  const secrets = pieces.map((piece) => describePiece(from, to, piece));
+  return { dry_run: wish.isPreview, secrets, ...(wish.isPreview && cas !== undefined && { cas }), ...report };
 }
 
-function refuseExisting(to: SecretPlace, pieces: readonly Piece[]): void {
-  const taken = pieces.find(({ replaces }) => replaces !== undefined);
-  if (taken)
-    throw badRequest(
-      `"${to.mount.prefix + taken.target}" already exists: set overwrite to replace it and all its versions`,
-    );
+const describePiece = (from: SecretPlace, to: SecretPlace, { name, target, admitted, replaces }: Piece) => ({
+  from: from.mount.prefix + name,
+  to: to.mount.prefix + target,
+  versions: admitted.versions.length,
+  ...(replaces === undefined ? {} : { replaces }),
+});
+
+/** Returns the `cas` of the secrets that are replaced. @throws RequestError `bad-request` if they must stay */
+function checkOverwrite(
+  to: SecretPlace,
+  pieces: readonly Piece[],
+  wish: Wish,
+  warn: (text: string) => void,
+): Promise<string | undefined> {
+  const existing = pieces.filter(({ replaces }) => replaces !== undefined).map(({ target }) => target);
+  const [first] = existing;
+  if (first !== undefined && !wish.overwrite && !wish.isPreview)
+    throw badRequest(`"${to.mount.prefix + first}" already exists: set overwrite to replace it and all its versions`);
+  return checkCas(to, existing, wish, warn);
 }
 
 /** The plain requests that one secret's transfer stands for. */

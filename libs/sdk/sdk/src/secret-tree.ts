@@ -40,6 +40,14 @@ export interface AskedRead extends AskedRequest {
   readonly operation: 'read' | 'update';
 }
 
+/** See `SecretTree.casState`. */
+interface CasState {
+  /** Changes with each write of the secret or its metadata. It must reveal nothing of the data. */
+  readonly revision: string;
+  /** Whether the secret may be replaced only with check-and-set. */
+  readonly isRequired: boolean;
+}
+
 /** A secret that is about to be written by a copy, a move or a recovery. */
 export interface ArrivingSecret {
   readonly mount: MountContext;
@@ -84,6 +92,8 @@ export interface SecretTree {
   /** Event types for expiry dates in custom metadata, which the core sends. The engine must call `trackExpiry`. */
   readonly expiryEvents?: Readonly<Record<'expiring' | 'expired', MountEvent['type']>>;
   readonly take: (view: ReadableView, name: string) => MaybePromise<WholeSecret | undefined>;
+  /** Of a type with check-and-set: the state of a stored secret, which an overwrite is checked against. */
+  readonly casState?: (mount: MountContext, view: ReadableView, name: string) => Promise<CasState | undefined>;
   /** The secret as the mount's settings let it be stored. Left out: as it is. */
   readonly admit?: (arriving: ArrivingSecret) => MaybePromise<WholeSecret>;
   /**

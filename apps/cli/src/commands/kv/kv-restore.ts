@@ -17,10 +17,12 @@ const restore: Command = {
   async run({ args, client, flags, print }) {
     const [bodyFile = '', path = '', to] = args;
     const isPreview = flags.bool('dry-run');
+    const cas = flags.text('cas');
     const query = {
       path,
       ...(to === undefined ? {} : { to }),
       overwrite: String(flags.bool('force')),
+      ...(cas === undefined ? {} : { cas }),
       dry_run: String(isPreview),
     };
     const answer = await withErrorPrefix(

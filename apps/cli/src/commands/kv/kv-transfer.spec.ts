@@ -30,6 +30,7 @@ describe('kv copy', () => {
   it.each<[readonly string[], unknown, readonly unknown[]]>([
     [[], expect.stringContaining('Use -force to replace them'), [{ from: 'a', to: 'b', overwrite: false }, preview]],
     [['-force'], 0, [{ from: 'a', to: 'b', overwrite: true }]],
+    [['-force', '-cas=abc'], 0, [{ from: 'a', to: 'b', overwrite: true, cas: 'abc' }]],
     [['-dry-run'], 0, [preview]],
     [['-force', '-dry-run'], 0, [preview]],
   ])('with %j asks for no preview that nobody looks at', async (argv, code, asked) => {

@@ -15,13 +15,22 @@ export type Transferred = Data<'POST sys/secrets/copy'>['secrets'][number];
 export const transferFlags: readonly FlagSpec[] = [
   { name: 'dry-run', kind: 'bool', help: 'Show what would change, without changing anything.' },
   { name: 'force', kind: 'bool', help: 'Replace existing secrets, including all their versions.' },
+  {
+    name: 'cas',
+    kind: 'text',
+    help: 'With -force: the value from -dry-run, where secrets require check-and-set. Fails if they have changed since.',
+  },
 ];
 
 type Kind = 'copy' | 'move';
 
-async function ask({ args, client }: CommandContext, kind: Kind, more: object): Promise<readonly Transferred[]> {
+async function ask({ args, client, flags }: CommandContext, kind: Kind, more: object): Promise<readonly Transferred[]> {
   const [from, to] = args;
-  const answer = await client.send({ method: 'POST', path: `sys/secrets/${kind}`, body: { from, to, ...more } });
+  const answer = await client.send({
+    method: 'POST',
+    path: `sys/secrets/${kind}`,
+    body: { from, to, cas: flags.text('cas'), ...more },
+  });
   return (answer?.data?.secrets ?? []) as readonly Transferred[];
 }
 

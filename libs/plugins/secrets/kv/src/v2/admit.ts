@@ -92,11 +92,9 @@ function withNewestVersions(secret: WholeSecret, config: Kv2Config, { warn }: Ar
 
 /** Returns a secret that arrives as the mount stores it. A move loses neither a version nor a limit. */
 export async function admit(arriving: ArrivingSecret): Promise<WholeSecret> {
-  const { mount, view, name, source, kind, warn } = arriving;
+  const { mount, view, name, source, kind } = arriving;
   const config = await configOf({ mount }, view);
   const replaced = await keyRecords.get(view, name);
-  if (replaced && (config.casRequired || config.metadataCasRequired || replaced.casRequired))
-    warn('cas_required does not apply to overwrite: secrets are replaced without a check of their version');
   let secret = replaced ? inPlaceOf(replaced, arriving.secret) : arriving.secret;
   if (kind === 'copy') return withNewestVersions(withDeadline(secret, config, arriving), config, arriving);
   if (source)

@@ -1,7 +1,7 @@
 import { trackExpiry } from '@coffer/sdk';
 import type { AskedRead, AskedRequest, ReadableView, SecretTree, SecretVersion, WholeSecret } from '@coffer/sdk';
 import { admit } from './admit.ts';
-import { isDeletedAt, keyRecords, newKey } from './records.ts';
+import { configOf, isDeletedAt, keyRecords, newKey } from './records.ts';
 import type { Author, KeyRecord, VersionRecord } from './records.ts';
 import { deleteData, getData, putData } from './version-store.ts';
 
@@ -87,6 +87,17 @@ export const kv2Secrets: SecretTree = {
   events: { written: 'kv-v2/data-write', removed: 'kv-v2/metadata-delete' },
   expiryEvents: { expiring: 'kv-v2/expiring', expired: 'kv-v2/expired' },
   writes,
+  casState: async (mount, view, name) => {
+    const key = await keyRecords.get(view, name);
+    if (!key) return undefined;
+    const config = await configOf({ mount }, view);
+    return {
+      // The times tell a secret from a deleted one of the same name that had the same version numbers.
+      revision: [key.createdMs, key.updatedMs, key.currentVersion, key.metadataVersion].join(),
+      // An overwrite replaces both the data and the metadata.
+      isRequired: [config, key].some((limits) => limits.casRequired || limits.metadataCasRequired),
+    };
+  },
   admit,
   customMetadata: async (view, name) => {
     const key = await keyRecords.get(view, name);
