@@ -59,6 +59,17 @@ it('reports the unused input of a delete, and keeps status 204', async () => {
   expect((await ask('delete', 'a')).response).toBeUndefined();
 });
 
+it.each([undefined, { warnings: [] }])('keeps status 204 when a handler warns and returns %j', async (returned) => {
+  const path = definePath('a', {
+    fields: {},
+    help: { synopsis: 'A.' },
+    update: { summary: 'Warn', handler: (_: Sample, _fields, { warn }) => (warn('careful'), returned) },
+  });
+  const { data, response } = await mounted({ paths: [path] }).ask('update', 'a', { size: '1' });
+  expect(data?.http_status_code).toBe(204);
+  expect(JSON.stringify(response?.headers)).toMatch(/x-coffer-warning.*\[size\].*careful/i);
+});
+
 it('rejects a misspelt limit before the handler runs', async () => {
   let runs = 0;
   const update = { summary: 'Count', handler: (): undefined => void runs++ };

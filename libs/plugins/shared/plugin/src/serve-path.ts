@@ -93,19 +93,14 @@ export async function servePath(running: RunningEngine, asked: PathRequest): Pro
   const { afterCommit } = response ?? {};
   const reply = afterCommit ? wireResponse(await askEngine(live, afterCommit), warnings) : done.reply;
   if (asked.operation === 'head') return response && { data: 'null', ...reply };
-  const sent = response || WRITES.includes(asked.operation) ? reply : undefined;
-  return unused ? withInputWarnings(sent, unused, asked.operation) : sent;
+  if (!reply) return emptyReply(asked.operation, mergeInputWarnings(warnings, unused));
+  return unused ? { ...reply, warnings: mergeInputWarnings(reply.warnings ?? [], unused) } : reply;
 }
 
-/** Any reply but a raw one has status 200, so an empty response to a write carries them in the header. */
-function withInputWarnings(
-  reply: WireResponse | undefined,
-  unused: readonly string[],
-  operation: Operation,
-): WireResponse | undefined {
-  if (reply) return { ...reply, warnings: mergeInputWarnings(reply.warnings ?? [], unused) };
-  if (operation !== 'delete' && !WRITES.includes(operation)) return undefined;
-  const headers = { [WARNING_HEADER]: formatWarningHeader(unused) };
+/** Any reply but a raw one has status 200, so an empty response to a write carries its warnings in the header. */
+function emptyReply(operation: Operation, warnings: readonly string[]): WireResponse | undefined {
+  if (warnings.length === 0 || (operation !== 'delete' && !WRITES.includes(operation))) return undefined;
+  const headers = { [WARNING_HEADER]: formatWarningHeader(warnings) };
   return wireResponse({ raw: { status: 204, contentType: 'application/json', body: '', headers } }, []);
 }
 

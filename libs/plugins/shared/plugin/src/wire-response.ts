@@ -17,8 +17,9 @@ const RAW_HEADERS = {
 } as const;
 
 /**
- * A handler's response without its lease or login; undefined where it has nothing to say.
+ * A handler's response without its lease or login; undefined if it has no body.
  *
+ * @param earlier the warnings of `context.warn` and of the fields, which are no body by themselves
  * @throws PluginError for what the protocol cannot carry
  */
 export function wireResponse(response: Response | undefined, earlier: readonly string[]): WireResponse | undefined {
@@ -28,7 +29,8 @@ export function wireResponse(response: Response | undefined, earlier: readonly s
   if (raw) return rawResponse(raw);
   if (bare) return rawResponse({ ...jsonResponse(status ?? 200, data ?? {}), ...(headers && { headers }) });
   const warnings = [...earlier, ...(response?.warnings ?? [])];
-  const isEmpty = !data && !secret && !login && !headers && warnings.length === 0;
+  const warnsInBody = Boolean(response?.warnings?.length) || (status === 200 && warnings.length > 0);
+  const isEmpty = !data && !secret && !login && !headers && !warnsInBody;
   if (status !== undefined && status !== (isEmpty ? 204 : 200)) unavailable('without response.raw, response.status');
   if (isEmpty) return undefined;
   const text = JSON.stringify(data ?? null);
