@@ -1,7 +1,13 @@
-import { Directory, DirectoryError, beforeDeadline, rotateBindPassword, withBindPassword } from '@coffer/ldap-client';
-import { defineRootRotation } from '@coffer/schedule';
-import { RequestError, badRequest, deadlineOf, definePasswordChange, definePath, returns } from '@coffer/sdk';
-import { CONFIG, configOf, configs } from './config.ts';
+import {
+  Directory,
+  DirectoryError,
+  beforeDeadline,
+  defineBindRotation,
+  rotateBindPassword,
+  withBindPassword,
+} from '@coffer/ldap-client';
+import { RequestError, deadlineOf, definePasswordChange } from '@coffer/sdk';
+import { CONFIG, configs } from './config.ts';
 import type { LdapConfig } from './config.ts';
 import type { Ldap } from './ldap.ts';
 
@@ -53,31 +59,10 @@ export const servicePassword = definePasswordChange('bind-password', {
   keep: ({ mount }, config, change) => withBindPassword(mount, config, change),
 });
 
-export const rootRotation = defineRootRotation({
-  key: configs.key(CONFIG),
-  configOf: async (view) => configs.get(view, CONFIG),
-  credential: 'binddn and bindpass',
-  hasCredential: ({ directory }) => directory.bindDn !== '' && directory.bindPassword !== '',
-  rotate: async (ldap: Ldap, { signal }) => {
-    await ldap.fallbacks.restore();
-    await servicePassword.inTask(ldap, CONFIG, signal);
-  },
-});
-
-export const rotateRootPath = definePath('config/rotate-root', {
-  fields: {},
-  help: { synopsis: 'Rotates the password of binddn. The new password is never returned.' },
-  effect: 'irreversible',
-  update: {
-    summary: 'Rotate the password of binddn',
-    response: returns.empty,
-    handler: async (ldap: Ldap, _fields, context): Promise<undefined> => {
-      // Not by the view of the handler, which would run again: the change writes the configuration.
-      const { directory } = await configOf(ldap.mount.view);
-      if (directory.bindDn === '' || directory.bindPassword === '')
-        throw badRequest('auth is not using authenticated search, no root to rotate');
-      await ldap.fallbacks.restore();
-      await servicePassword.inRequest(ldap, CONFIG, context);
-    },
-  },
+export const { rotateRootPath, rootRotation } = defineBindRotation({
+  pattern: 'config/rotate-root',
+  name: CONFIG,
+  configs,
+  password: servicePassword,
+  missingPasswordError: 'auth is not using authenticated search, no root to rotate',
 });

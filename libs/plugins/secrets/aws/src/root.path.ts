@@ -1,36 +1,31 @@
-import { awsEndpoint, checkFederation, deleteAccessKey, guardTokenEndpoints, replaceOwnKey } from '@coffer/aws-client';
-import type { TokenEndpoints, UserKeys } from '@coffer/aws-client';
+import { awsEndpoint, checkFederation, guardTokenEndpoints } from '@coffer/aws-client';
+import type { TokenEndpoints } from '@coffer/aws-client';
 import {
   IMPORT_HEADER,
   RetiredAccessKeys,
   accessKeyUse,
   applyRootRotationFields,
-  defineRootRotation,
   describeRootRotation,
-  keyDeletionGuard,
   rootRotationFields,
   rootRotationStatusShape,
 } from '@coffer/schedule';
-import type { RotationContext } from '@coffer/schedule';
 import {
   applyIdentityTokenFields,
   badRequest,
   claimAccount,
-  claimRotation,
   credentialGuard,
   definePath,
-  defineTask,
   describeIdentityToken,
   field,
   identityTokenFields,
   returns,
 } from '@coffer/sdk';
-import type { FieldValues, Response } from '@coffer/sdk';
-import { makingKey } from './access-key.ts';
+import type { FieldValues } from '@coffer/sdk';
 import type { Aws } from './aws.ts';
 import { refuseStaticKey } from './own-identity.ts';
 import { NO_ROOT, root, tokenSettingsOf } from './root.ts';
 import type { Root } from './root.ts';
+import { rootRotation } from './rotate-root.path.ts';
 import { DEFAULT_TEMPLATE, nameBy } from './user-name.ts';
 
 const rootFields = {
@@ -149,65 +144,3 @@ function checkEndpoints({ iamEndpoint, stsEndpoint, stsFallbackEndpoints = [], s
   if (stsFallbackEndpoints.length !== stsFallbackRegions.length)
     throw badRequest('sts_fallback_endpoints and sts_fallback_regions must be the same length');
 }
-
-/** Removes the former key of the mount, by the new one: AWS may take a while to know it. */
-export const removingFormerKey = defineTask('former-key', {
-  work: 'maintenance',
-  run: async (aws: Aws, name: string, { signal }) => {
-    const [id = '', username = ''] = name.split('/');
-    await aws.mount.system.replicated?.();
-    // An operator may have configured it again meanwhile.
-    if ((await root.get(aws.mount.view))?.accessKey !== id) await deleteAccessKey(aws, username, id, signal);
-  },
-});
-
-/** @returns the ID of the new key, which is stored before the next change of keys begins. @throws RequestError */
-function rotateKey(aws: Aws, { outside }: RotationContext, warn?: (text: string) => void): Promise<string> {
-  const { mount } = aws;
-  const report = (text: string): void => {
-    mount.log.warn(text);
-    warn?.(text);
-  };
-  return outside(makingKey, (begin, signal) =>
-    aws.keyChanges.take(async () => {
-      await aws.fallbacks.restore();
-      const formerId = (await root.get(mount.view))?.accessKey;
-      if (!formerId) throw badRequest('Cannot call config/rotate-root when either access_key or secret_key is empty');
-      const isReplaced: UserKeys['isReplaced'] = ({ AccessKeyId: id = '' }) =>
-        mount.transact((view) => new RetiredAccessKeys(mount, view).isReplacedBy(id, formerId));
-      const keys = { kept: formerId, isReplaced, guardDeletion: keyDeletionGuard(mount, root.key) };
-      const { username, key } = await replaceOwnKey(aws, keys, begin, signal, report);
-      await mount.transact(async (view) => {
-        const config = await root.get(view);
-        if (config?.accessKey !== formerId)
-          throw badRequest('access_key in config/root was changed during the rotation, and that value is kept');
-        root.put(view, { ...config, ...key });
-        await new RetiredAccessKeys(mount, view).add(config, key);
-        await aws.keyUser.followRotation(view, formerId, key.accessKey);
-        await removingFormerKey.at(mount, view, `${formerId}/${username}`, mount.clock.nowMs());
-      });
-      return key.accessKey;
-    }),
-  );
-}
-
-export const rootRotation = defineRootRotation({
-  key: root.key,
-  configOf: async (view) => root.get(view),
-  credential: 'access_key and secret_key',
-  hasCredential: ({ accessKey, secretKey }) => accessKey !== '' && secretKey !== '',
-  rotate: async (aws: Aws, context) => void (await rotateKey(aws, context)),
-});
-
-export const rotateRootPath = definePath('config/rotate-root', {
-  fields: {},
-  help: { synopsis: 'Rotates the access key of the mount. The new secret key cannot be read.' },
-  effect: 'irreversible',
-  update: {
-    summary: 'Rotate the access key',
-    handler: async (aws: Aws, _fields, context): Promise<Response> => {
-      await claimRotation(context, root.key);
-      return { data: { access_key: await rotateKey(aws, context, context.warn) } };
-    },
-  },
-});

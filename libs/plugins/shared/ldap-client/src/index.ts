@@ -36,6 +36,7 @@ export { beforeDeadline } from './before-deadline.ts';
 export { bindPasswords, boundDn, changeOwnPassword, rotateBindPassword, rotationState } from './bind-password.ts';
 export type { RotatingConfig } from './bind-password.ts';
 export { bindCredential, hasNewRotationUrl, withBindPassword, withValidBindPassword } from './retired-bind-password.ts';
+export { defineBindRotation } from './rotate-root.path.ts';
 export { SCHEMAS } from './password-changes.ts';
 export type { Schema } from './password-changes.ts';
 export type { DirectoryGroups } from './directory-groups.ts';

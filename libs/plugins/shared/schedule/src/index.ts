@@ -18,6 +18,6 @@ export { RetiredAccessKeys, accessKeyCredential } from './retired-access-keys.ts
 export { RetiredCredentials } from './retired-credentials.ts';
 export { keepsStoredPassword } from './retired-passwords.ts';
 export { IMPORT_HEADER } from '@coffer/sdk';
-export { accessKeyId, accessKeyUse, keyDeletionGuard } from './access-key-use.ts';
+export { accessKeyId, accessKeyUse } from './access-key-use.ts';
 export { FallbackCredentials, singleConfig } from './fallback-credentials.ts';
 export type { CredentialSpec } from './fallback-credentials.ts';

@@ -1,0 +1,71 @@
+/* The rotation of a mount's own bind password, for the `ldap` auth method and secrets engine. */
+import { defineRootRotation } from '@coffer/schedule';
+import type { FallbackCredentials, RootRotation, RootSchedule } from '@coffer/schedule';
+import { badRequest, definePath, returns } from '@coffer/sdk';
+import type { Collection, DefinedPasswordChange, MountContext, PathDeclaration } from '@coffer/sdk';
+import type { DirectorySettings } from './directory-fields.ts';
+
+interface BindConfig extends RootSchedule {
+  readonly directory: DirectorySettings;
+}
+
+interface BindMount<C> {
+  readonly mount: MountContext;
+  readonly fallbacks: FallbackCredentials<C>;
+}
+
+interface BindRotationSpec<E, C> {
+  readonly pattern: 'rotate-root' | 'config/rotate-root';
+  /** The configuration is the record of this name in `configs`. */
+  readonly name: string;
+  readonly configs: Collection<C>;
+  /** Changes the password of that record in the directory. */
+  readonly password: DefinedPasswordChange<E>;
+  /** The error for a mount without `binddn` or `bindpass`. */
+  readonly missingPasswordError: string;
+}
+
+/** What the engine lists in its `paths` and `taskTypes`. */
+interface BindRotation<E, C> {
+  readonly rotateRootPath: PathDeclaration<E>;
+  readonly rootRotation: RootRotation<E, C>;
+}
+
+const hasCredential = ({ directory }: BindConfig): boolean => directory.bindDn !== '' && directory.bindPassword !== '';
+
+/** Declares `rotate-root`, and the scheduled rotation. */
+export function defineBindRotation<E extends BindMount<C>, C extends BindConfig>(
+  spec: BindRotationSpec<E, C>,
+): BindRotation<E, C> {
+  const { name, configs, password } = spec;
+
+  const rootRotation = defineRootRotation<E, C>({
+    key: configs.key(name),
+    configOf: async (view) => configs.get(view, name),
+    credential: 'binddn and bindpass',
+    hasCredential,
+    rotate: async (engine, { signal }) => {
+      await engine.fallbacks.restore();
+      await password.inTask(engine, name, signal);
+    },
+  });
+
+  const rotateRootPath = definePath(spec.pattern, {
+    fields: {},
+    help: { synopsis: 'Rotates the password of binddn. The new password cannot be read.' },
+    effect: 'irreversible',
+    update: {
+      summary: 'Rotate the password of binddn',
+      response: returns.empty,
+      handler: async (engine: E, _fields, context): Promise<undefined> => {
+        // The change writes the configuration, so a read through the handler's view would make the handler run again.
+        const config = await configs.get(engine.mount.view, name);
+        if (!config || !hasCredential(config)) throw badRequest(spec.missingPasswordError);
+        await engine.fallbacks.restore();
+        await password.inRequest(engine, name, context);
+      },
+    },
+  });
+
+  return { rotateRootPath, rootRotation };
+}
