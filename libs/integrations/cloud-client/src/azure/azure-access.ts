@@ -71,7 +71,7 @@ export function azureAccess(service: string, settings: AzureSettings, env: Envir
   };
 }
 
-/** These rank below the machine's identity, unlike in Microsoft's chain, because releases up to 0.5.0 ignored them. */
+/** These rank below the machine's identity, unlike in Microsoft's chain, so that a stray variable cannot replace it. */
 function fallbackOf(
   service: string,
   settings: AzureSettings,

@@ -25,7 +25,7 @@ export const federationOf = ({ asSent = {} }: ClientConfig): IdentityTokenSettin
   roleArn: (asSent.role_arn as string | undefined) ?? '',
 });
 
-/** The schedule of a record of any release. */
+/** The schedule of a stored record, with defaults for what it lacks. */
 export const scheduleOf = ({ rootRotation, asSent }: ClientConfig): RootSchedule => ({
   rootRotation,
   rotationIsDisabled: asSent?.disable_automated_rotation === true,

@@ -21,7 +21,7 @@ export interface Ec2Login extends InstancePlace {
   readonly role: string;
   /** Of the tag; 0 for no limit. */
   readonly tagTtlSeconds: number;
-  /** Whether renewals check the instance against the role. Not for imported tokens, or those before release 0.7.0. */
+  /** Whether renewals check the instance against the role. Optional in stored and imported tokens. */
   readonly checksInstance?: true;
 }
 

@@ -20,7 +20,7 @@ export async function renew(azure: AzureMount, login: LoginToRenew, context: Req
   const stored = await configs.get(view);
   requireSameBounds(login, boundsOf(role, stored));
   const renewal = { parameters: role.parameters };
-  // Imported tokens, and those of releases before 0.7.0, keep no caller.
+  // The caller is optional in stored tokens, and imported ones have none.
   const caller = login.internal?.caller as Caller | undefined;
   if (!caller) return { ...renewal, areBindingsUnchecked: true };
   const { tenant, audience } = trustOf(azure.complete(stored ?? DEFAULT_CONFIG));

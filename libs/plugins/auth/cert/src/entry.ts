@@ -9,14 +9,14 @@ export interface TrustedCertificate {
 
 /** Names that a client's certificate must have one of; null where any will do. Globs. */
 export interface NameRules {
-  /** In any of its names but URIs: from before there were the others. */
+  /** Matched against all its names but URIs. */
   readonly names: readonly string[] | null;
   readonly commonNames: readonly string[] | null;
   readonly dnsSans: readonly string[] | null;
   readonly emailSans: readonly string[] | null;
   readonly uriSans: readonly string[] | null;
   readonly organizationalUnits: readonly string[] | null;
-  /** Missing in entries of release 0.3.0 and before. */
+  /** Optional in stored records. */
   readonly organizations?: readonly string[] | null;
 }
 

@@ -12,7 +12,7 @@ export interface StoredList {
   readonly url?: string;
   /** When that is due, in milliseconds since 1970; left out where the list does not say. */
   readonly nextUpdateMs?: number;
-  /** When it was issued. Imported lists lack it, and so do those that a release before 0.7.0 fetched. */
+  /** When it was issued. Optional in stored records, and imported lists lack it. */
   readonly thisUpdateMs?: number;
   /** For a list without `thisUpdateMs`: when its refresh first failed. */
   readonly failingSinceMs?: number;

@@ -25,7 +25,7 @@ export interface Config extends RootSchedule {
   /** The account that the mount impersonates with its identity token. */
   readonly serviceAccountEmail: string;
   readonly endpoints: Readonly<Partial<Record<Api, string>>>;
-  /** What a read returns, where `endpoints` has complete URLs. Earlier releases did not store it. */
+  /** What a read returns, where `endpoints` has complete URLs. Optional in stored records. */
   readonly endpointsAsWritten?: Config['endpoints'];
   /** Empty, like the next, for `role_id`. */
   readonly iamAlias: string;

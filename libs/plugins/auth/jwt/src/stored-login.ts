@@ -4,7 +4,7 @@ import { issuerNamed } from './config.ts';
 import type { LoginFor } from './login.ts';
 import { boundsOf } from './role.ts';
 
-/** `LoginAuth.internal`. An imported token, or one of a release before 0.7.0, has no claims. */
+/** `LoginAuth.internal`. The claims are optional in stored tokens, and imported ones have none. */
 export type StoredLogin = {
   readonly role: string;
   readonly issuer?: string;

@@ -14,7 +14,7 @@ export interface LdapConfig extends PeopleConfig, RootSchedule {
   readonly disablesAutomatedRotation?: boolean;
 }
 
-/** The schedule of a record of any release. */
+/** The schedule of a stored record, with defaults for what it lacks. */
 export const scheduleOf = (config: LdapConfig): RootSchedule => ({
   rootRotation: config.rootRotation,
   rotationIsDisabled: config.rotationIsDisabled ?? config.disablesAutomatedRotation,

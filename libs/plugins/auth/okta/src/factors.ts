@@ -21,7 +21,7 @@ export function chooseFactors(
   const ofType = (type: string): readonly Factor[] =>
     enrolled.filter((each) => each.factorType === type && (provider === '' || each.provider === provider));
   const apps = ofType('token:software:totp');
-  // Passcodes of the first one were accepted by earlier releases.
+  // A user with several apps may take the passcode from the preferred one, or from the first.
   const totp = [...new Set([preferred(apps), apps[0]])].filter((each) => each !== undefined);
   return { push: preferred(ofType('push')), totp };
 }

@@ -52,7 +52,7 @@ export class PasskeyMethod implements EngineType<PasskeyMount> {
     const user = await users.get(view, username);
     if (!user?.passkeys.some(({ id }) => id === passkey))
       throw badRequest('the passkey that the token was issued to is no longer registered');
-    // The tokens of releases before 0.7.0 keep none.
+    // The ceremony is optional in stored tokens.
     if (internal?.ceremony) checkCeremony(await configOf(view), internal.ceremony as Ceremony);
     return { parameters: user.parameters, policies: user.parameters.policies };
   }

@@ -19,7 +19,7 @@ import type { SpiffeMount } from './spiffe-mount.ts';
 /** Those of JWT-SVIDs (section 2.1 of their specification). */
 const ALGORITHMS = SIGNING_ALGORITHMS.filter((name) => name !== 'EdDSA');
 
-/** What a JWT-SVID has proven. The tokens of releases before 0.7.0 keep only the ID. */
+/** What a JWT-SVID has proven. A stored token may have only the ID. */
 export interface ProvenId extends SpiffeId {
   readonly audiences?: readonly string[];
   readonly signer?: Signer;

@@ -28,7 +28,7 @@ export const loginPath = definePath('login/:username', {
       if (!matches || !user) throw refusal();
       const { parameters } = user;
       if (!isAllowedFrom(address, parameters.boundCidrs)) throw refusal();
-      // Older programs noted nothing of the users that they stored.
+      // A stored user with a costlier hash may not be listed as an outlier yet.
       if ((costOf(user.passwordHash) ?? cost) > cost) noteOutlier(view, name, user, undefined);
       return {
         login: {

@@ -15,7 +15,7 @@ export interface Root extends AwsAccess, RootSchedule {
   readonly identityTokenTtlSeconds?: number;
 }
 
-/** The settings of a record of any release. */
+/** The settings of a stored record, with defaults for what it lacks. */
 export const tokenSettingsOf = (stored: Root): IdentityTokenSettings => ({
   audience: stored.identityTokenAudience ?? '',
   ttlSeconds: stored.identityTokenTtlSeconds ?? 0,

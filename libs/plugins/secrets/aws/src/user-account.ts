@@ -4,7 +4,7 @@ import { RequestError, revokeOnServer } from '@coffer/sdk';
 import type { RequestContext } from '@coffer/sdk';
 import type { Aws } from './aws.ts';
 
-/** Where an IAM user was created. Missing in imported leases and those of earlier releases. */
+/** Where an IAM user was created. Optional in stored leases, and imported ones lack it. */
 export interface UserAccount {
   readonly accountId?: string | undefined;
   readonly iamEndpoint?: string | undefined;

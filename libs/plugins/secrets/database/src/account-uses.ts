@@ -12,7 +12,7 @@ import type { RotatedUser, ServerAccount } from './server-accounts.ts';
 import { allStaticRoles, staticRoles } from './static-role.ts';
 import type { StaticRole } from './static-role.ts';
 
-/** Returns undefined for settings that an earlier release accepted, and this one does not. */
+/** Returns undefined for stored settings that are invalid. */
 function accountOf(connection: Connection, role?: RotatedUser): ServerAccount | undefined {
   if (connection.external)
     return { endpoints: [externalServerOf(connection)], names: [role?.username ?? connection.details.username ?? ''] };

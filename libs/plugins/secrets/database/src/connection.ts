@@ -53,8 +53,8 @@ export interface Connection {
   /** Whether sessions end with their user. If it is missing, they do, but an hour late after a plain expiry. */
   readonly terminatesSessions?: boolean | undefined;
   /**
-   * Whether other hosts need verified TLS if `details` states no mode. Connections of earlier releases and imported
-   * ones lack it, and keep the unverified default of Vault's driver.
+   * Whether other hosts need verified TLS if `details` states no mode. Stored and imported connections that lack
+   * it keep the unverified default of Vault's driver.
    */
   readonly verifiesTlsByDefault?: boolean;
   readonly details: ConnectionDetails;

@@ -59,7 +59,7 @@ export interface DriverType {
   readonly hostsWithoutTlsMode: (settings: ConnectionSettings, details: DatabasePlace) => readonly string[];
   /** How to state a TLS mode, for messages. */
   readonly tlsRemedy: string;
-  /** Whether the server must support something that earlier releases did not enforce. */
+  /** Whether the settings demand something of the server that a stored connection may never have been checked for. */
   readonly needsServerCheck?: (settings: ConnectionSettings) => boolean;
   /** What it takes to terminate the sessions of other users, if the driver can. */
   readonly sessionRights?: string;

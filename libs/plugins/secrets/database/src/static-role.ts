@@ -10,7 +10,7 @@ export interface StaticRole extends StaticUser {
   readonly credential: CredentialConfig;
   /** In PEM, from the last rotation with the type `rsa_private_key`. Secret. */
   readonly privateKey?: string | undefined;
-  /** `skip_import_rotation` as last written. Only the creation acts on it. Unknown of roles from earlier releases. */
+  /** `skip_import_rotation` as last written. Only the creation acts on it. Optional in stored records. */
   readonly skippedImportRotation?: boolean;
   /** How often the role's server address has changed. A flag would not survive a rotation that overlaps a change. */
   readonly addressChanges?: number | undefined;

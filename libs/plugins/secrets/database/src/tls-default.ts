@@ -30,7 +30,7 @@ function unstatedServerOf(connection: Connection): UnstatedServer | undefined {
   }
 }
 
-/** A connection that an earlier release or an import stored keeps its mode for as long as it keeps its address. */
+/** A stored or imported connection with the unverified default keeps its mode for as long as it keeps its address. */
 function keepsFormerDefault(before: Connection | undefined, after: Connection): boolean {
   if (!before || before.verifiesTlsByDefault) return false;
   const former = unstatedServerOf(before);

@@ -4,7 +4,7 @@ import type { Connection } from './connection.ts';
 import { toldToClient } from './database.ts';
 import type { Database } from './database.ts';
 
-/** Logs each stored connection that cannot work, such as one with a parameter that an earlier release ignored. */
+/** Logs each stored connection that cannot work, such as one with an invalid URL parameter. */
 export async function warnOfUnusableConnections(database: Database, signal: AbortSignal): Promise<void> {
   const { view, log } = database.mount;
   for (const name of await connections.list(view)) {

@@ -13,7 +13,7 @@ import { isSameInstance, logIfMissing, serverOf, userExists } from './user-serve
 
 /** A user of a database, as a lease keeps it. */
 export interface User extends LeaseServer {
-  /** Tells it from a later one of its name. Left out by earlier versions. */
+  /** Tells it from a later one of its name. Optional in stored records. */
   readonly id?: string;
   readonly username: string;
   readonly role: string;

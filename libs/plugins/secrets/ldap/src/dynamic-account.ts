@@ -14,7 +14,7 @@ const GONE = new Set([16, 32]);
 /** An account that was begun. */
 export interface Begun extends LeaseServer {
   readonly id: string;
-  /** Left out by earlier versions. */
+  /** Optional in stored records. */
   readonly username?: string;
   /** That undoes it. */
   readonly ldif: string;
@@ -22,10 +22,10 @@ export interface Begun extends LeaseServer {
 
 /** An account, as its lease keeps it. */
 export interface Leased extends LeaseServer {
-  /** Tells it from a later one of its name. Left out by earlier versions. */
+  /** Tells it from a later one of its name. Optional in stored records. */
   readonly id?: string;
   readonly role: string;
-  /** Left out by earlier versions. */
+  /** Optional in stored records. */
   readonly username?: string;
   /** That removes it: the role may be another one by then. */
   readonly ldif: string;
@@ -33,7 +33,7 @@ export interface Leased extends LeaseServer {
 
 /**
  * Accounts that live with a lease, by `accountKey`. An earlier attempt of their name may be undone late, or an earlier
- * lease may end: neither must take them away. Earlier versions stored `true`.
+ * lease may end: neither must take them away. A stored record may be only `true`.
  */
 export const leasedAccounts = collection<Pick<Leased, 'id' | 'ldif'> | true>('leased-account/');
 

@@ -121,7 +121,7 @@ export class PkiEngine implements EngineType<Pki> {
     await backOffTidy(pki);
     await beginOrdering(pki);
     await beginAcme(pki);
-    // An earlier release, or a leader that crashed, may have left a revocation unapplied.
+    // Stored data may have a revocation that is not applied yet, as after the crash of a leader.
     pki.chains.updateSoon(pki);
   }
 

@@ -18,7 +18,7 @@ export class HostSystem {
       defaultLeaseTtlSeconds: () => this.#ttls.defaultSeconds,
       maxLeaseTtlSeconds: () => this.#ttls.maxSeconds,
       clusterId: () => this.#clusterId || unavailable("this server's cluster ID"),
-      // No older node reads a plugin's storage.
+      // Only the plugin reads its storage, so the cluster's data format does not limit it.
       dataFormat: () => Number.MAX_SAFE_INTEGER,
       isActive: () => true,
       nodeIdentity: () => 'never',

@@ -12,7 +12,7 @@ const REPLACED_MAX = 4;
 /** Active Directory accepts a former password for an hour, and clouds accept a deleted key for minutes. */
 const GRACE_MS = 2 * 3_600_000;
 
-/** Stored apart from the configuration, which an older node rewrites without the members that it does not know. */
+/** Stored apart from the configuration, so that a write of it cannot drop them. */
 interface Fallbacks<C> {
   /** Digest of the last secret that an operator wrote. Any other may come from a rotation, even an unrecorded one. */
   readonly written: { readonly salt: string; readonly digest: string } | undefined;

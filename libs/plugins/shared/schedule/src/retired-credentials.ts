@@ -2,7 +2,7 @@ import { createHmac } from 'node:crypto';
 import { collection } from '@coffer/sdk';
 import type { MountContext, RequestContext, StorageView } from '@coffer/sdk';
 
-/** Stored apart from the configuration, which an older node rewrites without the members that it does not know. */
+/** Stored apart from the configuration, so that a write of it cannot drop them. */
 interface History {
   readonly salt: string;
   /** Digests of the credentials that operators wrote and rotations replaced, oldest first. */

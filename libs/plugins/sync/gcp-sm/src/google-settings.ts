@@ -40,7 +40,7 @@ export function accountOf(settings: GoogleDestination, access: StoreAccess): Acc
     throw invalid('expected a service account key');
   if (!file && nodeIdentity === 'never') throw credentialsRequired('credentials');
   const env = file ? {} : process.env;
-  // Releases up to 0.5.0 imported as the machine, even where a user was logged in.
+  // The machine's identity comes first, even where a user is logged in to gcloud.
   const gcloud = allowsCliLogin ? 'after-machine' : undefined;
   const target = { service: SERVICE, scope: CLOUD_PLATFORM };
   const credentials = googleAccess(target, { credentials: file, gcloud, refuse: invalid }, env);

@@ -44,7 +44,7 @@ export interface ConnectionSettings {
    * database may let it in without a password.
    */
   readonly refusesSockets?: boolean;
-  /** Skips the URL parameters that earlier releases ignored and that are invalid now. Only for removing users. */
+  /** Skips the invalid URL parameters that a stored connection may have. Only for removing users. */
   readonly skipsLegacyParameters?: boolean;
 }
 

@@ -91,7 +91,7 @@ export function leadsElsewhere(before: ConnectionSettings, after: ConnectionSett
   );
 }
 
-/** Undefined where an earlier version accepted what is rejected now. */
+/** Returns undefined for stored settings that are invalid. */
 function formerSource(before: ConnectionSettings): DataSource | undefined {
   try {
     return dataSource(before);

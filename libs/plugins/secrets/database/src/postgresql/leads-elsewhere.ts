@@ -29,7 +29,7 @@ export function leadsElsewhere(before: ConnectionSettings, after: ConnectionSett
   );
 }
 
-/** None where an earlier version took what is refused now: the password led nowhere since. */
+/** Returns undefined for stored settings that are invalid: they send the password nowhere. */
 function formerTarget(before: ConnectionSettings): ConnectionTarget | undefined {
   try {
     return connectionTarget(before);

@@ -165,7 +165,7 @@ export class PostgresqlDriver implements DatabaseDriver {
     return this.#use('failed to remove the user', signal, [], async (client) => {
       if (statements.length === 0) return this.#inTurn(client, endMs, () => dropRole(client, name, inDatabase));
       try {
-        // A user whom an earlier version created by an unquoted name has the lowercase one, and is dropped by that.
+        // A user who was created by an unquoted name has the lowercase one, and is dropped by that.
         if (lowercasesName(statements, name) && (await hasRole(client, name))) throw unquotedName();
         await this.#transaction(client, [LOCK_PATIENCE, ...statements], { name, username: name }, endMs);
       } catch (error) {

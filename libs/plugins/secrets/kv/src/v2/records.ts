@@ -27,9 +27,9 @@ export const NO_CONFIG: Kv2Config = {
 export interface Author {
   /** The display name of its token. */
   readonly actor: string;
-  /** Since 0.5.0, where it differs from `actor`. */
+  /** Only where it differs from `actor`. */
   readonly clientName?: string;
-  /** Since 0.6.0, for a request that waited for approval. */
+  /** Only for a request that waited for approval. */
   readonly approval?: Caller['approval'];
   /** Its entity; '' for a token without one. */
   readonly client_id: string;
@@ -45,7 +45,7 @@ export interface VersionRecord {
   readonly createdMs: number;
   readonly deletedMs: number;
   readonly destroyed: boolean;
-  /** Absent in versions of older programs. */
+  /** Optional in stored records. */
   readonly createdBy?: Author | undefined;
   readonly deletedBy?: Author | undefined;
   /** The JSON of its data, where that lies in the key's record: see `version-store.ts`. */

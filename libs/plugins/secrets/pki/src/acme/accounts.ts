@@ -17,7 +17,7 @@ export interface Account {
   readonly usedMs: number;
   /** The id of the binding that let it in; '' without. */
   readonly binding: string;
-  /** In wall-clock milliseconds, of the account and of its binding. Accounts of 0.3.0 and before have neither. */
+  /** In wall-clock milliseconds, of the account and of its binding. Optional in stored records. */
   readonly createdMs?: number;
   readonly bindingCreatedMs?: number;
 }

@@ -26,7 +26,7 @@ const digest = (name: string, key: string): string => hash('sha256', name + key,
 interface RemovedIssuer {
   /** The digest of its subject's bytes and its key. */
   readonly authority: string;
-  /** DER as base64. Releases up to 0.4.0 did not keep it. */
+  /** DER as base64. Optional in stored records. */
   readonly certificate?: string;
 }
 

@@ -105,7 +105,7 @@ export const ANY_ROLE = Object.fromEntries(
 ) as Role;
 
 interface StoredRole extends Role {
-  /** Releases up to 0.6 stored `not_after_bound=permit` as their default, so it counts only together with this. */
+  /** Without this, a stored `not_after_bound=permit` is a default that nobody chose, and means `ttl-limited`. */
   readonly isPermitChosen?: true;
 }
 

@@ -32,7 +32,7 @@ export const wishFields = {
   revocation_queue_safety_buffer: field.duration('How long tidy_revocation_queue keeps requests.'),
 };
 
-/** The defaults. Records of older releases lack some members. */
+/** The defaults. Stored records may lack some members. */
 export const USUAL: Required<TidyWish> = {
   tidy_cert_store: false,
   tidy_revoked_certs: false,
