@@ -283,7 +283,7 @@ async function asRequest<T>(work: () => Promise<T>): Promise<T> {
     return await work();
   } catch (error) {
     if (error instanceof RequestError) throw error;
-    if (error instanceof Rejection) throw new CloudFailure(error.message, error.httpStatus);
+    if (error instanceof Rejection) throw new CloudFailure(error.message, error.httpStatus, error.reason);
     throw new RequestError('outside-failed', (error as Error).message, { cause: error });
   }
 }

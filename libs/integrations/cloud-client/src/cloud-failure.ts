@@ -5,10 +5,13 @@ import { RequestError } from '@coffer/sdk';
 /** A cloud responded with an error status. */
 export class CloudFailure extends RequestError {
   readonly cloudStatus: number;
+  /** The cloud's own error code, such as `invalid_grant`, if it sent one. */
+  readonly cloudCode: string | undefined;
 
-  constructor(message: string, cloudStatus: number) {
+  constructor(message: string, cloudStatus: number, cloudCode?: string) {
     super('outside-failed', message);
     this.cloudStatus = cloudStatus;
+    this.cloudCode = cloudCode;
   }
 }
 

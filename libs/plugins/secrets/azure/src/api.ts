@@ -18,12 +18,14 @@ export const isTraversal = (segment: string): boolean => /^\.{0,2}$/.test(segmen
 
 /**
  * Whether Graph may accept a request soon: a replica lacks a new object, or another change is in progress.
- * The Azure CLI retries on the same two texts for a service principal of a new application.
+ * Graph has no code for a service principal of an application that it does not know yet: the Azure CLI retries on
+ * the same two texts.
  */
 export const isTransient = (error: Error): boolean =>
   error instanceof CloudFailure &&
   (error.cloudStatus === NOT_FOUND ||
-    /Directory_ConcurrencyViolation|not reference a valid application|in the local tenant/.test(error.message));
+    error.cloudCode === 'Directory_ConcurrencyViolation' ||
+    /not reference a valid application|in the local tenant/.test(error.message));
 
 /** Microsoft Graph or Resource Manager. All methods throw RequestError, which names the call. */
 export class Api {
@@ -80,7 +82,11 @@ export class Api {
       return await this.#client.call({ method, url, body, idempotent: !body, signal: this.#signal });
     } catch (error) {
       if (!(error instanceof CloudFailure)) throw error;
-      throw new CloudFailure(`${method} ${new URL(url).pathname}: ${error.message}`, error.cloudStatus);
+      throw new CloudFailure(
+        `${method} ${new URL(url).pathname}: ${error.message}`,
+        error.cloudStatus,
+        error.cloudCode,
+      );
     }
   }
 }

@@ -118,8 +118,7 @@ export class Creation {
     const properties = { principalId, principalType: 'ServicePrincipal', roleDefinitionId: azureRole.role_id };
     const put = () => this.#tenant.resourceManager.require('PUT', path, { properties });
     await this.#create(assignment, put).catch((error: unknown) => {
-      // eslint-disable-next-line no-restricted-syntax -- Only the message has Azure's error code.
-      if (!(error instanceof CloudFailure) || !error.message.includes('RoleAssignmentExists')) throw error;
+      if (!(error instanceof CloudFailure) || error.cloudCode !== 'RoleAssignmentExists') throw error;
       throw badRequest(
         `azure_roles: service principal ${principalId} already has '${azureRole.role_name}' on ${azureRole.scope}; delete that assignment in Azure, and write the role again`,
       );

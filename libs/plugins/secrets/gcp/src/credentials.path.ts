@@ -8,6 +8,7 @@ import type { Account, Kind } from './account.ts';
 import { creating } from './cleanup.ts';
 import { configOf } from './config.ts';
 import type { Gcp } from './gcp.ts';
+import { GoogleError } from './google-error.ts';
 import { keySecret } from './key-lease.ts';
 import { refuseOwnAccount } from './own-account.ts';
 import { DEFAULT_KEY, createKey } from './service-accounts.ts';
@@ -72,7 +73,8 @@ async function issueToken(gcp: Gcp, account: Account, context: RequestContext): 
   const { signal } = context.request;
   const config = await configOf(context.view);
   if (tokenKey) {
-    const isLag = ({ message }: Error): boolean => gcp.isNew(tokenKey) && message.includes('invalid_grant');
+    const isLag = (error: Error): boolean =>
+      gcp.isNew(tokenKey) && error instanceof GoogleError && error.cloudCode === 'invalid_grant';
     return gcp.retry(signal, isLag, () => gcp.token({ ...config, key: tokenKey.file }, scopes.join(' '), signal));
   }
   const wanted = account.ttlSeconds || config.ttlSeconds || TOKEN_SECONDS;

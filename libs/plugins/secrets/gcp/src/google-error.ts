@@ -4,10 +4,12 @@ import { RequestError } from '@coffer/sdk';
 /** A failed call. `cloudStatus` is 0 if there was no response. */
 export class GoogleError extends RequestError {
   readonly cloudStatus: number;
+  readonly cloudCode: string | undefined;
 
-  constructor(message: string, cloudStatus: number) {
+  constructor(message: string, cloudStatus: number, cloudCode?: string) {
     super(isClientError(cloudStatus) && cloudStatus !== 429 ? 'bad-request' : 'outside-failed', message);
     this.cloudStatus = cloudStatus;
+    this.cloudCode = cloudCode;
   }
 }
 
@@ -24,10 +26,8 @@ export const isRejection = (error: unknown): boolean =>
 export const failedTo =
   (action: string) =>
   (error: Error): never => {
-    throw new GoogleError(
-      `failed to ${action}: ${error.message}`,
-      error instanceof CloudFailure ? error.cloudStatus : 0,
-    );
+    const failure = error instanceof CloudFailure ? error : undefined;
+    throw new GoogleError(`failed to ${action}: ${error.message}`, failure?.cloudStatus ?? 0, failure?.cloudCode);
   };
 
 /** For `catch`. */
