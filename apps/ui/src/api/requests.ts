@@ -649,7 +649,7 @@ export interface Requests {
     ca_path?: string;
   };
   'POST sys/seal': Record<string, never>;
-  'POST sys/secrets/move': { from?: string; to?: string; overwrite?: boolean; dry_run?: boolean };
+  'POST sys/secrets/move': { from?: string; to?: string; overwrite?: boolean; cas?: string; dry_run?: boolean };
   'POST sys/unseal': { key?: string; reset?: boolean; migrate?: boolean };
   'POST sys/wrapping/lookup': { token?: string };
   'POST sys/wrapping/rewrap': { token?: string };

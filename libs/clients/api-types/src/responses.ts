@@ -3276,6 +3276,7 @@ type SysWriteSecretsCopyResult = Envelope & {
       readonly versions: number;
       readonly replaces?: number;
     }[];
+    readonly cas?: string;
     readonly dependents: readonly {
       readonly type:
         | 'synced-copy'
