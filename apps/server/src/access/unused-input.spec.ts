@@ -48,7 +48,8 @@ describe('a destructive route', () => {
     ['?overwrite=false', MOVE, 'overwrite was sent twice'],
     ['', moveWith('"dry_run":true,"x":{"a":[1,"}"]},"overwrite":true,"dry_run":false'), 'dry_run was sent twice'],
     ['', { ...MOVE, preview: true }, 'preview is not supported'],
-    ['', { ...MOVE, cas: 0 }, 'cas is not supported'],
+    ['', { ...MOVE, cas: 0 }, 'has no check-and-set'],
+    ['', { ...MOVE, case: 7 }, 'did you mean cas'],
   ])('rejects move%s with %j', async (query, body, error) => {
     const { status, text } = await send(`POST sys/secrets/move${query}`, body);
     expect([status, text, await target()]).toEqual([400, expect.stringContaining(error), 'b']);
@@ -58,7 +59,7 @@ describe('a destructive route', () => {
     ['?dry_run=true', { ...MOVE, dry_run: true }, 'b'],
     ['', moveWith('"dry_run":true,"overwrite":true,"dry_run": true'), 'b'],
     ['?dry_run=false', MOVE, 'a'],
-    ['?ticket=1', { ...MOVE, case: 7, review: true, preview: false }, 'a'],
+    ['?ticket=1', { ...MOVE, review: true, preview: false }, 'a'],
   ])('accepts move%s with %j', async (query, body, value) => {
     expect([(await send(`POST sys/secrets/move${query}`, body)).status, await target()]).toEqual([200, value]);
   });
