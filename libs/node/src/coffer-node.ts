@@ -243,7 +243,7 @@ export class CofferNode implements NodeOperations, NodeStatus {
     if (wasSealed) await cluster?.confirmRestored?.();
     await this.#replacement.served;
     if (wasSealed) return { ...result, warning: [result.warning, caution].filter(Boolean).join(' ') };
-    if (this.#barrier.sealed)
+    if (!this.#life.current)
       return { isUsable: false, warning: 'The active node failed to load the restored data, and sealed. See its log.' };
     if (this.#life.window.isDataOld)
       return { isUsable: false, warning: "The restored data is not migrated yet. See the active node's log." };

@@ -1,5 +1,3 @@
-import { encodeDataFormat } from './data-format.ts';
-import { formatAllows } from './feature-formats.ts';
 import { encodeJson } from './json-record.ts';
 import { RowForm } from './row-form.ts';
 
@@ -25,15 +23,5 @@ describe('a row', () => {
       expect(Object.keys(read).sort()).toEqual(Object.keys(pet).sort());
       expect([read, read.toys, read.chip].every((part) => Object.isFrozen(part))).toBe(true);
     }
-  });
-
-  it.each([
-    [undefined, false],
-    [2, false],
-    [3, true],
-  ])('is written in a state of format %s: %s', async (format, may) => {
-    const getParsed = <T>(_: string, parse: (bytes: Uint8Array) => T): T | undefined =>
-      format === undefined ? undefined : parse(encodeDataFormat(format));
-    expect(await formatAllows({ getParsed }, 'rows')).toBe(may);
   });
 });

@@ -11,7 +11,7 @@ export function replacedPrimary(records: Records): Peer | undefined {
   return set.sites.find(({ id }) => id === predecessor);
 }
 
-/** Undefined for an ordinary secondary. A stored `Member.state` may be missing or outdated, so the history counts too. */
+/** Undefined for an ordinary secondary. A stored `Member.state` may be outdated, so the history counts too. */
 export function memberState(records: Records, id: string): MemberState | undefined {
   const { site, set } = asPrimary(records);
   const state = set.sites.find((one) => one.id === id)?.state;

@@ -8,6 +8,7 @@ export const CLOCK_SKEW_MS_MAX = 60_000;
 export const HEARTBEAT_MS = 1000;
 /** A peer that was silent for so long counts as disconnected, in milliseconds. */
 export const SILENCE_MS_MAX = 5000;
+
 /** What decides whether a site can store what another one writes. */
 export interface Capacity {
   /** The newest data format that all of its nodes read. */

@@ -6,7 +6,7 @@ export const COMPATIBILITY_CHANGE: Change = {
   needsAction: true,
   change: 'The rules of compatibility = "0.3" are in effect here. They are gone, so an upgraded node stays sealed',
   remedy:
-    'Apply the remedies of "operator upgrade check" of the running release, and set compatibility = "none" on all nodes',
+    'Apply the remedies of "operator upgrade check" of the old release, and set compatibility = "none" on all nodes',
   async *find(namespace, { server, reader }) {
     if (server !== 'Coffer' || namespace.path !== reader.top) return;
     const path = `${reader.top}sys/compatibility`;
