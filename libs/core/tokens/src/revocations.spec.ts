@@ -112,7 +112,7 @@ describe('the revocation of a deep tree', () => {
     });
     await w.tokens.revokeTree(entry.saltedId);
     const isLineage = (key: string): boolean => /\/(created|summary)\/|prune-lineage/.test(key);
-    expect((await w.store.keys({ from: '', to: '~' })).filter((key) => !isLineage(key))).toEqual([]);
+    expect(w.store.keys({ from: '', to: '~' }).filter((key) => !isLineage(key))).toEqual([]);
   });
 });
 
