@@ -62,6 +62,8 @@ const tokens = {
     for (const token of family) assert.equal(await statusOfRead(cluster, token), 200);
     assert.deepEqual((await cluster.must('POST', 'auth/token/lookup-accessor', { accessor })).data.meta, { a: 'b' });
     assert.deepEqual((await sendAs(cluster, parent, 'GET', 'cubbyhole/note')).body.data, { value: 'one' });
+    // The default maximum counts from the token's creation.
+    await cluster.must('POST', 'sys/auth/token/tune', { max_lease_ttl: CENTURY });
     assert.equal((await sendAs(cluster, parent, 'POST', 'auth/token/renew-self', { increment: 600 })).status, 200);
     await cluster.must('POST', 'auth/token/revoke-accessor', { accessor });
     for (const token of family) assert.equal(await statusOfRead(cluster, token), 403);
