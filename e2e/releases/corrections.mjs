@@ -143,6 +143,22 @@ export const RESPONSE_CORRECTIONS = {
         'policies/06-detailed-and-expiry.txt:77 body.data.cas_required false -> true',
       ],
     },
+    {
+      reason: 'A warning never changes a status. Vault does not give these warnings.',
+      changes: [
+        'http/02-methods-and-bodies.txt:107 status 200 -> 204',
+        'kubernetes/40-auth-without-ca.txt:14 status 200 -> 204',
+        'ldap/41-auth-rotation-fields.txt:126 status 200 -> 204',
+        'password-policies/40-entropy-source.txt:10 status 200 -> 204',
+        'policies/40-list-rules.txt:79 status 200 -> 204',
+        'read-back/50-aws-auth.txt:178 status 200 -> 204',
+        'sys-internal/40-routes-and-messages.txt:77 status 200 -> 204',
+      ],
+    },
+    {
+      reason: 'compatibility = "0.3" is gone, with its route.',
+      changes: ['sys-status/03-introspection.txt:46 body.paths./sys/compatibility removed'],
+    },
   ],
 };
 
