@@ -799,7 +799,7 @@ tasks:
     seconds: 134
     needs: [influxdb, mariadb, moto, netns, openssl, postgresql, rabbitmq, redis, releases, slapd, vault]
   releases/unsupported-members: { tier: rotating, seconds: 65, needs: [history] }
-  releases/upgrades: { tier: rotating, seconds: 215, cores: all, needs: [releases] }
+  releases/upgrades: { tier: rotating, seconds: 200, cores: all, needs: [releases] }
   releases/withdrawn-access: { tier: rotating, seconds: 15, needs: [releases] }
 
   replication/cli-warnings: { tier: rotating, seconds: 15 }
