@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { root } from '../harness/program.mjs';
 
-export const CONNECTIONS = 32;
+const CONNECTIONS = 32;
 
 /** @throws Error that says what to install */
 export function needWrk() {

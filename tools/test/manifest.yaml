@@ -512,6 +512,34 @@ tasks:
   auth/withdrawn-access: { tier: core, seconds: 60, needs: [freeradius, netns, postgresql, slapd] }
 
   bench/cost: { tier: core, seconds: 65, needs: [openssl], run: e2e/bench/cost/cost.mjs }
+  bench/feature-rows: { tier: fast, seconds: 1 }
+  # Every row once, with tiny data. Vault only makes the snapshot for the import.
+  bench/features:
+    tier: rotating
+    seconds: 190
+    cores: 1.5
+    needs:
+      [
+        consul,
+        freeradius,
+        go,
+        influxdb,
+        knot,
+        kubernetes,
+        mariadb,
+        mongodb,
+        moto,
+        netns,
+        nomad,
+        openssl,
+        postgresql,
+        rabbitmq,
+        redis,
+        slapd,
+        vault,
+        wrk,
+      ]
+    run: e2e/bench/features/features.mjs --scale=0.01 --rounds=1 --seconds=0.01
   bench/tools: { tier: fast, seconds: 1 }
 
   chaos/agent: { tier: rotating, seconds: 28, needs: [root], env: { COFFER_AGENT_MINUTES: 1 } }

@@ -14,12 +14,13 @@ const CLIENT_AUTHENTICATION = '1.3.6.1.5.5.7.3.2';
 /**
  * @param {string} folder gets the certificates
  * @param {AsyncDisposableStack} started gets what must be stopped, also if a later start fails
+ * @param {object} [cloudMocks] as `startClouds` takes them
  * @returns the providers, and the `env` with which a server reaches them
  */
-export async function startProviders(folder, started) {
+export async function startProviders(folder, started, cloudMocks) {
   const services = await startServices(folder);
   started.defer(services.stop);
-  const clouds = await startClouds();
+  const clouds = await startClouds(cloudMocks);
   started.defer(clouds.stop);
   const issuer = await TestIssuer.open();
   started.defer(() => issuer.close());

@@ -29,38 +29,55 @@ const networkProblem = skipWithout();
 if (networkProblem) exitWithUsage(`This benchmark ${networkProblem}.`);
 
 const data = new SeededData(options);
-const servers = [];
-for (const program of options.programs) {
-  const isProfiled = options.profile && servers.length === 0;
-  servers.push(await Server.start(program, data, isProfiled ? PROFILED_SERVER_ENV : {}));
+
+/** @param {number} index of the program; 0 is the subject */
+function startServer(index) {
+  const isProfiled = options.profile && index === 0;
+  return Server.start(options.programs[index], data, isProfiled ? PROFILED_SERVER_ENV : {});
 }
+
+const servers = [];
+for (const index of options.programs.keys()) servers.push(await startServer(index));
 const [subject] = servers;
 if (options.profile && !subject.isCoffer) exitWithUsage('--profile: the subject must be a build of Coffer');
 
-/** @param {import('./rows.mjs').Row} row @returns {Server[]} */
-function serversOf(row) {
-  if (row.isFloor) return [subject];
-  return servers.filter((server) => server.isCoffer || !row.cofferOnly);
+/** @param {import('./rows.mjs').Row} row @param {Server} server @returns {boolean} */
+function runsOn(row, server) {
+  if (row.isFloor) return server === subject;
+  return server.isCoffer || !row.cofferOnly;
+}
+
+/** @param {import('./rows.mjs').Row} row @returns {Promise<(Trial | undefined)[]>} for each program */
+async function trialsOf(row) {
+  const trials = [];
+  for (const [index, shared] of servers.entries()) {
+    if (runsOn(row, shared)) trials.push(new Trial(row, row.hasOwnServer ? await startServer(index) : shared));
+    else trials.push(undefined);
+  }
+  return trials;
 }
 
 /** @param {import('./rows.mjs').Row} row @returns {Promise<import('./report.mjs').Measured>} */
 async function runRow(row) {
-  const trials = serversOf(row).map((server) => new Trial(row, server));
+  const byProgram = await trialsOf(row);
+  const trials = byProgram.filter(Boolean);
   await measure(trials, data, options);
   if (options.profile && !row.isFloor) {
     const [own] = trials;
     await own.attempt(async () => console.log(`${(await profileTables(own, options.by)).join('\n\n')}\n`));
   }
   for (const trial of trials) await trial.finish().catch((error) => (trial.error ??= error));
-  await stopServices();
-  const measured = { row, results: servers.map((server) => trials.find((trial) => trial.server === server)?.result) };
+  if (row.hasOwnServer) for (const { server } of trials) await server.stop();
+  await stopServices('row');
+  const measured = { row, results: byProgram.map((trial) => trial?.result) };
   console.error(`${process.uptime().toFixed(0)} s: ${row.name}: ${speedOf(measured)}`);
   for (const { server, error } of trials) if (error) console.error(`${server.cluster.version} failed:`, error);
   return measured;
 }
 
 const all = [];
-for (const row of options.rows) if (serversOf(row).includes(subject)) all.push(await runRow(row));
+for (const row of options.rows) if (runsOn(row, subject)) all.push(await runRow(row));
+await stopServices('run');
 
 const { seed, scale, rounds, seconds } = options;
 const names = servers.map(({ cluster }) => cluster.version);

@@ -1,5 +1,6 @@
 /** Measures one row on all servers, which take turns. */
 import { quantile, sum } from '../figures.mjs';
+import { cpuMs, withDescendants } from '../heavy/processes.mjs';
 import { range } from './data.mjs';
 import { readSmallSecret, smallSecret } from './rows/fixtures.mjs';
 
@@ -45,6 +46,11 @@ export class Trial {
     this.#operation = typeof prepared === 'function' ? { run: prepared } : prepared;
   }
 
+  /** The process that does the work. It changes when a row restarts the server. */
+  get process() {
+    return this.#operation.process ?? this.server.node.process;
+  }
+
   /** Does the untimed work that comes before each turn. */
   async reset() {
     if (!this.#operation.before) return;
@@ -59,7 +65,7 @@ export class Trial {
    */
   async run(seconds) {
     const { server, row } = this;
-    const usedMs = this.#operation.cpuMs ?? (() => server.cpuMs());
+    const usedMs = () => sum(withDescendants(this.process.pid).map(cpuMs));
     const cpuBeforeMs = usedMs();
     const startMs = performance.now();
     let operations = 0;
@@ -106,13 +112,13 @@ const GENERAL_LOAD = {
 async function setUp(trial, data, { seconds }) {
   const { server, row } = trial;
   await server.untilWritable();
+  await trial.prepare(data);
   if (!server.isWarm && !row.runs) {
     const load = new Trial(GENERAL_LOAD, server);
     await load.prepare(data);
     await load.run(SERVER_WARM_UP * seconds);
     server.isWarm = true;
   }
-  await trial.prepare(data);
   await server.untilIdle();
 }
 

@@ -15,7 +15,7 @@ export const USAGE = `npm run bench:features -- [options]
   --scale 1          multiplies the sizes that the rows' names state
   --profile          prints each row's CPU profile on the subject
   --by file          sums a profile by package, file or function
-  --rounds 3  --seconds 0.35`;
+  --rounds 3  --seconds 0.3`;
 
 /** @param {string} name @param {string} value @returns {number} */
 function positive(name, value) {
@@ -54,7 +54,7 @@ export function readOptions(args) {
       profile: flag,
       by: text('file'),
       rounds: text('3'),
-      seconds: text('0.35'),
+      seconds: text('0.3'),
     },
   });
   return {

@@ -41,7 +41,7 @@ export async function profileTables(trial, by) {
   await trial.reset();
   const folder = mkdtempSync(server.pathOf('profiles-'));
   server.commandEnv = { COFFER_NODE_OPTIONS: PRELOAD, BENCH_PROFILE_FOLDER: folder };
-  const running = () => server.node.process.alive && server.node.process;
+  const running = () => trial.process.alive && trial.process;
   // A row that times a start is profiled from the moment that the new process's inspector listens.
   const started = promptly('a process', running).then((process) => startProfile(process, 'cpu'));
   if (running()) await started;

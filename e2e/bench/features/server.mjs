@@ -1,4 +1,5 @@
 /** A server under measurement, with clients for its API and its command line. */
+import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,7 +10,6 @@ import { eventually } from '../../harness/program.mjs';
 import { sum } from '../figures.mjs';
 import { startCluster } from '../fleet/servers.mjs';
 import { agentOf, send } from '../heavy/client.mjs';
-import { cpuMs, withDescendants } from '../heavy/processes.mjs';
 import { threadsMs } from '../threads.mjs';
 
 const TIMEOUT_MS = 120_000;
@@ -152,14 +152,18 @@ export class Server {
     });
   }
 
-  /** Only a write shows that a node is active: some serve reads before. */
-  async untilWritable() {
-    await promptly('a write', () => this.json('POST', 'cubbyhole/writable', { writable: true }));
+  /** Restarts the process with more environment variables. */
+  async restartWith(env) {
+    await this.stop();
+    Object.assign(this.node.env, env);
+    await this.startAndUnseal();
+    await this.untilWritable();
   }
 
-  /** The CPU time of the current process and its children, or 0 if it is stopped. */
-  cpuMs() {
-    return sum(withDescendants(this.node.process.pid).map(cpuMs));
+  /** Only a write shows that a node is active: some serve reads before. */
+  async untilWritable() {
+    assert.ok(this.node.process.alive, 'the server has exited');
+    await promptly('a write', () => this.json('POST', 'cubbyhole/writable', { writable: true }));
   }
 
   /** Waits for background work, which would otherwise slow down the next server's turn. */

@@ -20,12 +20,12 @@ export const agentOf = (secureContext, more) =>
  * @returns {Promise<Buffer>} the response's body
  * @throws Error with `status`, from 300 on
  */
-export function send({ url, agent, token, timeoutMs, headers: ownHeaders }, method, path, body) {
+export function send({ url, agent, token, timeoutMs, headers: ownHeaders, prefix = '/v1/' }, method, path, body) {
   let timer;
   return new Promise((resolve, reject) => {
     const headers = token ? { 'X-Vault-Token': token, ...ownHeaders } : ownHeaders;
     const fail = (error) => reject(new Error(error.code ?? error.message));
-    const sent = request(`${url}/v1/${path}`, { method, headers, agent }, (response) => {
+    const sent = request(url + prefix + path, { method, headers, agent }, (response) => {
       const chunks = [];
       response.on('data', (chunk) => chunks.push(chunk)).on('error', fail);
       response.on('end', () => {

@@ -1,9 +1,7 @@
 /** The command line. Each server is used with its own program's. */
 import assert from 'node:assert/strict';
 import { createMany } from '../data.mjs';
-import { LOGIN_POLICY, passwordUser, smallSecret, wideFolder } from './fixtures.mjs';
-
-const NO_SUCH_COMMAND = 'Vault has no such command';
+import { LOGIN_POLICY, NOT_IN_VAULT, passwordUser, smallSecret, wideFolder } from './fixtures.mjs';
 
 /** Writes 1,000 secrets of one key each into `kv/settings/`. @returns {Promise<string[]>} their values */
 async function settingsFolder(server, data) {
@@ -53,7 +51,7 @@ export const rows = [
     name: 'cli-run-small',
     runs: 9,
     floor: 'floor-node-start',
-    cofferOnly: NO_SUCH_COMMAND,
+    cofferOnly: NOT_IN_VAULT,
     async prepare(server) {
       const password = await server.once(smallSecret);
       return async () => assert.ok((await server.command(['run', '-path=kv/small', '--', 'env'])).includes(password));
@@ -63,7 +61,7 @@ export const rows = [
     name: 'cli-run-1000-secrets',
     runs: 3,
     goalMs: 500,
-    cofferOnly: NO_SUCH_COMMAND,
+    cofferOnly: NOT_IN_VAULT,
     async prepare(server) {
       const values = await server.once(settingsFolder);
       return async () => {
@@ -76,7 +74,7 @@ export const rows = [
     name: 'cli-kv-export-1000-secrets',
     runs: 3,
     goalMs: 500,
-    cofferOnly: NO_SUCH_COMMAND,
+    cofferOnly: NOT_IN_VAULT,
     async prepare(server) {
       const values = await server.once(settingsFolder);
       return async () => {
@@ -88,7 +86,7 @@ export const rows = [
   {
     name: 'cli-kv-search-10000',
     runs: 3,
-    cofferOnly: NO_SUCH_COMMAND,
+    cofferOnly: NOT_IN_VAULT,
     async prepare(server, data) {
       await server.once(wideFolder);
       const word = data.word(1);

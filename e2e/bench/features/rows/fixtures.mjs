@@ -1,7 +1,7 @@
 /** Data that the rows of several areas share. A row passes a fixture to `server.once`. */
 import assert from 'node:assert/strict';
 import { eventually } from '../../../harness/program.mjs';
-import { createMany } from '../data.mjs';
+import { createMany, range } from '../data.mjs';
 import { ADMIN_POLICY } from '../server.mjs';
 
 /** Mounts KV 2 at `kv/`, and writes `kv/small`. @returns {Promise<string>} its password */
@@ -28,6 +28,9 @@ export async function wideFolder(server, data) {
   return count;
 }
 
+/** A reason for `cofferOnly`. */
+export const NOT_IN_VAULT = "Vault's community edition lacks it";
+
 /** The policy that logins get. It need not exist. */
 export const LOGIN_POLICY = 'logged-in';
 
@@ -36,6 +39,9 @@ export function assertLoggedIn(auth) {
   assert.ok(auth.policies.includes(LOGIN_POLICY));
 }
 
+/** The `sub` claim of a JWT, whose signature is not verified. */
+export const subjectOf = (jwt) => JSON.parse(Buffer.from(jwt.split('.')[1], 'base64url')).sub;
+
 /** Enables `userpass` with one user. */
 export async function passwordUser(server, data) {
   const user = { username: 'ann', password: data.word('ann') };
@@ -43,6 +49,24 @@ export async function passwordUser(server, data) {
   await server.write('auth/userpass/users/ann', { password: user.password, token_policies: [LOGIN_POLICY] });
   return user;
 }
+
+/** Writes 200 policies of ten rules. Each allows to read `kv/small`. @returns {Promise<string[]>} their names */
+export async function teamPolicies(server, data) {
+  await server.once(smallSecret);
+  return createMany(data.size(200), async (team) => {
+    const name = `team-${team}`;
+    const folders = range(9).map((index) => `kv/data/${name}/${data.word(index)}/*`);
+    await writePolicy(server, name, [...folders, 'kv/data/small']);
+    return name;
+  });
+}
+
+/** @param {string[]} paths @returns {string} a policy with a rule for each path */
+export const policyFor = (paths, capabilities = ['list', 'read']) =>
+  paths.map((path) => `path "${path}" { capabilities = ${JSON.stringify(capabilities)} }`).join('\n');
+
+export const writePolicy = (server, name, paths, capabilities) =>
+  server.write(`sys/policies/acl/${name}`, { policy: policyFor(paths, capabilities) });
 
 async function appRoleMount(server) {
   await server.enableAuth('approle');
@@ -57,6 +81,9 @@ export async function createAppRole(server, name) {
   const { secret_id } = await server.write(`${path}/secret-id`);
   return { role_id, secret_id };
 }
+
+/** A login with an entity of its own. @returns {Promise<{client_token: string, entity_id: string}>} */
+export const logInAs = async (server, name) => server.login('approle/login', await createAppRole(server, name));
 
 /** Mounts PKI with a P-256 root, and the roles `ec` and `rsa`. @returns {Promise<string>} the root's certificate */
 export async function mountAuthority(server, path) {
