@@ -1,3 +1,4 @@
+import { decodeUtf8Lossy } from '@coffer/kernel';
 import { StorageError } from '@coffer/storage';
 import type { Reader } from '@coffer/storage';
 
@@ -20,7 +21,7 @@ export async function readMarker(store: Reader): Promise<MigrationMarker | undef
   const bytes = await store.get(MIGRATION_KEY);
   if (bytes === undefined) return undefined;
   try {
-    const { id, role, after } = JSON.parse(new TextDecoder().decode(bytes)) as Partial<MigrationMarker>;
+    const { id, role, after } = JSON.parse(decodeUtf8Lossy(bytes)) as Partial<MigrationMarker>;
     if (typeof id === 'string' && (role === 'source' || role === 'destination'))
       return { id, role, ...(typeof after === 'string' ? { after } : {}) };
   } catch (cause) {

@@ -1,7 +1,7 @@
 import { Controller, Get, Inject, NotFoundException, Req, Res } from '@nestjs/common';
 import type { Request, Response } from 'express';
 import { hashOf } from '@coffer/browser-login/page';
-import { loadOnce } from '@coffer/kernel';
+import { decodeUtf8Lossy, loadOnce } from '@coffer/kernel';
 import { builtAuthorizationPage } from '../interface/built-interface.ts';
 import type { InterfaceFile } from '../interface/built-interface.ts';
 import { HEADERS, POLICY, send } from '../interface/interface.controller.ts';
@@ -11,7 +11,7 @@ import type { PageSettings } from './page-settings.ts';
 async function loadPage(): Promise<{ readonly file: InterfaceFile; readonly policy: string }> {
   const file = (await builtAuthorizationPage()).get('index.html');
   if (!file) throw new NotFoundException();
-  const html = new TextDecoder().decode(file.forms.get('identity'));
+  const html = decodeUtf8Lossy(file.forms.get('identity') ?? new Uint8Array());
   const [, style = '', script = ''] = /<style>(.*?)<\/style><script type="module">(.*)<\/script>/s.exec(html) ?? [];
   const policy = POLICY.replace("script-src 'self'", `script-src ${hashOf(script)}`);
   return { file, policy: policy.replace("style-src 'self'", `style-src ${hashOf(style)}`) };

@@ -1,4 +1,4 @@
-import { equalInConstantTime } from '@coffer/kernel';
+import { decodeUtf8Lossy, equalInConstantTime } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
 import { storedFormat } from '@coffer/node';
 import { StorageError } from '@coffer/storage';
@@ -33,7 +33,7 @@ export function programGuard(program: ProgramVersion, { proofOf, log }: ProgramG
   const newest = async (store: Reader): Promise<ProgramVersion | undefined> => {
     const bytes = await store.get(NEWEST_PROGRAM_KEY);
     if (!bytes) return undefined;
-    const text = new TextDecoder().decode(bytes);
+    const text = decodeUtf8Lossy(bytes);
     try {
       const found = parseProgramVersion(text, `the entry ${NEWEST_PROGRAM_KEY}`);
       const proof = proofOfProgram(found);

@@ -1,6 +1,7 @@
 import { BarrierError } from '@coffer/barrier';
 import { CLUSTER_RECORD, changedBelow, parseClusterRecord } from '@coffer/core-records';
 import type { AuditDeviceRecord, ClusterRecord } from '@coffer/core-api';
+import { decodeUtf8 } from '@coffer/kernel';
 import type { Transaction } from '@coffer/storage';
 
 /** Each device has a record of its own here, `core/audit/<path>`, for programs that know no list of them. */
@@ -17,12 +18,10 @@ export const DEFAULT_HEADERS: AuditedHeaders = Object.freeze({
   'x-correlation-id': { hmac: false },
 });
 
-const decoder = new TextDecoder('utf-8', { fatal: true });
-
 const parseDevice = (bytes: Uint8Array): AuditDeviceRecord =>
-  Object.freeze(JSON.parse(decoder.decode(bytes)) as AuditDeviceRecord);
+  Object.freeze(JSON.parse(decodeUtf8(bytes)) as AuditDeviceRecord);
 export const parseHeaders = (bytes: Uint8Array): AuditedHeaders =>
-  Object.freeze(JSON.parse(decoder.decode(bytes)) as AuditedHeaders);
+  Object.freeze(JSON.parse(decodeUtf8(bytes)) as AuditedHeaders);
 
 /** Whether a change of these keys may be one of the audit devices or headers. */
 export const concernAudit = (keys: readonly string[]): boolean =>

@@ -1,4 +1,5 @@
 import { encodeJson, parseFrozen, placeOfId } from '@coffer/core-records';
+import { decodeUtf8 } from '@coffer/kernel';
 import { foldName } from '@coffer/sdk';
 import type { WithPolicies } from './policy-spellings.ts';
 import type { ScimMark } from './scim/records.ts';
@@ -80,7 +81,6 @@ export const linkedKey = (id: string): string => `${placeOfId(id)}sys/identity/l
 export const wasDisabledKey = (id: string): string => `${placeOfId(id)}sys/identity/was-disabled/${id}`;
 
 const encoder = new TextEncoder();
-const decoder = new TextDecoder('utf-8', { fatal: true });
 
 export const encodeEntity = (entity: StoredEntity): Uint8Array => encodeJson(entity);
 /** `groupIds` is optional in stored records. */
@@ -88,7 +88,7 @@ export const parseEntity = (bytes: Uint8Array): StoredEntity =>
   Object.freeze({ groupIds: [], ...(parseFrozen(bytes) as Partial<StoredEntity>) } as StoredEntity);
 /** Indexes hold ids; under names of aliases that differ by case only there may be several. */
 export const encodeId = (id: string): Uint8Array => encoder.encode(id);
-export const parseId = (bytes: Uint8Array): string => decoder.decode(bytes);
+export const parseId = (bytes: Uint8Array): string => decodeUtf8(bytes);
 export const encodeIds = (ids: readonly string[]): Uint8Array => encodeId(ids.join(' '));
 export const parseIds = (bytes: Uint8Array): readonly string[] => parseId(bytes).split(' ');
 

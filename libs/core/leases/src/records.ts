@@ -1,4 +1,4 @@
-import { withoutEndSlashes } from '@coffer/kernel';
+import { decodeUtf8, withoutEndSlashes } from '@coffer/kernel';
 import { RowForm, encodeJson, isRecordOf, isRow, placeOf, placeOfId } from '@coffer/core-records';
 import type { OwnedWork } from '@coffer/core-records';
 import { DueIndex } from '@coffer/core-scheduler';
@@ -108,12 +108,10 @@ export const TOKEN_LEASE_ROWS = new RowForm<TokenLease>([
   'ttlSeconds',
 ]);
 
-const decoder = new TextDecoder('utf-8', { fatal: true });
-
 export const encodeLease = (lease: StoredLease): Uint8Array => encodeJson(lease);
 export const parseLease = (bytes: Uint8Array): StoredLease =>
   Object.freeze(
-    isRow(bytes) ? leaseOfToken(TOKEN_LEASE_ROWS.parse(bytes), 0) : (JSON.parse(decoder.decode(bytes)) as StoredLease),
+    isRow(bytes) ? leaseOfToken(TOKEN_LEASE_ROWS.parse(bytes), 0) : (JSON.parse(decodeUtf8(bytes)) as StoredLease),
   );
 
 /** The end of the range of all keys that begin with a prefix. */

@@ -3,6 +3,7 @@
  * warning, so it is stored until an operator dismisses it with a forced revocation.
  */
 import { keyPages, placeOf } from '@coffer/core-records';
+import { decodeUtf8Lossy } from '@coffer/kernel';
 import type { NamespaceRef } from '@coffer/sdk';
 import type { Reader, Transaction, Transactor } from '@coffer/storage';
 import { endOf } from './records.ts';
@@ -27,7 +28,7 @@ export const hasUnconfirmed = async (reader: Pick<Reader, 'get'>, { namespaceId,
 /** The warning of one lease. */
 export async function unconfirmedOf(reader: Reader, namespace: NamespaceRef, id: string): Promise<string | undefined> {
   const stored = await reader.get(keyOf(namespace.id, id));
-  return stored && `${new TextDecoder().decode(stored)} (condition: revocation-unconfirmed)`;
+  return stored && `${decodeUtf8Lossy(stored)} (condition: revocation-unconfirmed)`;
 }
 
 /** The first warnings under a prefix, which may be a lease ID. */

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { Semaphore, foldName, loopShare, trustedMs } from '@coffer/kernel';
+import { Semaphore, decodeUtf8Lossy, foldName, loopShare, trustedMs } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
 import type { Client, Lockout, LoginAttempt, MountEntry, NodeLockout } from '@coffer/core-api';
 import { LOGINS_WAITING } from '@coffer/core-api';
@@ -46,8 +46,7 @@ export interface LockoutServiceDeps {
   readonly ofNode?: NodeLockout;
 }
 
-const decoder = new TextDecoder();
-const parseUntil = (bytes: Uint8Array): number => Number(decoder.decode(bytes));
+const parseUntil = (bytes: Uint8Array): number => Number(decodeUtf8Lossy(bytes));
 
 /** A user as counted: the names that are one to auth methods and policies are one here, and no others. */
 function countedName(name: string): string {

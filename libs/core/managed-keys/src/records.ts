@@ -1,6 +1,6 @@
 import { MountView, ReadOnlyMountView, placeOf } from '@coffer/core-records';
 import type { ParsingReader } from '@coffer/core-records';
-import { loopShare } from '@coffer/kernel';
+import { decodeUtf8Lossy, loopShare } from '@coffer/kernel';
 import { collection, lostAccessRecord, singleton } from '@coffer/sdk';
 import type {
   LostRecordDescribers,
@@ -84,7 +84,7 @@ export async function findUse(reader: ParsingReader, key: KeyRecord, mountUuid?:
     const use = await uses.get(view, `${key.id}/${name}`);
     if (!use || (mountUuid ?? use.mountUuid) !== use.mountUuid) continue;
     const stored = await reader.get(use.storagePrefix + use.storageKey);
-    if (stored && new TextDecoder().decode(stored).includes(key.id)) return use;
+    if (stored && decodeUtf8Lossy(stored).includes(key.id)) return use;
   }
   return undefined;
 }

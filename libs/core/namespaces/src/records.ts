@@ -1,6 +1,7 @@
 import { NAMESPACE_RECORDS, encodeJson, parseFrozen, placeOf } from '@coffer/core-records';
 import { DueIndex } from '@coffer/core-scheduler';
 import type { QuotaNamespace } from '@coffer/core-api';
+import { decodeUtf8 } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { DataOf, NamespaceRef } from '@coffer/sdk';
 import type { namespaceResponse } from './responses.ts';
@@ -38,9 +39,8 @@ export const pathKey = (id: string): string => placeOf(id) + PATH;
 export const encode = (record: StoredNamespace): Uint8Array => encodeJson(record);
 export const parseNamespace = (bytes: Uint8Array): StoredNamespace => parseFrozen(bytes) as StoredNamespace;
 
-const decoder = new TextDecoder('utf-8', { fatal: true });
 export const encodePath = (path: string): Uint8Array => new TextEncoder().encode(path);
-export const parsePath = (bytes: Uint8Array): string => decoder.decode(bytes);
+export const parsePath = (bytes: Uint8Array): string => decodeUtf8(bytes);
 
 /** The last part of a path, without its slash, and the rest, which is the path of the parent. */
 export function splitPath(path: string): { readonly parentPath: string; readonly name: string } {

@@ -1,3 +1,4 @@
+import { decodeUtf8 } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { StoredPolicy } from '@coffer/core-api';
 import { DEFAULT_POLICY, RESPONSE_WRAPPING_POLICY } from './built-in-policies.ts';
@@ -7,8 +8,6 @@ import { withProjectGrants } from './project-grants.ts';
 import { DENY } from './rule.ts';
 import type { PathRule } from './rule.ts';
 import { isTemplated } from './templates.ts';
-
-const decoder = new TextDecoder('utf-8', { fatal: true });
 
 /** A stored policy and its rules, parsed once. */
 export interface LoadedPolicy {
@@ -61,7 +60,7 @@ export function load(stored: StoredPolicy): LoadedPolicy {
 export const loadChanged = (stored: StoredPolicy, text: string): LoadedPolicy =>
   load({ ...stored, text, supportsMfa: true, allowsListItems: true });
 
-export const parseLoaded = (bytes: Uint8Array): LoadedPolicy => load(JSON.parse(decoder.decode(bytes)) as StoredPolicy);
+export const parseLoaded = (bytes: Uint8Array): LoadedPolicy => load(JSON.parse(decodeUtf8(bytes)) as StoredPolicy);
 
 const DEFAULT: LoadedPolicy = load({ ...newPolicy('root', 'default'), text: DEFAULT_POLICY, version: 1 });
 

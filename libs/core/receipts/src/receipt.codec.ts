@@ -1,4 +1,4 @@
-import { parseExactJson } from '@coffer/kernel';
+import { decodeUtf8, parseExactJson } from '@coffer/kernel';
 
 /** A receipt as it is stored: a line of JSON, then the answer, encrypted. */
 export interface StoredReceipt {
@@ -13,7 +13,6 @@ export interface StoredReceipt {
 
 const LINE_END = 0x0a;
 const NOTHING = new Uint8Array(0);
-const decoder = new TextDecoder('utf-8', { fatal: true });
 
 export function encodeReceipt({ by, number, atMs, answer = NOTHING }: StoredReceipt): Uint8Array {
   return Buffer.concat([Buffer.from(`${JSON.stringify({ by, number, atMs })}\n`), answer]);
@@ -22,10 +21,10 @@ export function encodeReceipt({ by, number, atMs, answer = NOTHING }: StoredRece
 /** The answer is a view into `bytes`. */
 export function decodeReceipt(bytes: Uint8Array): StoredReceipt {
   const end = bytes.indexOf(LINE_END);
-  const head = JSON.parse(decoder.decode(bytes.subarray(0, end))) as Omit<StoredReceipt, 'answer'>;
+  const head = JSON.parse(decodeUtf8(bytes.subarray(0, end))) as Omit<StoredReceipt, 'answer'>;
   const answer = bytes.subarray(end + 1);
   return { ...head, answer: answer.length > 0 ? answer : undefined };
 }
 
 /** Numbers stay as they were sent. */
-export const parseAnswer = (bytes: Uint8Array): unknown => parseExactJson(decoder.decode(bytes));
+export const parseAnswer = (bytes: Uint8Array): unknown => parseExactJson(decodeUtf8(bytes));

@@ -1,8 +1,7 @@
 import type { ClusterRecord } from '@coffer/core-api';
+import { decodeUtf8Lossy } from '@coffer/kernel';
 
 export const CLUSTER_RECORD = 'core/cluster/info';
 
-const decoder = new TextDecoder();
-
 export const parseClusterRecord = (bytes: Uint8Array): ClusterRecord =>
-  Object.freeze(JSON.parse(decoder.decode(bytes)) as ClusterRecord);
+  Object.freeze(JSON.parse(decodeUtf8Lossy(bytes)) as ClusterRecord);

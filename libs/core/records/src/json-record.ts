@@ -1,6 +1,5 @@
-import { parseExactJson } from '@coffer/kernel';
+import { decodeUtf8, parseExactJson } from '@coffer/kernel';
 
-const decoder = new TextDecoder('utf-8', { fatal: true });
 const encoder = new TextEncoder();
 
 /** A record as it is stored: JSON in UTF-8. */
@@ -15,12 +14,12 @@ export function encodeText(text: string): Uint8Array {
 
 /** Parses stored JSON and freezes it deeply, since the result is shared. */
 export function parseFrozen(bytes: Uint8Array): unknown {
-  return deepFreeze(JSON.parse(decoder.decode(bytes)));
+  return deepFreeze(JSON.parse(decodeUtf8(bytes)));
 }
 
 /** The same with each number as it was sent; see `parseExactJson`. */
 export function parseFrozenExactly(bytes: Uint8Array): unknown {
-  return deepFreeze(parseExactJson(decoder.decode(bytes)));
+  return deepFreeze(parseExactJson(decodeUtf8(bytes)));
 }
 
 function deepFreeze(value: unknown): unknown {

@@ -1,4 +1,4 @@
-import { withoutEndSlashes } from '@coffer/kernel';
+import { decodeUtf8, withoutEndSlashes } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { RequestError, badRequest, definePath, field, listResponse } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
@@ -120,7 +120,7 @@ function encode(bytes: Uint8Array, encoding: string): string {
   if (encoding === 'base64') return Buffer.from(bytes).toString('base64');
   if (encoding !== '') throw badRequest(`invalid encoding "${encoding}": must be "base64" or empty`);
   try {
-    return new TextDecoder('utf-8', { fatal: true }).decode(bytes);
+    return decodeUtf8(bytes);
   } catch (cause) {
     throw new RequestError('bad-request', 'the value is not valid UTF-8: use encoding=base64', { cause });
   }

@@ -1,6 +1,7 @@
 import {
   Secret,
   clientName,
+  decodeUtf8,
   equalInConstantTime,
   parseExactJson,
   withEndSlash,
@@ -82,10 +83,9 @@ export interface FoundWrapping {
 /** A `WrappedResponse` that stands for a request. */
 export type WrappedRequest = WrappedResponse & { readonly held: HeldRequest };
 
-const decoder = new TextDecoder('utf-8', { fatal: true });
 /** Numbers stay as they were sent. */
 export const parseWrapped = (bytes: Uint8Array): WrappedResponse =>
-  parseExactJson(decoder.decode(bytes)) as WrappedResponse;
+  parseExactJson(decodeUtf8(bytes)) as WrappedResponse;
 
 function deleteWrapped(tx: Transaction, saltedId: string, wrapped: WrappedResponse | undefined): void {
   tx.delete(wrappedKey(saltedId));

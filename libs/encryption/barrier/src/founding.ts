@@ -1,4 +1,4 @@
-import { Secret, wipe } from '@coffer/kernel';
+import { Secret, decodeUtf8Lossy, wipe } from '@coffer/kernel';
 import type { Random } from '@coffer/kernel';
 import { StorageError } from '@coffer/storage';
 import type { Backend, HaCoordinator, WriteOp } from '@coffer/storage';
@@ -77,7 +77,7 @@ export class Founding {
     if (await backend.get(SEAL_CONFIG_KEY)) throw new BarrierError('initialized', 'Vault is already initialized');
     const noted = await backend.get(FOUNDING_KEY);
     const present = await backend.keys({ from: '', to: '\u{10ffff}' });
-    const before = noted ? (JSON.parse(new TextDecoder().decode(noted)) as readonly string[]) : present;
+    const before = noted ? (JSON.parse(decodeUtf8Lossy(noted)) as readonly string[]) : present;
     if (before.includes(KEYRING_KEY))
       throw new BarrierError('corrupt', 'storage has a keyring but no seal configuration: restore it from a backup');
     const left = present.filter((key) => !before.includes(key));

@@ -1,3 +1,4 @@
+import { decodeUtf8 } from '@coffer/kernel';
 import { BarrierError } from './barrier.ts';
 
 /** Encryptions that are noted down ahead at a time; a crash or a change of the active node costs at most so many. */
@@ -61,7 +62,7 @@ export class KeyUsage {
 function parse(bytes: Uint8Array): StoredUsage {
   let stored: StoredUsage;
   try {
-    stored = JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes)) as StoredUsage;
+    stored = JSON.parse(decodeUtf8(bytes)) as StoredUsage;
   } catch (cause) {
     throw new BarrierError('corrupt', 'cannot read the encryption count', { cause });
   }

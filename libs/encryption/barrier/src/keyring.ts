@@ -1,6 +1,6 @@
 import { createSecretKey } from 'node:crypto';
 import type { KeyObject } from 'node:crypto';
-import { assert, equalInConstantTime, wipe } from '@coffer/kernel';
+import { assert, decodeUtf8, equalInConstantTime, wipe } from '@coffer/kernel';
 import { BarrierError } from './barrier.ts';
 import { keyFromText, keyToText } from './key-text.ts';
 
@@ -120,7 +120,7 @@ export class Keyring {
   static parse(bytes: Uint8Array): Keyring {
     let stored: StoredKeyring | null;
     try {
-      stored = JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes)) as StoredKeyring | null;
+      stored = JSON.parse(decodeUtf8(bytes)) as StoredKeyring | null;
     } catch {
       // The cause would quote what it could not read.
       throw new BarrierError('corrupt', 'the keyring cannot be read');

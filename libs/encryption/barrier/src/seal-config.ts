@@ -1,3 +1,4 @@
+import { decodeUtf8 } from '@coffer/kernel';
 import { BarrierError } from './barrier.ts';
 import { SHARES_MAX } from './shamir/shamir.ts';
 
@@ -62,7 +63,7 @@ export const wrappedToJson = (wrapped: readonly WrappedKey[]): readonly object[]
 /** @throws BarrierError `corrupt` */
 export function decodeSealConfig(bytes: Uint8Array): SealConfig {
   try {
-    const stored = JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes)) as SealConfig;
+    const stored = JSON.parse(decodeUtf8(bytes)) as SealConfig;
     const { type, shares, threshold, wrapped } = stored;
     const config = checkSealConfig(shares, threshold, undefined);
     return wrapped === undefined ? config : { ...config, type: textOf(type), wrapped: readWrapped(wrapped) };

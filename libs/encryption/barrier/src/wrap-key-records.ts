@@ -1,3 +1,4 @@
+import { decodeUtf8Lossy } from '@coffer/kernel';
 import { BarrierError } from './barrier.ts';
 import { keyFromText, keyToText } from './key-text.ts';
 import { readWrapped, wrappedToJson } from './seal-config.ts';
@@ -26,7 +27,7 @@ export const encodeWrapKeys = (records: readonly WrapKeyRecord[]): Uint8Array =>
 /** @throws BarrierError `corrupt` */
 export function decodeWrapKeys(stored: Uint8Array): readonly WrapKeyRecord[] {
   try {
-    const records = JSON.parse(new TextDecoder().decode(stored)) as readonly Readonly<Record<string, unknown>>[];
+    const records = JSON.parse(decodeUtf8Lossy(stored)) as readonly Readonly<Record<string, unknown>>[];
     return records.map(({ id, wrapped, key }) => ({
       id: String(id),
       ...(typeof key === 'string' ? { wrapped: [], key: keyFromText(key) } : { wrapped: readWrapped(wrapped) }),

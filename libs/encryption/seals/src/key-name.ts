@@ -1,3 +1,5 @@
+import { decodeUtf8Lossy } from '@coffer/kernel';
+
 /** Where each seal's ciphertext names its key. That of AWS and Google is opaque. */
 const KEY_NAMES: ReadonlyMap<string, RegExp> = new Map([
   ['transit', /^\w+:(?<version>v\d+):/],
@@ -8,7 +10,7 @@ const KEY_NAMES: ReadonlyMap<string, RegExp> = new Map([
 
 /** The provider's key that decrypts a ciphertext, such as `version v3`; undefined if the ciphertext does not say. */
 export function keyNameOf(sealType: string, ciphertext: Uint8Array): string | undefined {
-  const parts = KEY_NAMES.get(sealType)?.exec(new TextDecoder().decode(ciphertext))?.groups;
+  const parts = KEY_NAMES.get(sealType)?.exec(decodeUtf8Lossy(ciphertext))?.groups;
   if (!parts) return undefined;
   return Object.entries(parts)
     .flatMap(([part, value]) => (value ? [`${part} ${value}`] : []))

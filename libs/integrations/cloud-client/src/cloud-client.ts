@@ -1,6 +1,6 @@
 import { httpClient } from '@coffer/http-client';
 import type { HttpAnswer, HttpClient, HttpClientOptions, HttpRequest } from '@coffer/http-client';
-import { messageOf, retryWhile, systemClock } from '@coffer/kernel';
+import { decodeUtf8Lossy, messageOf, retryWhile, systemClock } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
 import { KeyRefusal, RequestError } from '@coffer/sdk';
 import { CloudFailure } from './cloud-failure.ts';
@@ -303,7 +303,7 @@ const exceedsRateQuota = (answer: JsonObject | undefined): boolean =>
 /** Undefined for what is no JSON object: it may be a proxy's page. */
 function parseObject(body: Uint8Array): JsonObject | undefined {
   try {
-    const value: unknown = JSON.parse(new TextDecoder().decode(body));
+    const value: unknown = JSON.parse(decodeUtf8Lossy(body));
     return typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as JsonObject) : undefined;
   } catch {
     return undefined;

@@ -1,4 +1,4 @@
-import { jsonObjectIn } from '@coffer/kernel';
+import { decodeUtf8Lossy, jsonObjectIn } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { HttpAnswer } from './http-client.ts';
 
@@ -24,14 +24,14 @@ export function readJsonList(answer: HttpAnswer, what: string): readonly unknown
 
 /** The members of the object in an answer of any status. There are none in the page of a proxy. */
 export const membersIn = ({ body }: HttpAnswer): Readonly<Record<string, unknown>> =>
-  jsonObjectIn(new TextDecoder().decode(body)) ?? {};
+  jsonObjectIn(decodeUtf8Lossy(body)) ?? {};
 
 /** @returns undefined for what is no JSON */
 function parsed({ status, body }: HttpAnswer, what: string): unknown {
   if (status < 200 || status > 299)
     throw new RequestError('outside-failed', `${what}: the server responded with status ${String(status)}`);
   try {
-    return JSON.parse(new TextDecoder().decode(body));
+    return JSON.parse(decodeUtf8Lossy(body));
   } catch {
     // The caller says what was expected; the text itself may hold secrets.
     return undefined;

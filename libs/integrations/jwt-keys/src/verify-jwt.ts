@@ -1,6 +1,6 @@
 import type { KeyObject } from 'node:crypto';
 import type * as Jose from 'jose';
-import { loadOnce, parseExactJson } from '@coffer/kernel';
+import { decodeUtf8Lossy, loadOnce, parseExactJson } from '@coffer/kernel';
 import { signatureSemaphore } from '@coffer/sdk';
 import type { Asker, Semaphore } from '@coffer/sdk';
 import { SIGNING_ALGORITHMS, fitsKey, isSigningAlgorithm } from './algorithms.ts';
@@ -160,7 +160,7 @@ async function signedPayload(token: string, keys: readonly VerificationKey[]): P
 
 /** @throws InvalidJwt */
 function claimsOf(payload: Uint8Array): Claims {
-  const claims = objectIn(new TextDecoder().decode(payload));
+  const claims = objectIn(decodeUtf8Lossy(payload));
   if (!claims) throw new InvalidJwt('the payload of the token is not a JSON object');
   return claims;
 }

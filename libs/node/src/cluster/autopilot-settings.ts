@@ -1,3 +1,4 @@
+import { decodeUtf8Lossy } from '@coffer/kernel';
 import { AUTOPILOT_DEFAULTS } from '@coffer/storage';
 import type { AutopilotSettings } from '@coffer/storage';
 
@@ -8,14 +9,13 @@ export const AUTOPILOT_RECORD = 'core/raft/autopilot/configuration';
 export type StoredAutopilot = Partial<AutopilotSettings>;
 
 const encoder = new TextEncoder();
-const decoder = new TextDecoder();
 
 export function encodeAutopilot(stored: StoredAutopilot): Uint8Array {
   return encoder.encode(JSON.stringify(stored));
 }
 
 export function decodeAutopilot(bytes: Uint8Array | undefined): StoredAutopilot {
-  return bytes === undefined ? {} : (JSON.parse(decoder.decode(bytes)) as StoredAutopilot);
+  return bytes === undefined ? {} : (JSON.parse(decodeUtf8Lossy(bytes)) as StoredAutopilot);
 }
 
 /** The settings in effect. */

@@ -1,4 +1,4 @@
-import { Secret } from '@coffer/kernel';
+import { Secret, decodeUtf8Lossy } from '@coffer/kernel';
 import type { Clock, Random } from '@coffer/kernel';
 import { bundleOf, certificatesOf, createClusterTls, fingerprintOf, LEAF_LIFE_MS } from '@coffer/cluster';
 import type { ClusterTls, Echo } from '@coffer/cluster';
@@ -44,14 +44,13 @@ export interface TlsRecord {
 }
 
 const encoder = new TextEncoder();
-const decoder = new TextDecoder();
 
 export function encodeTlsRecord(record: TlsRecord): Uint8Array {
   return encoder.encode(JSON.stringify(record));
 }
 
 export function decodeTlsRecord(bytes: Uint8Array): TlsRecord {
-  return JSON.parse(decoder.decode(bytes)) as TlsRecord;
+  return JSON.parse(decodeUtf8Lossy(bytes)) as TlsRecord;
 }
 
 export async function newTlsRecord(clock: Clock, random: Random): Promise<TlsRecord> {

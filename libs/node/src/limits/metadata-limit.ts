@@ -2,6 +2,7 @@ import { writerOf } from '@coffer/core-authorizer';
 import { isRecordOf, isRow } from '@coffer/core-records';
 import type { SizeLimits } from '@coffer/core-api';
 import type { Writer } from '@coffer/core-authorizer';
+import { decodeUtf8Lossy } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { CommitGuard, PendingCommit, Reader } from '@coffer/storage';
 
@@ -64,8 +65,6 @@ async function check(tx: PendingCommit, writer: Writer, limits: SizeLimits, stor
   }
 }
 
-const decoder = new TextDecoder();
-
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
@@ -75,7 +74,7 @@ const sizeOf = (value: unknown): number =>
 function textBytes(record: Uint8Array): number {
   let parsed: unknown;
   try {
-    parsed = JSON.parse(decoder.decode(isRow(record) ? record.subarray(1) : record));
+    parsed = JSON.parse(decodeUtf8Lossy(isRow(record) ? record.subarray(1) : record));
   } catch {
     // `sys/raw` can store anything.
     return record.length;

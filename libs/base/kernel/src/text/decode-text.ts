@@ -39,3 +39,12 @@ export function decodeText(bytes: Uint8Array, file?: string): string {
     throw new NotTextError('it has NUL bytes, like UTF-32 or UTF-16 without a byte order mark', file);
   return text;
 }
+
+const strictDecoder = new TextDecoder('utf-8', { fatal: true });
+const lossyDecoder = new TextDecoder('utf-8');
+
+/** Decodes UTF-8 that a program wrote. A byte order mark is dropped. @throws TypeError for invalid bytes */
+export const decodeUtf8 = (bytes: Uint8Array): string => strictDecoder.decode(bytes);
+
+/** As `decodeUtf8`, but replaces invalid bytes with U+FFFD. */
+export const decodeUtf8Lossy = (bytes: Uint8Array): string => lossyDecoder.decode(bytes);

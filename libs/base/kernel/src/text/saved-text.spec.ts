@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { normalizePem } from '../crypto/normalize-pem.ts';
-import { decodeText } from './decode-text.ts';
+import { decodeText, decodeUtf8, decodeUtf8Lossy } from './decode-text.ts';
 import { decodeValue, readPemFile } from './saved-text.ts';
 
 const TEXT = 'päss 🔑\r\nword\n';
@@ -43,6 +43,15 @@ describe('a saved file', () => {
 
   it('gives the text of a value in UTF-16', () => {
     expect(decodeValue(utf16(`\uFEFF${TEXT}`))).toBe(TEXT);
+  });
+});
+
+describe('UTF-8 that a program wrote', () => {
+  it('is rejected or repaired if it is truncated, and the next text is not affected', () => {
+    const truncated = Buffer.from('aé').subarray(0, -1);
+    expect(() => decodeUtf8(truncated)).toThrow();
+    expect(decodeUtf8Lossy(truncated)).toBe('a\uFFFD');
+    for (const decode of [decodeUtf8, decodeUtf8Lossy]) expect(decode(Buffer.from('\uFEFFé'))).toBe('é');
   });
 });
 

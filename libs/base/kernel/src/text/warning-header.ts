@@ -1,3 +1,5 @@
+import { decodeUtf8Lossy } from './decode-text.ts';
+
 /** Carries the warnings of a response that has no envelope. */
 export const WARNING_HEADER = 'x-coffer-warning';
 
@@ -56,4 +58,4 @@ export function parseWarningHeader(value: string | readonly string[] | null | un
 
 /** Unlike `decodeURIComponent` it never throws: a malformed warning must not fail its request. */
 const decode = (escapes: string): string =>
-  new TextDecoder().decode(Uint8Array.from(escapes.slice(1).split('%'), (hex) => parseInt(hex, 16)));
+  decodeUtf8Lossy(Uint8Array.from(escapes.slice(1).split('%'), (hex) => parseInt(hex, 16)));

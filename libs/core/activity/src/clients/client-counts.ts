@@ -1,6 +1,6 @@
 import { badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
-import { confirmedMs } from '@coffer/kernel';
+import { confirmedMs, decodeUtf8Lossy } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
 import type { Transactor } from '@coffer/storage';
 import { Census, allClients } from './census.ts';
@@ -21,7 +21,7 @@ export interface ClientCountsDeps extends ClientExportDeps {
 
 /** The last month in which old ones were forgotten. */
 const FORGOTTEN_IN = 'sys/activity/forgotten-in';
-const parseMonth = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
+const parseMonth = (bytes: Uint8Array): string => decodeUtf8Lossy(bytes);
 /** Clients that one transaction changes. */
 const BATCH = 100;
 

@@ -1,4 +1,4 @@
-import { isUrl, jsonObjectIn } from '@coffer/kernel';
+import { decodeUtf8Lossy, isUrl, jsonObjectIn } from '@coffer/kernel';
 import { RequestError, badRequest, field } from '@coffer/sdk';
 import { defineProvider, denied } from './provider.ts';
 import type { Challenge } from './provider.ts';
@@ -98,13 +98,13 @@ async function verify(settings: PingSettings, { username, http, clock, signal }:
     signal,
   });
   if (status === 429) throw new RequestError('outside-failed', 'PingID is rate limiting requests; try again later');
-  const { payload } = await compactVerify(new TextDecoder().decode(body).trim(), key, { algorithms: ['HS256'] }).catch(
+  const { payload } = await compactVerify(decodeUtf8Lossy(body).trim(), key, { algorithms: ['HS256'] }).catch(
     (cause: unknown) => {
       const text = `PingID's response (status ${String(status)}) has no valid signature`;
       throw new RequestError('outside-failed', text, { cause });
     },
   );
-  const { responseBody } = jsonObjectIn(new TextDecoder().decode(payload)) ?? {};
+  const { responseBody } = jsonObjectIn(decodeUtf8Lossy(payload)) ?? {};
   const { errorId, errorMsg } = (responseBody ?? {}) as { readonly errorId?: unknown; readonly errorMsg?: unknown };
   if (errorId !== 200) throw denied(`PingID did not approve the login: ${String(errorMsg)} (${String(errorId)})`);
 }

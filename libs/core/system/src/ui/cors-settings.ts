@@ -1,3 +1,4 @@
+import { decodeUtf8Lossy } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import type { ParsingBackend } from '@coffer/storage';
 
@@ -28,7 +29,7 @@ export interface CorsConfig {
   readonly allowCredentials?: boolean;
 }
 
-const parse = (bytes: Uint8Array): CorsConfig => JSON.parse(new TextDecoder().decode(bytes)) as CorsConfig;
+const parse = (bytes: Uint8Array): CorsConfig => JSON.parse(decodeUtf8Lossy(bytes)) as CorsConfig;
 
 /**
  * The CORS settings of the cluster, for the gateway: read through the barrier's cache, so that a change shows at once.

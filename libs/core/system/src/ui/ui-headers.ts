@@ -1,3 +1,4 @@
+import { decodeUtf8Lossy } from '@coffer/kernel';
 import { badRequest, checkHeaderName, foldName } from '@coffer/sdk';
 import type { StorageView } from '@coffer/sdk';
 import type { ParsingBackend } from '@coffer/storage';
@@ -24,8 +25,7 @@ export function putUiHeader(view: StorageView, name: string, values: readonly st
   view.putJson(UI_HEADERS + canonicalName(name), values);
 }
 
-const parse = (bytes: Uint8Array): readonly string[] =>
-  JSON.parse(new TextDecoder().decode(bytes)) as readonly string[];
+const parse = (bytes: Uint8Array): readonly string[] => JSON.parse(decodeUtf8Lossy(bytes)) as readonly string[];
 
 /**
  * The headers that web pages are served with, by their names.

@@ -1,3 +1,4 @@
+import { decodeUtf8Lossy } from '@coffer/kernel';
 import type { KeyService, WrappedBytes } from '@coffer/sdk';
 import { CloudClient } from '@coffer/cloud-client';
 import type { CloudAccess, JsonObject } from '@coffer/cloud-client';
@@ -29,7 +30,7 @@ export class AzureKey implements KeyService {
   }
 
   async decrypt(ciphertext: Uint8Array, signal: AbortSignal): Promise<Uint8Array> {
-    const [version = '', value = ''] = new TextDecoder().decode(ciphertext).split(':');
+    const [version = '', value = ''] = decodeUtf8Lossy(ciphertext).split(':');
     if (!/^[0-9a-zA-Z]+$/.test(version)) throw new Error('the value was not encrypted by an Azure Key Vault key');
     return Buffer.from(await this.#use('unwrapkey', version, value, signal), 'base64url');
   }

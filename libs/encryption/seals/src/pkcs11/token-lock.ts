@@ -1,5 +1,5 @@
 import { randomInt, randomUUID } from 'node:crypto';
-import { systemClock } from '@coffer/kernel';
+import { decodeUtf8Lossy, systemClock } from '@coffer/kernel';
 import { pause } from './login-lock.ts';
 import { LoginBusyError } from './messages.ts';
 import { CryptokiError } from './return-codes.ts';
@@ -87,7 +87,7 @@ export class TokenLock {
 
   #list(): readonly LockObject[] {
     return this.#session.find(TEMPLATE).flatMap((handle) => {
-      const value = new TextDecoder().decode(this.#session.optionalAttribute(handle, CKA.VALUE));
+      const value = decodeUtf8Lossy(this.#session.optionalAttribute(handle, CKA.VALUE) ?? new Uint8Array());
       const [, owner, createdMs] = VALUE.exec(value) ?? [];
       const isExpired = Math.abs(systemClock.nowMs() - Number(createdMs)) > EXPIRY_MS;
       return owner === undefined ? [] : [{ handle, isOwn: owner === this.#owner, isExpired }];

@@ -1,3 +1,4 @@
+import { decodeUtf8Lossy } from '@coffer/kernel';
 import { Cryptoki, WORD_BYTES, wordAt } from './cryptoki.ts';
 import type { Tracer, Word } from './cryptoki.ts';
 import { withLoginLock } from './login-lock.ts';
@@ -127,7 +128,7 @@ export class TokenSession {
       if (error instanceof CryptokiError && error.code.startsWith('CKR_TOKEN_NOT_')) return undefined;
       throw error;
     }
-    return new TextDecoder().decode(info.subarray(0, LABEL_BYTES)).replaceAll('\0', ' ').trimEnd();
+    return decodeUtf8Lossy(info.subarray(0, LABEL_BYTES)).replaceAll('\0', ' ').trimEnd();
   }
 
   #template(attributes: readonly Attribute[]): readonly Word[] {

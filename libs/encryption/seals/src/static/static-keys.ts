@@ -1,6 +1,6 @@
 import { createCipheriv, createDecipheriv } from 'node:crypto';
 import type { KeyObject } from 'node:crypto';
-import { systemRandom } from '@coffer/kernel';
+import { decodeUtf8Lossy, systemRandom } from '@coffer/kernel';
 import type { KeyService, WrappedBytes } from '@coffer/sdk';
 
 export interface NamedKey {
@@ -33,7 +33,7 @@ export class StaticKeys implements KeyService {
 
   async decrypt(ciphertext: Uint8Array): Promise<Uint8Array> {
     const idEnd = ciphertext.indexOf(0);
-    const id = new TextDecoder().decode(ciphertext.subarray(0, Math.max(idEnd, 0)));
+    const id = decodeUtf8Lossy(ciphertext.subarray(0, Math.max(idEnd, 0)));
     const sealed = ciphertext.subarray(idEnd + 1);
     const named = this.#keys.find((one) => one.id === id);
     if (!named) throw new Error(`the key "${id}" is required, but is neither current_key_id nor previous_key_id`);

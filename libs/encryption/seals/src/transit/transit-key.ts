@@ -1,5 +1,6 @@
 import { httpClient, readJson } from '@coffer/http-client';
 import type { HttpAnswer, HttpClient, HttpClientOptions } from '@coffer/http-client';
+import { decodeUtf8Lossy } from '@coffer/kernel';
 import { KeyRefusal } from '@coffer/sdk';
 import type { KeyService, WrappedBytes } from '@coffer/sdk';
 import { TokenRenewal } from './token-renewal.ts';
@@ -44,7 +45,7 @@ export class TransitKey implements KeyService {
   }
 
   async decrypt(ciphertext: Uint8Array, signal: AbortSignal): Promise<Uint8Array> {
-    const text = new TextDecoder().decode(ciphertext);
+    const text = decodeUtf8Lossy(ciphertext);
     return Buffer.from(await this.#use('decrypt', { ciphertext: text }, signal), 'base64');
   }
 
@@ -114,7 +115,7 @@ export class TransitKey implements KeyService {
 function errorsOf(body: Uint8Array): string {
   let errors: unknown;
   try {
-    ({ errors } = JSON.parse(new TextDecoder().decode(body)) as { readonly errors?: unknown });
+    ({ errors } = JSON.parse(decodeUtf8Lossy(body)) as { readonly errors?: unknown });
   } catch {
     // A proxy's page, say: the status is all that there is to tell.
     return '';

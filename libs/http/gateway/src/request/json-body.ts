@@ -1,4 +1,4 @@
-import { isRawJson, jsonLosses, mayHoldHalves, ownTurn, parseExactJson, whenReady } from '@coffer/kernel';
+import { decodeUtf8, isRawJson, jsonLosses, mayHoldHalves, ownTurn, parseExactJson, whenReady } from '@coffer/kernel';
 import type { InputLoss, MaybePromise } from '@coffer/kernel';
 import { DEFAULT_JSON_LIMITS, RequestError, badRequest } from '@coffer/sdk';
 import type { JsonLimits } from '@coffer/sdk';
@@ -112,9 +112,6 @@ export function endOfString(body: Uint8Array, from: number): number {
   }
 }
 
-/** Drops a byte order mark: scripts on Windows send one. */
-const decoder = new TextDecoder('utf-8', { fatal: true });
-
 /**
  * Parses a request's body: an object, or nothing. Of duplicate keys the last one counts. `__proto__` is a
  * key like any other. Numbers that JavaScript cannot hold exactly are kept as their text (`JSON.rawJSON`).
@@ -149,9 +146,10 @@ export function parseMeasured(
   return whenReady(checked, () => whenReady(parsed, (data) => inOwnTurn(() => data)));
 }
 
+/** Drops a byte order mark: scripts on Windows send one. */
 function decode(body: Uint8Array): string {
   try {
-    return decoder.decode(body);
+    return decodeUtf8(body);
   } catch (cause) {
     throw new RequestError('bad-request', 'failed to decode JSON input: invalid UTF-8', { cause });
   }

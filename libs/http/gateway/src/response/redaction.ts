@@ -1,4 +1,4 @@
-import { jsonObjectIn } from '@coffer/kernel';
+import { decodeUtf8Lossy, jsonObjectIn } from '@coffer/kernel';
 import type { Request } from '@coffer/sdk';
 import type { Rendered } from '@coffer/core-pipeline';
 import type { Responder } from '../request-handler.ts';
@@ -49,7 +49,7 @@ export async function answerRedacted(
   if (await isKnown()) return rendered;
   const { status, headers, body } = rendered;
   // What the active node sent to a standby comes as bytes.
-  const text = body instanceof Uint8Array ? new TextDecoder().decode(body) : body;
+  const text = body instanceof Uint8Array ? decodeUtf8Lossy(body) : body;
   if (typeof text !== 'string') return rendered;
   const fields = jsonObjectIn(text);
   if (!fields) return rendered;

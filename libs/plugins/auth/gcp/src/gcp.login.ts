@@ -2,7 +2,7 @@ import { CloudClient, textOf } from '@coffer/cloud-client';
 import { CLOUD_PLATFORM, googleAccess, metadataUrl, readCredentials } from '@coffer/cloud-client/google';
 import type { CredentialsFile, GoogleAccess } from '@coffer/cloud-client/google';
 import { httpClient } from '@coffer/http-client';
-import { parseDurationSeconds, systemClock } from '@coffer/kernel';
+import { decodeUtf8Lossy, parseDurationSeconds, systemClock } from '@coffer/kernel';
 import { LoginError } from '@coffer/login-method';
 import type { LoginMethod, LoginSession } from '@coffer/login-method';
 import { RequestError } from '@coffer/sdk';
@@ -84,7 +84,7 @@ async function readMetadata({ config, env, signal }: LoginSession, path: string)
   try {
     const { status, body } = await client.send({ url, headers: { 'metadata-flavor': 'Google' }, signal });
     if (status !== 200) throw new LoginError(`the metadata server returned status ${String(status)} for ${url}`);
-    return new TextDecoder().decode(body).trim();
+    return decodeUtf8Lossy(body).trim();
   } finally {
     client.close();
   }

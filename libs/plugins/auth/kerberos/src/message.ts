@@ -1,3 +1,4 @@
+import { decodeUtf8 } from '@coffer/kernel';
 import { X509Error, derElements } from '@coffer/x509';
 import type { DerElement } from '@coffer/x509';
 import { KerberosError } from './kerberos-error.ts';
@@ -16,8 +17,6 @@ export const TAG = {
   application: 0x60,
   context: 0xa0,
 } as const;
-
-const utf8 = new TextDecoder('utf-8', { fatal: true });
 
 /** The elements that follow each other. @throws KerberosError */
 export function elementsOf(bytes: Uint8Array): readonly DerElement[] {
@@ -108,7 +107,7 @@ export class Message {
 /** Bytes that are no UTF-8 would all become the same sign, and so different names one. */
 function textOf(bytes: Uint8Array): string {
   try {
-    return utf8.decode(bytes);
+    return decodeUtf8(bytes);
   } catch {
     throw new KerberosError('malformed Kerberos message: a name is not valid UTF-8');
   }

@@ -2,7 +2,7 @@ import { createPrivateKey, createPublicKey } from 'node:crypto';
 import type { KeyObject } from 'node:crypto';
 import { httpClient, readJson } from '@coffer/http-client';
 import type { HttpAnswer, HttpClient } from '@coffer/http-client';
-import { sameOrigin, visibleLine } from '@coffer/kernel';
+import { decodeUtf8Lossy, sameOrigin, visibleLine } from '@coffer/kernel';
 import { RequestError, parseUrl } from '@coffer/sdk';
 import type { MountContext } from '@coffer/sdk';
 import { FlattenedSign, calculateJwkThumbprint } from 'jose';
@@ -73,7 +73,7 @@ export class Refusal extends RequestError {
 
 function problemIn({ body }: HttpAnswer): Json {
   try {
-    return objectIn(JSON.parse(new TextDecoder().decode(body)));
+    return objectIn(JSON.parse(decodeUtf8Lossy(body)));
   } catch {
     // The status is all that it says.
     return {};

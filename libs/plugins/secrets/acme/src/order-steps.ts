@@ -1,6 +1,7 @@
 /** The way of an order (RFC 8555, section 7.4). Each step may be taken twice. */
 import { createHash, createPrivateKey } from 'node:crypto';
 import { readJson } from '@coffer/http-client';
+import { decodeUtf8Lossy } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { RequestError } from '@coffer/sdk';
 import { extensions, makingPair, writeOtherNames, writeRequest, writeSubject } from '@coffer/x509';
@@ -178,7 +179,7 @@ async function requestOf({ acme: { mount }, certificate }: Step, { pair }: Order
 async function download({ acme: { mount }, certificate, authority }: Step, order: Order, state: Json): Promise<Issued> {
   const { domains, keyType } = certificate.wish;
   const { body } = await authority.post('fetching the certificate', state.certificate);
-  const chain = await mount.offLoop(readingChain, new TextDecoder().decode(body), order.pair.publicKey, domains);
+  const chain = await mount.offLoop(readingChain, decodeUtf8Lossy(body), order.pair.publicKey, domains);
   const refused = (why: string): RequestError => badRequest(`the certificate from the CA is unusable: ${why}`);
   if (typeof chain === 'string') throw refused(chain);
   const receivedMs = mount.clock.nowMs();

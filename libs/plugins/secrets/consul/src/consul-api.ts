@@ -1,5 +1,6 @@
 import { httpClient, refusalCode } from '@coffer/http-client';
 import type { HttpClient } from '@coffer/http-client';
+import { decodeUtf8Lossy } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';
 import { baseUrlOf } from './access.ts';
 import type { Access } from './access.ts';
@@ -94,7 +95,7 @@ export class ConsulApi {
       ...(body ? { body: JSON.stringify(body) } : {}),
       signal,
     });
-    return { status, text: new TextDecoder().decode(bytes) };
+    return { status, text: decodeUtf8Lossy(bytes) };
   }
 }
 

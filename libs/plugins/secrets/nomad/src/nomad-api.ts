@@ -1,5 +1,6 @@
 import { httpClient, membersIn, readJsonList, refusalCode } from '@coffer/http-client';
 import type { HttpAnswer, HttpClient } from '@coffer/http-client';
+import { decodeUtf8Lossy } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { Access } from './access.ts';
 
@@ -82,7 +83,7 @@ export class NomadApi {
   }
 }
 
-const textOf = ({ body }: HttpAnswer): string => new TextDecoder().decode(body);
+const textOf = ({ body }: HttpAnswer): string => decodeUtf8Lossy(body);
 
 const notNomad = (doing: string): RequestError =>
   new RequestError('outside-failed', `${doing}: unexpected response: the server does not look like Nomad`);

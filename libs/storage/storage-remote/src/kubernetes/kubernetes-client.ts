@@ -1,3 +1,4 @@
+import { decodeUtf8Lossy } from '@coffer/kernel';
 import type { Clock, Log } from '@coffer/kernel';
 import { StorageError } from '@coffer/storage';
 import { closedError } from '../closed-error.ts';
@@ -154,7 +155,7 @@ export class KubernetesClient {
         throw new Unreachable(`Kubernetes cannot be reached: ${(cause as Error).message}`, { cause });
       });
     this.#dateMs = Date.parse(headers.date ?? '');
-    const answer = { status, text: new TextDecoder().decode(body) };
+    const answer = { status, text: decodeUtf8Lossy(body) };
     this.#refuse(answer, question.method, kind);
     return answer;
   }

@@ -1,4 +1,4 @@
-import { isoTime } from '@coffer/kernel';
+import { decodeUtf8, isoTime } from '@coffer/kernel';
 import { collection, singleton } from '@coffer/sdk';
 import type { Caller, Collection, DataOf, ReadableView } from '@coffer/sdk';
 import { keyText, parseKey } from './key-record.codec.ts';
@@ -87,13 +87,12 @@ const firstConfig = (options: Readonly<Record<string, string>>): Kv2Config =>
   options.cas_required === 'true' ? { ...NO_CONFIG, casRequired: true } : NO_CONFIG;
 
 const encoder = new TextEncoder();
-const decoder = new TextDecoder('utf-8', { fatal: true });
 
 /** A record as it is stored. */
 export const recordBytes = (text: string): Uint8Array => encoder.encode(text);
 
 const KEYS = 'metadata/';
-export const parseKeyBytes = (bytes: Uint8Array): KeyRecord => parseKey(decoder.decode(bytes));
+export const parseKeyBytes = (bytes: Uint8Array): KeyRecord => parseKey(decodeUtf8(bytes));
 
 /** What `get` gives is shared with other readers, and not frozen: that would cost as much as to parse it. */
 export const keyRecords: Collection<KeyRecord> = {
