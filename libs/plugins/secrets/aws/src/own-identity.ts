@@ -81,7 +81,7 @@ export async function refuseOwnUser(aws: Aws, view: StorageView, username: strin
   await aws.keyUser.store(view, config);
 }
 
-/** Rejects a change of the configuration to a key of a static role's user, or of an unknown one. @throws RequestError */
+/** Rejects a new key in the configuration if its user is a static role's, or unknown. @throws RequestError */
 export async function refuseStaticKey(aws: Aws, view: StorageView, before: Root, after: Root): Promise<void> {
   if (after.accessKey === before.accessKey && after.secretKey === before.secretKey) return;
   const names = await staticRoles.list(view);
