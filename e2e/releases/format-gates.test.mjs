@@ -21,6 +21,7 @@ const OLDER_MEMBER = /may not support .* upgrade or remove node-old/;
 const NEW_FEATURES = [
   ['auth/token/roles/r', { token_ttl: '1h' }],
   ['auth/token/roles/r', { token_max_ttl: '1h' }],
+  ['sys/secrets/copy', { from: 'kv/a', to: 'kv/b', overwrite: true, cas: '0' }],
   ['sys/import/source', { community: true }],
 ];
 

@@ -9,6 +9,7 @@ const CAS_LENGTH = 16;
 
 export const casField = field.string(
   'Check-and-set for overwrite: the cas of a dry run. The request fails if the secrets that it replaces have changed.',
+  { sinceFormat: 8 },
 );
 
 /** The state of the secrets that a transfer replaces. */
