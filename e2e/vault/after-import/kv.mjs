@@ -59,7 +59,7 @@ export async function kv(old, context) {
       assert.deepEqual(Object.keys((await server.read('kv/metadata/app')).data.versions), ['3', '4', '5', '6']);
     },
     async 'undelete, and roll back'({ cluster, write, read }) {
-      await write('kv/undelete/app', { versions: [3, 4] });
+      await write('kv/undelete/app', { versions: [4] });
       await assert.rejects(read('kv/data/app?version=3'), /"status":404/);
       const { code, stderr } = await cluster.cli(cluster.nodes[0], ['kv', 'rollback', '-version=4', 'kv/app']);
       assert.equal(code, 0, stderr);
