@@ -3,6 +3,9 @@ import { SLICE_LENGTH, textSlices } from '../scheduling/slices.ts';
 import { isRawJson } from './exact-json.ts';
 import { isSmallValue } from './small-value.ts';
 
+/** Items of an array that one call of `JSON.stringify` writes, if they are small. */
+const RUN_LENGTH = 32;
+
 /** The chunk being written. */
 interface Output {
   text: string;
@@ -16,14 +19,14 @@ interface Output {
  */
 export function* jsonChunks(value: unknown, suffix = ''): Generator<string, void> {
   const output = { text: '' };
-  if (!isSmallValue(value) && isDivisible(value)) yield* write(value, output);
+  if (needsDividing(value)) yield* write(value, output);
   else output.text = leafJson(value) ?? 'null';
   yield output.text + suffix;
 }
 
-function isDivisible(value: unknown): value is string | object {
+function needsDividing(value: unknown): value is string | object {
   if (typeof value === 'string') return value.length > SLICE_LENGTH;
-  if (typeof value !== 'object' || value === null) return false;
+  if (typeof value !== 'object' || value === null || isSmallValue(value)) return false;
   return typeof (value as { toJSON?: unknown }).toJSON !== 'function' && !isRawJson(value) && !isBoxedPrimitive(value);
 }
 
@@ -43,14 +46,26 @@ function* writeString(value: string, output: Output): Generator<string, void> {
 
 function* writeArray(items: readonly unknown[], output: Output): Generator<string, void> {
   output.text += '[';
-  for (let index = 0; index < items.length; index++) {
-    const item = items[index];
-    if (index > 0) output.text += ',';
-    if (isDivisible(item)) yield* write(item, output);
-    else output.text += leafJson(item) ?? 'null';
+  for (let start = 0; start < items.length; start += RUN_LENGTH) {
+    if (start > 0) output.text += ',';
+    yield* writeRun(items.slice(start, start + RUN_LENGTH), output);
     if (output.text.length >= SLICE_LENGTH) yield flush(output);
   }
   output.text += ']';
+}
+
+/** Writes consecutive items of an array, without brackets. */
+function* writeRun(items: readonly unknown[], output: Output): Generator<string, void> {
+  if (isSmallValue(items)) {
+    output.text += JSON.stringify(items).slice(1, -1);
+    return;
+  }
+  for (const [index, item] of items.entries()) {
+    if (index > 0) output.text += ',';
+    if (needsDividing(item)) yield* write(item, output);
+    else output.text += leafJson(item) ?? 'null';
+    if (output.text.length >= SLICE_LENGTH) yield flush(output);
+  }
 }
 
 function* writeObject(members: Readonly<Record<string, unknown>>, output: Output): Generator<string, void> {
@@ -58,7 +73,7 @@ function* writeObject(members: Readonly<Record<string, unknown>>, output: Output
   let separator = '';
   for (const name of Object.keys(members)) {
     const member = members[name];
-    const divisible = isDivisible(member);
+    const divisible = needsDividing(member);
     const json = divisible ? '' : leafJson(member);
     if (json === undefined) continue;
     output.text += `${separator}${JSON.stringify(name)}:${json}`;
