@@ -3,13 +3,13 @@ import type { CipherGCMTypes, Cipheriv, Decipheriv, KeyObject } from 'node:crypt
 import { badRequest, doOrHandOver } from '@coffer/sdk';
 import type { OffLoop } from '@coffer/sdk';
 import { byteSlices, discard, forEachSharing, usingThenWipe, wipe } from '@coffer/kernel';
-import type { Random } from '@coffer/kernel';
 import { derived } from '../keys/derive.ts';
 import type { Key, KeyVersion } from '../keys/key.ts';
 import { secretKeyOf } from '../keys/key-material.ts';
 import type { Aead } from '../keys/key-types.ts';
 import { decryptingXChaCha, encryptingXChaCha } from './xchacha.work.ts';
 import { checkFipsCipher } from '../fips.ts';
+import type { NonceSource } from './nonce-source.ts';
 
 const HMAC_KEY_BYTES = 32;
 const TAG_BYTES = 16;
@@ -31,17 +31,17 @@ export async function seal(
   version: KeyVersion,
   plain: Buffer,
   { context, associatedData }: Binding,
-  random: Random,
+  nonces: NonceSource,
   offLoop: OffLoop,
 ): Promise<Buffer> {
   const bytes = nonceBytes(cipher);
   if (!key.isDerived)
-    return sealWith(cipher, secretKeyOf(version), random.bytes(bytes), plain, associatedData, offLoop);
+    return sealWith(cipher, secretKeyOf(version), nonces.bytes(bytes), plain, associatedData, offLoop);
   const made = derived(key, version, context, keyBytes + HMAC_KEY_BYTES);
   try {
     const nonce = key.isConvergent
       ? (await nonceOf(made.subarray(keyBytes), plain, associatedData)).subarray(0, bytes)
-      : random.bytes(bytes);
+      : nonces.bytes(bytes);
     return await sealWith(cipher, createSecretKey(made.subarray(0, keyBytes)), nonce, plain, associatedData, offLoop);
   } finally {
     wipe(made);

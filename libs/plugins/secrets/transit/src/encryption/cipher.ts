@@ -1,7 +1,6 @@
 import { constants, publicEncrypt } from 'node:crypto';
 import { discard, ownTurn } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';
-import type { Random } from '@coffer/kernel';
 import { base64Fault } from '@coffer/byte-tools';
 import { seal, unseal } from './aead.ts';
 import type { Binding } from './aead.ts';
@@ -15,6 +14,7 @@ import { decryptingOaep, decryptingPkcs1 } from './rsa.work.ts';
 import { readVersioned, versionedText } from '../versioned-text.ts';
 import type { OffLoop } from '@coffer/sdk';
 import { decodeInput } from '../decode-input.ts';
+import type { NonceSource } from './nonce-source.ts';
 
 /** An RSA key cannot decrypt a ciphertext. The text is Vault's, and does not reveal why. */
 export class RsaDecryptionError extends RequestError {
@@ -44,7 +44,7 @@ export async function encrypt(
   plaintext: string,
   wanted: number,
   binding: Binding,
-  random: Random,
+  nonces: NonceSource,
   offLoop: OffLoop,
   scheme: PaddingScheme,
 ): Promise<Encrypted> {
@@ -55,9 +55,9 @@ export async function encrypt(
   const version = versionOf(key, keyVersion);
   const { aead, rsaBits = 0, kem } = type;
   const made = aead
-    ? await seal(aead, key, version, plain, binding, random, offLoop)
+    ? await seal(aead, key, version, plain, binding, nonces, offLoop)
     : kem
-      ? await sealFor(publicKeyOf(version), plain, binding.associatedData, random, offLoop)
+      ? await sealFor(publicKeyOf(version), plain, binding.associatedData, nonces, offLoop)
       : encryptRsa(publicKeyOf(version), rsaBits, scheme, plain);
   discard(plain);
   return { ciphertext: versionedText(keyVersion, await toBase64(made)), keyVersion };

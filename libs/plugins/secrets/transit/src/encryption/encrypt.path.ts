@@ -9,6 +9,7 @@ import type { Key } from '../keys/key.ts';
 import { keysConfig } from '../keys/keys-config.path.ts';
 import { keyTypeNamed } from '../keys/key-types.ts';
 import { newKey } from '../keys/new-key.ts';
+import { nonceSource } from './nonce-source.ts';
 import { encryptionPadding, paddingField, paddingOf } from './padding-scheme.ts';
 import type { Transit } from '../transit.ts';
 import { decryptResponse, encryptResponse } from '../responses.ts';
@@ -63,6 +64,7 @@ export const encryptPath = definePath('encrypt/:name', {
       checkContexts(batch ?? []);
       const key = await keyFor({ mount }, sent, batch?.[0] ?? sent, context);
       if (batch) warnOfFieldsBesideBatch(sent, context.warn);
+      const nonces = nonceSource(mount.random, batch?.length ?? 1);
       const one = async (item: BatchItem, wanted: number, index = 0): Promise<BatchResult> => {
         rejectNonce(item);
         const plain = textOf(item, 'plaintext') ?? '';
@@ -72,7 +74,7 @@ export const encryptPath = definePath('encrypt/:name', {
           plain,
           wanted,
           binding,
-          mount.random,
+          nonces,
           context.offLoop,
           encryptionPadding(key, item),
         );
@@ -175,6 +177,7 @@ export const rewrapPath = definePath('rewrap/:name', {
       if (!batch && !sent.ciphertext) throw badRequest('missing ciphertext to decrypt');
       checkContexts(batch ?? []);
       const key = await usableKey(view, sent.name, MISSING);
+      const nonces = nonceSource(mount.random, batch?.length ?? 1);
       const one = async (item: BatchItem, wanted: number, index = 0): Promise<BatchResult> => {
         rejectNonce(item);
         const binding = bindingOf(key, item, index);
@@ -183,7 +186,7 @@ export const rewrapPath = definePath('rewrap/:name', {
           encryptionPadding(key, item, 'encrypt_padding_scheme'),
         ];
         const plain = await decrypt(key, ciphertextOf(item), binding, offLoop, from);
-        const { ciphertext, keyVersion } = await encrypt(key, plain, wanted, binding, mount.random, offLoop, to);
+        const { ciphertext, keyVersion } = await encrypt(key, plain, wanted, binding, nonces, offLoop, to);
         encryptions.add(sent.name, key, keyVersion);
         return { ciphertext, key_version: keyVersion };
       };

@@ -1,10 +1,10 @@
 import { createSecretKey, decapsulate, encapsulate } from 'node:crypto';
 import type { KeyObject } from 'node:crypto';
 import { usingThenWipe } from '@coffer/kernel';
-import type { Random } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { OffLoop } from '@coffer/sdk';
 import { sealWith, unsealWith } from './aead.ts';
+import type { NonceSource } from './nonce-source.ts';
 
 const CIPHER = 'aes-256-gcm';
 const NONCE_BYTES = 12;
@@ -27,11 +27,11 @@ export async function sealFor(
   publicKey: KeyObject,
   plain: Uint8Array,
   associatedData: Uint8Array,
-  random: Random,
+  nonces: NonceSource,
   offLoop: OffLoop,
 ): Promise<Buffer> {
   const { sharedKey, ciphertext } = encapsulate(publicKey);
-  const nonce = random.bytes(NONCE_BYTES);
+  const nonce = nonces.bytes(NONCE_BYTES);
   return Buffer.concat([ciphertext, await sealWith(CIPHER, aesKey(sharedKey), nonce, plain, associatedData, offLoop)]);
 }
 
