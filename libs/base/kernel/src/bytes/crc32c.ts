@@ -1,8 +1,8 @@
 /** The CRC-32C polynomial (Castagnoli), reflected. Node has only the other CRC-32. */
 const POLYNOMIAL = 0x82f63b78;
 
-/** Four tables, for four bytes at a time ("slicing-by-4", Kounavis and Berry, 2005). */
-const TABLES = new Uint32Array(4 * 256);
+/** Eight tables, for eight bytes at a time ("slicing-by-8", Kounavis and Berry, 2005). */
+const TABLES = new Int32Array(8 * 256);
 for (let byte = 0; byte < 256; byte++) {
   let crc = byte;
   for (let bit = 0; bit < 8; bit++) crc = (crc & 1) === 0 ? crc >>> 1 : (crc >>> 1) ^ POLYNOMIAL;
@@ -17,19 +17,21 @@ for (let at = 256; at < TABLES.length; at++) {
 export function crc32c(bytes: Uint8Array): number {
   const tables = TABLES;
   const { length } = bytes;
-  let crc = 0xffffffff;
+  const words = new DataView(bytes.buffer, bytes.byteOffset, length);
+  let crc = ~0;
   let at = 0;
-  for (; at + 4 <= length; at += 4) {
-    crc ^=
-      (bytes[at] as number) |
-      ((bytes[at + 1] as number) << 8) |
-      ((bytes[at + 2] as number) << 16) |
-      ((bytes[at + 3] as number) << 24);
+  for (; at + 8 <= length; at += 8) {
+    const low = crc ^ words.getInt32(at, true);
+    const high = words.getInt32(at + 4, true);
     crc =
-      (tables[768 + (crc & 0xff)] as number) ^
-      (tables[512 + ((crc >>> 8) & 0xff)] as number) ^
-      (tables[256 + ((crc >>> 16) & 0xff)] as number) ^
-      (tables[crc >>> 24] as number);
+      (tables[1792 + (low & 0xff)] as number) ^
+      (tables[1536 + ((low >>> 8) & 0xff)] as number) ^
+      (tables[1280 + ((low >>> 16) & 0xff)] as number) ^
+      (tables[1024 + (low >>> 24)] as number) ^
+      (tables[768 + (high & 0xff)] as number) ^
+      (tables[512 + ((high >>> 8) & 0xff)] as number) ^
+      (tables[256 + ((high >>> 16) & 0xff)] as number) ^
+      (tables[high >>> 24] as number);
   }
   for (; at < length; at++) crc = (tables[(crc ^ (bytes[at] as number)) & 0xff] as number) ^ (crc >>> 8);
   return ~crc >>> 0;

@@ -21,13 +21,24 @@ export async function* readRange(
   { gte: first, lt }: KeyInterval,
   snapshot?: AbstractSnapshot,
 ): AsyncGenerator<readonly StateRecord[]> {
-  for (let gte = first; ;) {
+  const readRun = (gte: string): Promise<readonly StateRecord[]> => {
     const iterator = db.iterator({ gte, lt, fillCache: false, highWaterMarkBytes: PAGE_BYTES, snapshot });
-    const found = await iterator.nextv(PAGE_RECORDS).finally(() => iterator.close());
-    const last = found.at(-1)?.[0];
-    if (last === undefined) return;
-    if (compareKeys(last, gte) < 0) throw damagedDisk('its keys are out of order');
-    gte = `${last}\0`;
-    yield found;
+    return iterator.nextv(PAGE_RECORDS).finally(() => iterator.close());
+  };
+  let gte = first;
+  let found = await readRun(gte);
+  for (let last = found.at(-1); last !== undefined; last = found.at(-1)) {
+    if (compareKeys(last[0], gte) < 0) throw damagedDisk('its keys are out of order');
+    gte = `${last[0]}\0`;
+    // LevelDB's thread reads the next run while the caller handles this one.
+    const next = readRun(gte);
+    // Its failure is thrown below, unless the caller has stopped.
+    const settled = Promise.allSettled([next]);
+    try {
+      yield found;
+    } finally {
+      await settled;
+    }
+    found = await next;
   }
 }

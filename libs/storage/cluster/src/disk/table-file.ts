@@ -34,15 +34,17 @@ export async function verifyTable(file: FileHandle, pause?: () => Promise<void>)
   const { metaIndex, index, limit } = await frameOf(file);
   let slice: Buffer = Buffer.alloc(0);
   let start = 0;
+  const sliceBuffer = Buffer.allocUnsafe(SLICE_BYTES);
   // The meta index lists the Bloom filter: damage there hides keys from lookups, but not from scans.
   for (const list of [index, metaIndex]) {
-    for (const { value } of entriesOf(await verifyBlock(file, list, limit))) {
+    for (const { value } of storedEntriesOf(await verifyBlock(file, list, limit))) {
       const { offset, size } = inBounds(new Varints(value).place(), limit);
       const end = offset + size + TRAILER_BYTES;
       if (offset < start || end > start + slice.length) {
         await pause?.();
         start = offset;
-        slice = await read(file, start, Math.max(end, Math.min(start + SLICE_BYTES, limit)) - start);
+        const sliceEnd = Math.max(end, Math.min(start + SLICE_BYTES, limit));
+        slice = await read(file, start, sliceEnd - start, sliceBuffer);
       }
       contentsOf(slice.subarray(offset - start, end - start));
     }
@@ -155,25 +157,39 @@ interface BlockEntry {
   readonly value: Buffer;
 }
 
-/** What a block lists: entries of shared, unshared and value length, then the key's rest, the value. */
+/** An entry's key is the first `sharedBytes` of the previous key, and then `keyRest`. */
+interface StoredEntry {
+  readonly sharedBytes: number;
+  readonly keyRest: Buffer;
+  readonly value: Buffer;
+}
+
 function* entriesOf(block: Buffer): Generator<BlockEntry> {
+  let key: Buffer = Buffer.alloc(0);
+  for (const { sharedBytes, keyRest, value } of storedEntriesOf(block)) {
+    key = Buffer.concat([key.subarray(0, sharedBytes), keyRest]);
+    yield { key, value };
+  }
+}
+
+/** What a block lists: entries of shared, unshared and value length, then the key's rest, the value. */
+function* storedEntriesOf(block: Buffer): Generator<StoredEntry> {
   if (block.length < 4) throw new TableDamage('a block is truncated');
   const restarts = block.readUInt32LE(block.length - 4);
   const end = block.length - 4 * (restarts + 1);
   if (end < 0) throw new TableDamage('a block is truncated');
   const reader = new Varints(block.subarray(0, end));
-  let key: Buffer = Buffer.alloc(0);
   while (!reader.atEnd) {
     const sharedBytes = reader.next();
     const keyBytes = reader.next();
     const valueBytes = reader.next();
-    key = Buffer.concat([key.subarray(0, sharedBytes), reader.take(keyBytes)]);
-    yield { key, value: reader.take(valueBytes) };
+    yield { sharedBytes, keyRest: reader.take(keyBytes), value: reader.take(valueBytes) };
   }
 }
 
-async function read(file: FileHandle, position: number, length: number): Promise<Buffer> {
-  const buffer = Buffer.allocUnsafe(length);
+/** @param reusable is overwritten, if it is long enough */
+async function read(file: FileHandle, position: number, length: number, reusable?: Buffer): Promise<Buffer> {
+  const buffer = reusable && length <= reusable.length ? reusable.subarray(0, length) : Buffer.allocUnsafe(length);
   const { bytesRead } = await file.read(buffer, 0, length, position);
   if (bytesRead !== length) throw new TableDamage('it is truncated');
   return buffer;

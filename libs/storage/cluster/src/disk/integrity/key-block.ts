@@ -7,7 +7,15 @@ export const INDEXED_KEY_BYTES_MAX = 0xffff;
 /** Buffers grow and shrink in such steps. */
 const STEP_BYTES = 256;
 
+/** Keys are decoded here, each over its predecessor, whose prefix it shares. Its contents do not outlast a call. */
+const decodedKey = Buffer.allocUnsafeSlow(INDEXED_KEY_BYTES_MAX);
+
 const uint16 = (bytes: Buffer, at: number): number => (bytes[at] as number) | ((bytes[at + 1] as number) << 8);
+
+/** Copies `source` from `start` to `end`. For the few bytes of a key, a loop is faster than `Buffer.copy`. */
+function copyBytes(source: Uint8Array, start: number, end: number, target: Uint8Array, targetStart: number): void {
+  for (let at = start; at < end; at++) target[targetStart + at - start] = source[at] as number;
+}
 
 /** Where a key is, or belongs. */
 interface Position {
@@ -47,29 +55,29 @@ export class KeyBlock {
   }
 
   /** Whether a key comes before the first one. The block must not be empty. */
-  startsAfter(key: Buffer): boolean {
+  startsAfter(key: Uint8Array): boolean {
     return this.#isAfter(0, key, this.#common(0, key));
   }
 
   /** Whether a key comes after the last one. */
-  endsBefore(key: Buffer): boolean {
+  endsBefore(key: Uint8Array): boolean {
     return this.#seek(key).at === this.#length;
   }
 
-  get(key: Buffer): number | undefined {
+  get(key: Uint8Array): number | undefined {
     const { at, isFound } = this.#seek(key);
     return isFound ? this.#checksum(at) : undefined;
   }
 
   /** @returns the checksum that it replaces */
-  set(key: Buffer, checksum: number): number | undefined {
+  set(key: Uint8Array, checksum: number): number | undefined {
     const { at, isFound, sharedBefore, sharedAfter } = this.#seek(key);
     const former = isFound ? this.#checksum(at) : undefined;
     if (!isFound) {
       if (at < this.#length) this.#share(at, sharedAfter, key);
       this.#splice(at, 0, HEADER_BYTES + key.length - sharedBefore);
       this.#setLengths(at, sharedBefore, key.length - sharedBefore);
-      key.copy(this.#bytes, at + HEADER_BYTES, sharedBefore);
+      copyBytes(key, sharedBefore, key.length, this.#bytes, at + HEADER_BYTES);
       this.#count++;
     }
     this.#bytes.writeUInt32LE(checksum, at + CHECKSUM_AT);
@@ -77,7 +85,7 @@ export class KeyBlock {
   }
 
   /** @returns the key's checksum, if it was there */
-  delete(key: Buffer): number | undefined {
+  delete(key: Uint8Array): number | undefined {
     const { at, isFound, sharedBefore } = this.#seek(key);
     if (!isFound) return undefined;
     const former = this.#checksum(at);
@@ -91,12 +99,11 @@ export class KeyBlock {
   /** Moves half of the keys into a new block, which follows this one. */
   split(): KeyBlock {
     const kept = this.#count >> 1;
-    let key: Buffer = Buffer.alloc(0);
     let at = 0;
-    for (let passed = 0; passed < kept; passed++, at = this.#next(at)) key = this.#keyAt(at, key);
+    for (let passed = 0; passed < kept; passed++, at = this.#next(at)) this.#decodeKey(at);
     const second = new KeyBlock(this.version, this.#length - at + this.#shared(at));
     second.#length = this.#bytes.copy(second.#bytes, 0, at, this.#length);
-    second.#share(0, 0, key);
+    second.#share(0, 0, decodedKey);
     second.#count = this.#count - kept;
     this.#count = kept;
     this.#length = at;
@@ -104,17 +111,20 @@ export class KeyBlock {
     return second;
   }
 
-  /** The keys that are not before `from`. The block must not change meanwhile. */
-  *from(from: Buffer): Generator<string, void> {
-    let key = from;
-    for (let { at } = this.#seek(from); at < this.#length; at = this.#next(at)) {
-      key = this.#keyAt(at, key);
-      yield key.toString();
+  /** Returns the first `limit` keys that are not before `from`. */
+  keys(from: Uint8Array, limit: number): string[] {
+    const keys: string[] = [];
+    let { at } = this.#seek(from);
+    if (at < this.#length) copyBytes(from, 0, this.#shared(at), decodedKey, 0);
+    for (; at < this.#length && keys.length < limit; at = this.#next(at)) {
+      const length = this.#decodeKey(at);
+      keys.push(decodedKey.toString('utf8', 0, length));
     }
+    return keys;
   }
 
   /** An entry that shares more with its predecessor than the key does is before the key; with less, it is after. */
-  #seek(key: Buffer): Position {
+  #seek(key: Uint8Array): Position {
     let sharedBefore = 0;
     for (let at = 0; at < this.#length; at = this.#next(at)) {
       const shared = this.#shared(at);
@@ -129,7 +139,7 @@ export class KeyBlock {
   }
 
   /** The length of the common prefix of an entry and a key that has the entry's shared prefix. */
-  #common(at: number, key: Buffer): number {
+  #common(at: number, key: Uint8Array): number {
     let length = this.#shared(at);
     const start = at + HEADER_BYTES - length;
     const end = Math.min(key.length, length + this.#rest(at));
@@ -137,27 +147,25 @@ export class KeyBlock {
     return length;
   }
 
-  #isAfter(at: number, key: Buffer, common: number): boolean {
+  #isAfter(at: number, key: Uint8Array, common: number): boolean {
     const offset = common - this.#shared(at);
     return offset < this.#rest(at) && (this.#bytes[at + HEADER_BYTES + offset] as number) > (key[common] ?? -1);
   }
 
-  /** @param before a key that has the entry's shared prefix */
-  #keyAt(at: number, before: Buffer): Buffer {
+  /** Writes an entry's key into `decodedKey`, which must have its shared prefix. @returns the key's length */
+  #decodeKey(at: number): number {
     const shared = this.#shared(at);
-    const key = Buffer.allocUnsafe(shared + this.#rest(at));
-    before.copy(key, 0, 0, shared);
-    this.#bytes.copy(key, shared, at + HEADER_BYTES, this.#next(at));
-    return key;
+    copyBytes(this.#bytes, at + HEADER_BYTES, this.#next(at), decodedKey, shared);
+    return shared + this.#rest(at);
   }
 
   /** Changes the length of an entry's shared prefix. @param before a key that has the present one */
-  #share(at: number, shared: number, before: Buffer): void {
+  #share(at: number, shared: number, before: Uint8Array): void {
     const added = this.#shared(at) - shared;
     if (added === 0) return;
     this.#setLengths(at, shared, this.#rest(at) + added);
     this.#splice(at + HEADER_BYTES, Math.max(0, -added), Math.max(0, added));
-    if (added > 0) before.copy(this.#bytes, at + HEADER_BYTES, shared, shared + added);
+    if (added > 0) copyBytes(before, shared, shared + added, this.#bytes, at + HEADER_BYTES);
   }
 
   #splice(at: number, removedBytes: number, addedBytes: number): void {

@@ -1,6 +1,7 @@
 import { InmemBackend } from '@coffer/storage';
 import { SeededRandom, testSeed } from '@coffer/testing';
 import { checksumOf } from './digest.ts';
+import { INDEXED_KEY_BYTES_MAX } from './key-block.ts';
 import { KeyIndex } from './key-index.ts';
 import { listKeys, listNames } from './listing.ts';
 
@@ -60,6 +61,24 @@ it('lists a large folder as it was at the call', async () => {
   }
   expect(await listing).toEqual(names);
   expect(await listNames(index, 'f/', {})).toEqual(names.map((name) => `${name}x`));
+});
+
+it('keeps readers apart that take turns, with lookups between', () => {
+  const keysOf = (folder: string): string[] => Array.from({ length: 200 }, (_, at) => `${folder}/${String(1000 + at)}`);
+  const index = indexOf([...keysOf('first'), ...keysOf('other')].map((key) => [key, 1]));
+  const first = index.from('first/');
+  const other = index.from('other/');
+  const pairs = keysOf('').map(() => [first.next().value, index.get('z'.repeat(20)), other.next().value]);
+  expect(pairs).toEqual(keysOf('').map((name) => [`first${name}`, undefined, `other${name}`]));
+});
+
+it('does not take an overlong key for its beginning', () => {
+  const longest = 'k'.repeat(INDEXED_KEY_BYTES_MAX);
+  const index = indexOf([[longest, 1]]);
+  expect(index.get(longest)).toBe(1);
+  expect(index.get(`${longest}😀😀`)).toBeUndefined();
+  expect([...index.from(`${longest}😀😀`)]).toEqual([]);
+  expect(() => index.set(`${longest}k`, 2)).toThrow('a key fits into the index');
 });
 
 it('gives an empty value one checksum, which covers its key', () => {

@@ -1,8 +1,18 @@
+import { assert } from '@coffer/kernel';
 import { mixed, type Digest } from './digest.ts';
-import { KeyBlock } from './key-block.ts';
+import { INDEXED_KEY_BYTES_MAX, KeyBlock } from './key-block.ts';
 
 /** A search reads a block from its start, so larger ones are split. */
 const BLOCK_KEYS = 64;
+const CHARACTER_BYTES_MAX = 4;
+
+/** Allocating a buffer for each key would take longer than the search. */
+const keyBuffer = Buffer.allocUnsafeSlow(INDEXED_KEY_BYTES_MAX + CHARACTER_BYTES_MAX);
+
+/** Returns a key's UTF-8, which is valid until the next call. A truncated key is still longer than any indexed one. */
+function encodeKey(key: string): Uint8Array {
+  return new Uint8Array(keyBuffer.buffer, 0, keyBuffer.write(key));
+}
 
 /**
  * Every key of a state with the checksum of its record, in memory. LevelDB verifies nothing that it reads, and
@@ -21,19 +31,20 @@ export class KeyIndex {
 
   /** The checksum of a record; undefined if there is none. */
   get(key: string): number | undefined {
-    const bytes = Buffer.from(key);
+    const bytes = encodeKey(key);
     return this.#block(this.#find(bytes)).get(bytes);
   }
 
   set(key: string, checksum: number): void {
-    const bytes = Buffer.from(key);
+    const bytes = encodeKey(key);
+    assert(bytes.length <= INDEXED_KEY_BYTES_MAX, 'a key fits into the index');
     const at = this.#find(bytes);
     this.#count(this.#withRoom(at, bytes).set(bytes, checksum), -1);
     this.#count(checksum, 1);
   }
 
   delete(key: string): void {
-    const bytes = Buffer.from(key);
+    const bytes = encodeKey(key);
     const at = this.#find(bytes);
     const block = this.#writable(at);
     this.#count(block.delete(bytes), -1);
@@ -42,8 +53,15 @@ export class KeyIndex {
 
   /** The keys that are not before `from`, in the order of their bytes. The index must not change meanwhile. */
   *from(from: string): Generator<string, void> {
-    const bytes = Buffer.from(from);
-    for (let at = this.#find(bytes); at < this.#blocks.length; at++) yield* this.#block(at).from(bytes);
+    let start = from;
+    let at = this.#find(encodeKey(start));
+    // A list of subfolders takes only one key from each call, so the runs that are decoded begin short.
+    for (let limit = 1; at < this.#blocks.length; limit = Math.min(limit * 4, BLOCK_KEYS + 1)) {
+      const keys = this.#block(at).keys(encodeKey(start), limit);
+      yield* keys;
+      if (keys.length < limit) at++;
+      else start = `${keys.at(-1) as string}\0`;
+    }
   }
 
   /** The keys as they are now, for a reader that takes several turns. Blocks are copied when they next change. */
@@ -61,7 +79,7 @@ export class KeyIndex {
   }
 
   /** The block that is to take a key. A state is loaded in key order, which leaves full blocks behind. */
-  #withRoom(at: number, key: Buffer): KeyBlock {
+  #withRoom(at: number, key: Uint8Array): KeyBlock {
     const block = this.#writable(at);
     if (block.count < BLOCK_KEYS) return block;
     const isLast = at === this.#blocks.length - 1 && block.endsBefore(key);
@@ -80,7 +98,7 @@ export class KeyIndex {
   }
 
   /** The last block that does not start after a key, or the first. */
-  #find(key: Buffer): number {
+  #find(key: Uint8Array): number {
     let low = 0;
     let high = this.#blocks.length - 1;
     // The last block is tried first, for loading.
