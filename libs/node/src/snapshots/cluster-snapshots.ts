@@ -23,7 +23,7 @@ import { SnapshotKeys } from './snapshot-keys.ts';
 import { decryptArchive } from './decrypt-archive.ts';
 import { knownFormat } from './known-format.ts';
 import { LocalStore } from './local-store.ts';
-import { asFrames, encodeEntries, recordsOf } from './state-layouts.ts';
+import { asFrames, encodeEntries, measureEntries, recordsOf } from './state-layouts.ts';
 import { withFirstChunk } from './with-first-chunk.ts';
 import { SnapshotScheduler } from './snapshot-scheduler.ts';
 import type { ScheduleFigures, ScheduleStorage } from './snapshot-scheduler.ts';
@@ -150,7 +150,9 @@ export class ClusterSnapshots implements NodeSnapshots {
           Layout: 'entries',
           ClusterID: clusterId,
         },
-        contents: () => encodeEntries(snapshot.pages()),
+        // This pass also verifies the state, so damage fails the request before any of the archive is sent.
+        stateBytes: await measureEntries(snapshot.pages()),
+        contents: encodeEntries(snapshot.pages()),
         seal: (sums) => sealKey.encrypt(sums),
         nowMs: clock.nowMs(),
       });

@@ -2,7 +2,7 @@ import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import type { StateRecord } from '@coffer/cluster';
 import type { ArchiveMeta, StateLayout } from '@coffer/snapshot';
-import { asFrames, encodeEntries, recordsOf } from './state-layouts.ts';
+import { asFrames, encodeEntries, measureEntries, recordsOf } from './state-layouts.ts';
 
 const RECORDS: readonly StateRecord[] = [
   ['core/empty', Buffer.alloc(0)],
@@ -29,6 +29,15 @@ describe('the layouts of state.bin', () => {
   it('has each record as a message of key and value behind its length', async () => {
     expect((await encoded([['ab', Buffer.from([9])]])).toString('hex')).toBe('070a026162120109');
   });
+
+  it.each([0, 1, 121, 122, 127, 128, 16_376, 16_377, 16_383, 16_384, 1 << 21])(
+    'measures an entry whose value has %i bytes',
+    async (size) => {
+      const records: StateRecord[] = [['ü', Buffer.alloc(size)]];
+      expect(await measureEntries(Readable.from([records, records]))).toBe(2 * (await encoded(records)).length);
+      expect(await read(inPieces(await encoded(records), 1 << 20), 'entries')).toEqual(shown(records));
+    },
+  );
 
   it.each([7, 1000, 1 << 20])('reads entries that come in pieces of %i bytes', async (size) => {
     expect(await read(inPieces(await encoded(RECORDS), size), 'entries')).toEqual(shown(RECORDS));

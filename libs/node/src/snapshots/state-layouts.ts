@@ -16,11 +16,47 @@ const LENGTH_BYTES_MAX = 4;
 
 const damaged = (reason: string): StorageError => new StorageError('corrupt', `an entry of the snapshot ${reason}`);
 
-/** Streams records in the layout `entries`. */
+/** The tags of the two fields: the field's number, and the wire type of values that follow their length. */
+const KEY_TAG = (1 << 3) | 2;
+const VALUE_TAG = (2 << 3) | 2;
+
+/** The size of so many bytes with their length before them, which has seven bits in each of its bytes. */
+function delimitedBytes(length: number): number {
+  const lengthBits = 32 - Math.clz32(length | 1);
+  return Math.ceil(lengthBits / 7) + length;
+}
+
+function messageBytes([key, value]: StateRecord): number {
+  const keyField = 1 + delimitedBytes(Buffer.byteLength(key));
+  const valueField = 1 + delimitedBytes(value.length);
+  return keyField + valueField;
+}
+
+function pageBytes(page: readonly StateRecord[]): number {
+  let bytes = 0;
+  for (const record of page) bytes += delimitedBytes(messageBytes(record));
+  return bytes;
+}
+
+/** Returns how many bytes `encodeEntries` makes of these records. */
+export async function measureEntries(pages: Pages): Promise<number> {
+  let bytes = 0;
+  for await (const page of pages) bytes += pageBytes(page);
+  return bytes;
+}
+
+/** Streams records in the layout `entries`. `entryMessage.encode` would allocate two buffers for each. */
 export async function* encodeEntries(pages: Pages): AsyncGenerator<Uint8Array> {
   for await (const page of pages) {
-    const piece = new ByteWriter(4096);
-    for (const [key, value] of page) piece.bytes(entryMessage.encode({ key, value }));
+    const piece = new ByteWriter(pageBytes(page));
+    for (const record of page) {
+      const [key, value] = record;
+      piece.varint(messageBytes(record));
+      piece.byte(KEY_TAG);
+      piece.text(key);
+      piece.byte(VALUE_TAG);
+      piece.bytes(value);
+    }
     yield piece.view();
   }
 }

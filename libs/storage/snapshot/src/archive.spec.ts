@@ -1,5 +1,7 @@
 import { createHash } from 'node:crypto';
+import { buffer } from 'node:stream/consumers';
 import { gunzipSync, gzipSync } from 'node:zlib';
+import { jest } from '@jest/globals';
 import { extract, pack, type Header } from 'tar-stream';
 import { ArchiveError } from './archive-error.ts';
 import { parseMeta } from './archive-meta.ts';
@@ -21,7 +23,8 @@ function sourceOf(state: Uint8Array): ArchiveSource {
       Format: 'coffer-snapshot/1',
       ClusterID: 'c1',
     },
-    contents: () => inPieces(state),
+    stateBytes: state.length,
+    contents: inPieces(state),
     seal,
     nowMs: 1_700_000_000_000,
   };
@@ -103,33 +106,27 @@ describe('an archive', () => {
     expect(parseMeta(meta)).toMatchObject({ Version: 1, ID: '2-7', Size: STATE.length });
   });
 
-  it('fails where the state cannot be read to its end, and reads no further where nobody listens', async () => {
-    let reads = 0;
-    let closed = false;
-    const source: ArchiveSource = {
-      ...sourceOf(STATE),
-      contents: async function* () {
-        reads++;
-        try {
-          for await (const piece of inPieces(STATE)) {
-            yield piece;
-            if (reads === 2) throw new Error('the disk is gone');
-          }
-        } finally {
-          closed = true;
-        }
-      },
-    };
-    await expect(async () => {
-      for await (const piece of writeArchive(source)) expect(piece.length).toBeGreaterThan(0);
-    }).rejects.toThrow('the disk is gone');
-    closed = false;
-    reads = 2;
-    for await (const piece of writeArchive({ ...source, contents: () => inPieces(STATE, 100) })) {
-      expect(piece.length).toBeGreaterThan(0);
-      break;
+  it('fails where the state cannot be read to its end', async () => {
+    async function* failing(): AsyncGenerator<Uint8Array> {
+      yield* inPieces(STATE);
+      throw new Error('the disk is gone');
     }
-    expect(closed).toBe(false);
+    await expect(buffer(writeArchive({ ...sourceOf(STATE), contents: failing() }))).rejects.toThrow('the disk is gone');
+  });
+
+  it.each([-1, 1])('fails where the announced size is off by %i', async (difference) => {
+    const source = { ...sourceOf(STATE), stateBytes: STATE.length + difference };
+    await expect(buffer(writeArchive(source))).rejects.toThrow('the state has the announced size');
+  });
+
+  it('reads no further where nobody listens', async () => {
+    const contents = inPieces(Buffer.alloc(50_000_000));
+    const reading = jest.spyOn(contents, 'next');
+    const archive = writeArchive({ ...sourceOf(STATE), stateBytes: 50_000_000, contents });
+    await archive.next();
+    await archive.return(undefined);
+    expect(reading.mock.calls.length).toBeLessThan(100);
+    expect(await contents.next()).toMatchObject({ done: true });
   });
 
   it('says whose keys it was sealed with, unless it is not asked', async () => {

@@ -1,3 +1,4 @@
+import assert from 'node:assert';
 import { createHash } from 'node:crypto';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
@@ -9,10 +10,10 @@ import { encodeSums } from './sums.ts';
 /** What goes into an archive. */
 export interface ArchiveSource {
   readonly meta: Omit<ArchiveMeta, 'Size' | 'Version' | 'ConfigurationIndex'>;
-  /**
-   * Streams `state.bin`. Called twice, since a tar file names sizes before contents; gives the same bytes each time.
-   */
-  contents(): AsyncIterable<Uint8Array>;
+  /** The size of `state.bin`, since a tar file names sizes before contents. With another size, writing fails. */
+  readonly stateBytes: number;
+  /** Streams `state.bin`. */
+  readonly contents: AsyncIterable<Uint8Array>;
   /** Encrypts the sums, so that only who has the keys can make an archive that is taken without force. */
   seal(sums: Uint8Array): Uint8Array;
   /** The time of the files, in milliseconds since 1970. */
@@ -21,16 +22,17 @@ export interface ArchiveSource {
 
 /** Values are encrypted and do not get smaller; their keys do. */
 const COMPRESSION_LEVEL = 1;
+/** A key repeats the one before it, which a window of 1 KiB finds. A larger one is slower, and gains little. */
+const WINDOW_BITS = 10;
 /** Each piece costs a turn of the thread pool, however short it is. */
 const PIECE_BYTES = 256 << 10;
 
 /** Streams the archive of a snapshot: a tar file, compressed by gzip. */
 export async function* writeArchive(source: ArchiveSource): AsyncGenerator<Uint8Array> {
-  const { size, sum } = await measure(source.contents());
   const tar = (await import('tar-stream')).default.pack();
-  const gzip = createGzip({ level: COMPRESSION_LEVEL, chunkSize: PIECE_BYTES });
+  const gzip = createGzip({ level: COMPRESSION_LEVEL, windowBits: WINDOW_BITS, chunkSize: PIECE_BYTES });
   const piped = pipeline(tar as unknown as NodeJS.ReadableStream, gzip);
-  const written = fill(tar, source, size, sum).catch((error: unknown) => {
+  const written = fill(tar, source).catch((error: unknown) => {
     tar.destroy(error as Error);
   });
   // Its failure is that of the iteration, too.
@@ -46,17 +48,7 @@ export async function* writeArchive(source: ArchiveSource): AsyncGenerator<Uint8
   }
 }
 
-async function measure(contents: AsyncIterable<Uint8Array>): Promise<{ readonly size: number; readonly sum: string }> {
-  const hash = createHash('sha256');
-  let size = 0;
-  for await (const piece of contents) {
-    hash.update(piece);
-    size += piece.length;
-  }
-  return { size, sum: hash.digest('hex') };
-}
-
-async function fill(tar: Pack, source: ArchiveSource, size: number, sum: string): Promise<void> {
+async function fill(tar: Pack, source: ArchiveSource): Promise<void> {
   const mtime = new Date(source.nowMs);
   const file = (name: string, bytes: number): { name: string; size: number; mode: number; mtime: Date } => {
     return { name, size: bytes, mode: 0o600, mtime };
@@ -64,20 +56,25 @@ async function fill(tar: Pack, source: ArchiveSource, size: number, sum: string)
   const small = (name: string, bytes: Uint8Array): void => {
     tar.entry(file(name, bytes.length), Buffer.from(bytes));
   };
-  const meta = metaOf(source, size);
+  const meta = metaOf(source);
   small(META_FILE, meta);
-  const entry = tar.entry(file(STATE_FILE, size));
+  const entry = tar.entry(file(STATE_FILE, source.stateBytes));
   // It ends with the archive, whose failure is told there.
   entry.on('error', () => undefined);
-  for await (const piece of source.contents()) {
+  const stateHash = createHash('sha256');
+  let writtenBytes = 0;
+  for await (const piece of source.contents) {
     if (tar.destroyed) return;
+    stateHash.update(piece);
+    writtenBytes += piece.length;
     if (!entry.write(piece)) await either(entry, 'drain', tar);
   }
+  assert(writtenBytes === source.stateBytes, 'the state has the announced size');
   const finished = either(entry, 'finish', tar);
   entry.end(null);
   await finished;
   if (tar.destroyed) return;
-  const sums = encodeSums({ meta: createHash('sha256').update(meta).digest('hex'), state: sum });
+  const sums = encodeSums({ meta: createHash('sha256').update(meta).digest('hex'), state: stateHash.digest('hex') });
   small(SUMS_FILE, sums);
   small(SEALED_SUMS_FILE, source.seal(sums));
   tar.finalize();
@@ -97,7 +94,7 @@ function either(entry: ReturnType<Pack['entry']>, event: 'drain' | 'finish', tar
   });
 }
 
-function metaOf({ meta }: ArchiveSource, size: number): Uint8Array {
+function metaOf({ meta, stateBytes }: ArchiveSource): Uint8Array {
   const { ID, Index, Term, Configuration, Format, Layout, ClusterID } = meta;
   const whole: ArchiveMeta = {
     Version: 1,
@@ -106,7 +103,7 @@ function metaOf({ meta }: ArchiveSource, size: number): Uint8Array {
     Term,
     Configuration,
     ConfigurationIndex: Index,
-    Size: size,
+    Size: stateBytes,
     Format,
     ...(Layout && { Layout }),
     ClusterID,

@@ -75,9 +75,11 @@ export class OldServer {
   }
 
   async save(file: string): Promise<void> {
+    const state = this.#state();
     const archive = writeArchive({
       meta: { ID: '1', Index: 1, Term: 1, Configuration: { Servers: [] }, Format: '', ClusterID: '' },
-      contents: () => Readable.from([this.#state()]),
+      stateBytes: state.length,
+      contents: Readable.from([state]),
       seal: (sums) => sums,
       nowMs: 0,
     });
