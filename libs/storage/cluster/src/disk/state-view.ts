@@ -78,7 +78,7 @@ export class StateView {
    * Reads the log and all states.
    *
    * @param options.pause follows each page; throws to end it
-   * @param options.indexes take the keys
+   * @param options.indexes empty indexes, which take the keys
    */
   async verify(options: { pause?: () => Promise<void>; indexes?: StateIndexes } = {}): Promise<LogStore> {
     const { pause, indexes } = options;
@@ -111,6 +111,7 @@ export class StateView {
   async *#pages(root: LogIndex, expected: Digest | undefined, index?: KeyIndex): AsyncGenerator<StateRecord[]> {
     const prefix = statePrefix(this.meta.generation, root);
     const found = { records: 0, sum: 0 };
+    const append = index?.appender();
     let page: StateRecord[] = [];
     let bytes = 0;
     try {
@@ -125,7 +126,7 @@ export class StateView {
           if (!storedKey.startsWith(prefix) || key.length * 3 > INDEXED_KEY_BYTES_MAX)
             throw damagedDisk('a key is invalid');
           const checksum = checksumOf(key, value);
-          index?.set(key, checksum);
+          if (append && !append(key, checksum)) throw damagedDisk('its keys are out of order');
           found.records++;
           found.sum = (found.sum + mixed(checksum)) >>> 0;
           page.push([key, value]);

@@ -75,13 +75,24 @@ export class KeyBlock {
     const former = isFound ? this.#checksum(at) : undefined;
     if (!isFound) {
       if (at < this.#length) this.#share(at, sharedAfter, key);
-      this.#splice(at, 0, HEADER_BYTES + key.length - sharedBefore);
-      this.#setLengths(at, sharedBefore, key.length - sharedBefore);
-      copyBytes(key, sharedBefore, key.length, this.#bytes, at + HEADER_BYTES);
-      this.#count++;
+      this.#insert(at, key, sharedBefore);
     }
     this.#bytes.writeUInt32LE(checksum, at + CHECKSUM_AT);
     return former;
+  }
+
+  /** Adds a key that comes after all others. @param shared the length of its common prefix with the last one */
+  append(key: Uint8Array, shared: number, checksum: number): void {
+    const at = this.#length;
+    this.#insert(at, key, at === 0 ? 0 : shared);
+    this.#bytes.writeUInt32LE(checksum, at + CHECKSUM_AT);
+  }
+
+  #insert(at: number, key: Uint8Array, shared: number): void {
+    this.#splice(at, 0, HEADER_BYTES + key.length - shared);
+    this.#setLengths(at, shared, key.length - shared);
+    copyBytes(key, shared, key.length, this.#bytes, at + HEADER_BYTES);
+    this.#count++;
   }
 
   /** @returns the key's checksum, if it was there */

@@ -1,4 +1,4 @@
-import { InmemBackend } from '@coffer/storage';
+import { compareKeys, InmemBackend } from '@coffer/storage';
 import { SeededRandom, testSeed } from '@coffer/testing';
 import { checksumOf } from './digest.ts';
 import { INDEXED_KEY_BYTES_MAX } from './key-block.ts';
@@ -61,6 +61,30 @@ it('lists a large folder as it was at the call', async () => {
   }
   expect(await listing).toEqual(names);
   expect(await listNames(index, 'f/', {})).toEqual(names.map((name) => `${name}x`));
+});
+
+it('is the same when it is filled in order, and can then be changed', () => {
+  const keys = PARTS.flatMap((a) => PARTS.flatMap((b) => ['', ...PARTS].map((c) => a + b + c)));
+  const sorted = [...new Set(keys)].sort(compareKeys);
+  const expected = indexOf(sorted.map((key, at) => [key, at]));
+  const index = new KeyIndex();
+  const append = index.appender();
+  expect(sorted.filter((key, at) => !append(key, at))).toEqual([]);
+  for (const each of [index, expected]) {
+    for (const key of sorted.slice(100, 200)) each.delete(key);
+    for (const key of sorted.slice(150, 400)) each.set(`${key}!`, 1);
+  }
+  expect([...index.from('')]).toEqual([...expected.from('')]);
+  expect(sorted.map((key) => index.get(key))).toEqual(sorted.map((key) => expected.get(key)));
+  expect(index.digest).toEqual(expected.digest);
+});
+
+it.each(['bb', 'b', 'ba', 'az', ''])('does not append "%s" to "bb"', (key) => {
+  const index = new KeyIndex();
+  const append = index.appender();
+  append('bb', 1);
+  expect(append(key, 2)).toBe(false);
+  expect([...index.from('')]).toEqual(['bb']);
 });
 
 it('keeps readers apart that take turns, with lookups between', () => {

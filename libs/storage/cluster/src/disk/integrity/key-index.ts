@@ -43,6 +43,30 @@ export class KeyIndex {
     this.#count(checksum, 1);
   }
 
+  /**
+   * Returns a function that fills this empty index without searching. It takes keys in the order of their bytes, and
+   * returns false for one that is out of order. Nothing else may change the index meanwhile.
+   */
+  appender(): (key: string, checksum: number) => boolean {
+    assert(this.#records === 0, 'only an empty index is filled');
+    const previous = new Uint8Array(INDEXED_KEY_BYTES_MAX);
+    let previousLength = 0;
+    return (key, checksum) => {
+      const bytes = encodeKey(key);
+      let shared = 0;
+      while (shared < previousLength && shared < bytes.length && previous[shared] === bytes[shared]) shared++;
+      const previousByte = shared < previousLength ? (previous[shared] as number) : -1;
+      if (this.#records > 0 && (bytes[shared] ?? -1) <= previousByte) return false;
+      const last = this.#writable(this.#blocks.length - 1);
+      if (last.count === BLOCK_KEYS) this.#blocks.push(new KeyBlock(this.#version, last.byteLength));
+      this.#block(this.#blocks.length - 1).append(bytes, shared, checksum);
+      this.#count(checksum, 1);
+      previous.set(bytes);
+      previousLength = bytes.length;
+      return true;
+    };
+  }
+
   delete(key: string): void {
     const bytes = encodeKey(key);
     const at = this.#find(bytes);

@@ -28,7 +28,10 @@ function* namesAfter(keys: Keys, folder: string, after: string): Generator<strin
   const behind = (name: string): Generator<string, void> =>
     keys.from(folder + (name.endsWith('/') ? `${name.slice(0, -1)}0` : `${name}\0`));
   let rest = behind(after);
-  for (let key = rest.next().value; key?.startsWith(folder); key = rest.next().value) {
+  for (let key = rest.next().value; key !== undefined; key = rest.next().value) {
+    // For the long prefixes of mounts, `startsWith` takes several times as long.
+    const prefix = key.slice(0, folder.length);
+    if (prefix !== folder) return;
     const slash = key.indexOf('/', folder.length);
     const name = key.slice(folder.length, slash < 0 ? undefined : slash + 1);
     yield name;
