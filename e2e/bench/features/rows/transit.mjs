@@ -102,4 +102,11 @@ export const rows = [
       return async () => assert.equal(atob((await use('datakey/plaintext')).plaintext).length, 32);
     },
   },
+  {
+    name: 'transit-random',
+    async prepare(server) {
+      await server.once(transitMount);
+      return async () => assert.equal(atob((await server.write('transit/random/32')).random_bytes).length, 32);
+    },
+  },
 ];
