@@ -32,12 +32,11 @@ function respond({ path, query }: ApiRequest): object {
   if (path.endsWith('/project.shop'))
     return { data: { metadata: { coffer_project: '1', mount: 'kv/', environments: 'lab' } } };
   const [, route = '', name = ''] = /^kv\/(\w+)\/(.*)/.exec(path) ?? [];
-  const error = (status: number, body = {}) =>
-    Object.assign(Object.create(ApiError.prototype) as ApiError, { status, errors: [], body });
+  const error = (status: number, body = {}, errors: readonly string[] = []) =>
+    new ApiError({ method: 'GET', url: path, status }, errors, { errors, ...body });
   const below = Object.keys(STORED).filter((each) => each.startsWith(`${name}/`));
-  if (name === 'guarded' && !query?.list)
-    throw Object.assign(error(403), { errors: ['permission denied: MFA required'] });
-  if (name === 'shared' && query?.list) throw Object.assign(error(403), { errors: ['invalid token'] });
+  if (name === 'guarded' && !query?.list) throw error(403, {}, ['permission denied: MFA required']);
+  if (name === 'shared' && query?.list) throw error(403, {}, ['invalid token']);
   if (query?.list && name === 'unlisted') throw error(403);
   if (query?.list) return { data: { keys: below.map((each) => each.slice(name.length + 1)) } };
   if (route === 'data' && name.startsWith('prod')) throw error(403);
