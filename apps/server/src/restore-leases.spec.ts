@@ -77,6 +77,18 @@ it('keeps the renewals of tokens and leases, and the revocations below a renewed
   }
 });
 
+it('keeps the last renewal of a token, whether it extends or shortens', async () => {
+  const [extended, shortened] = [await newToken({ ttl: '1h' }), await newToken({ ttl: '1h' })];
+  await server.write('auth/token/renew', { token: shortened, increment: '5h' });
+  const snapshot = await save();
+  await server.write('auth/token/renew', { token: extended, increment: '3h' });
+  await server.write('auth/token/renew', { token: shortened, increment: '1h' });
+  const expiryOf = async (token: string) => (await json({ path: 'auth/token/lookup-self', token })).data.expire_time;
+  const expiries = await Promise.all([extended, shortened].map(expiryOf));
+  await restore(snapshot);
+  expect(await Promise.all([extended, shortened].map(expiryOf))).toEqual(expiries);
+});
+
 it('keeps the renewals of a lease and its tokens through the restore of a snapshot that lacks them', async () => {
   const wrong = await save();
   const parent = await newToken({ ttl: '1h' });

@@ -28,6 +28,7 @@ import type {
   TokenBelongings,
   TokenLineage,
   TokenTrees,
+  TokenRenewals,
   TokenRenewer,
   TokenStore,
   TokenTaker,
@@ -65,6 +66,13 @@ export interface KnownParts {
     SessionTermination;
   readonly sync: SecretsSync & OwnedObjects;
   readonly tenantQuotas: TenantQuotas;
-  readonly tokens: TokenStore & TokenTaker & TokenLineage & TokenTrees & TokenRenewer & TokenRoles & TokenWithdrawals;
+  readonly tokens: TokenStore &
+    TokenTaker &
+    TokenLineage &
+    TokenTrees &
+    TokenRenewals &
+    TokenRenewer &
+    TokenRoles &
+    TokenWithdrawals;
   readonly wrapping: Wrapping & WrappingImport & TokenBelongings;
 }

@@ -162,8 +162,16 @@ export interface LeaseManager {
   }>;
   /** Writes the lease of a new token. @throws RequestError `lease-quota-exceeded`, but for a root token */
   registerToken(tx: Transaction, lease: TokenLease, counted: Pick<NewLease, 'role' | 'isRoot'>): MaybePromise<void>;
-  /** Moves it, since the token was renewed. */
-  renewToken(tx: Transaction, lease: TokenLease, previousExpiresMs: number): void;
+  /**
+   * Call it in the transaction that writes a renewed token. It moves the lease if the token now ends earlier. After an
+   * extension the lease stays, and is moved when its old time comes.
+   */
+  renewToken(tx: Transaction, lease: TokenLease, renewedMs: number, previousExpiresMs: number): MaybePromise<void>;
+  /**
+   * Call it before `dropToken` for a token that was renewed. It commits the token's expiry to the index of due times,
+   * whose logged keys tell a report of lost writes whether the token was revoked or has expired.
+   */
+  prepareTokenEnd(namespace: NamespaceRef, path: string, saltedTokenId: string): MaybePromise<void>;
   /** Removes the lease of a token that goes, wherever it stands in the index. */
   dropToken(tx: Transaction, namespace: NamespaceRef, path: string, saltedTokenId: string): MaybePromise<void>;
   get(namespace: NamespaceRef, id: string): MaybePromise<LeaseEntry | undefined>;

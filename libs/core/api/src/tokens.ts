@@ -247,6 +247,18 @@ export interface TokenSummary
   readonly creator: string;
 }
 
+/** What a renewal changes in a token. */
+export type TokenRenewal = Pick<TokenEntry, 'expiresMs' | 'lastRenewedMs'>;
+
+/** The token's record is the authority on when its lease expires. */
+export interface TokenRenewals {
+  /** Reads a stored service token, also one that has ended. */
+  readonly lastRenewalOf: (
+    reader: Pick<Transaction, 'getParsed'>,
+    saltedId: string,
+  ) => MaybePromise<TokenRenewal | undefined>;
+}
+
 /** Finds what the revocation of a token would end. */
 export interface TokenTrees {
   /** Yields the salted ID, and those of the token's children and their descendants. Orphans are not among them. */

@@ -17,7 +17,7 @@ async function countExpired(ids: readonly string[], isPaused: boolean): Promise<
     backend,
     systemClock,
     () => Promise.resolve(['all']),
-    () => Promise.resolve(isPaused),
+    ({ secret }) => Promise.resolve(!secret || isPaused),
   );
   await expired.refresh();
   return expired.of('all');

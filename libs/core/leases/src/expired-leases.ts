@@ -6,7 +6,7 @@ import type { AppliedBatch, ParsingBackend } from '@coffer/storage';
 import { DUE_INDEX, idKey, leaseNameOf, parseLease } from './records.ts';
 import type { StoredLease } from './records.ts';
 
-type IsPaused = (lease: StoredLease) => Promise<boolean>;
+type LeavesQuota = (lease: StoredLease) => Promise<boolean>;
 
 const PAGE = 256;
 /** Unless revocation is paused, a lease is gone by then, so there is nothing to keep track of. */
@@ -17,7 +17,7 @@ export class ExpiredLeases implements ExpiredCounts {
   readonly #backend: ParsingBackend;
   readonly #clock: Clock;
   readonly #groupsOf: LeaseGroups;
-  readonly #isPaused: IsPaused;
+  readonly #leavesQuota: LeavesQuota;
   readonly #turns = new SerialQueue();
   /** By the key in the index of due times. */
   readonly #groups = new Map<string, readonly string[]>();
@@ -26,8 +26,8 @@ export class ExpiredLeases implements ExpiredCounts {
   readonly #changed = new Set<string>();
   #to = DUE_INDEX.prefix;
 
-  constructor(backend: ParsingBackend, clock: Clock, groupsOf: LeaseGroups, isPaused: IsPaused) {
-    this.#isPaused = isPaused;
+  constructor(backend: ParsingBackend, clock: Clock, groupsOf: LeaseGroups, leavesQuota: LeavesQuota) {
+    this.#leavesQuota = leavesQuota;
     this.#backend = backend;
     this.#clock = clock;
     this.#groupsOf = groupsOf;
@@ -85,7 +85,7 @@ export class ExpiredLeases implements ExpiredCounts {
       const lease = await this.#backend.getParsed(idKey(namespaceId, id), parseLease);
       // The quota still bounds the secrets that pile up in a service where revocations are slow or fail.
       const isWaiting = lease?.dueMs === DUE_INDEX.dueMsOf(key) && lease.revokeError === undefined;
-      return isWaiting && (!lease.secret || (await this.#isPaused(lease))) ? await this.#groupsOf(lease) : [];
+      return isWaiting && (await this.#leavesQuota(lease)) ? await this.#groupsOf(lease) : [];
     } catch (error) {
       // A damaged lease keeps its place in the quota, and must not fail the requests of others.
       if (isCorrupt(error)) return [];

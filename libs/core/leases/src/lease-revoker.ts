@@ -1,4 +1,4 @@
-import { loopShare, trustedMs } from '@coffer/kernel';
+import { isCorrupt, loopShare, trustedMs } from '@coffer/kernel';
 import type { Clock, Log, MaybePromise } from '@coffer/kernel';
 import { KeyedLock } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
@@ -25,6 +25,7 @@ import {
 import type { LeaseName, StoredLease } from './records.ts';
 import { revokeSecret } from './secret-calls.ts';
 import type { SecretCallDeps } from './secret-calls.ts';
+import type { TokenLeases } from './token-leases.ts';
 import { putUnconfirmed } from './unconfirmed-revocations.ts';
 
 /** What is left to do after a lease's transaction: for the lease of a token, to end that token. */
@@ -86,9 +87,11 @@ export class LeaseRevoker {
   readonly #failing = new Set<string>();
   readonly #pace: Pace;
   readonly #away: AwayWatch;
+  readonly #tokenLeases: TokenLeases;
 
-  constructor(deps: LeaseRevokerDeps) {
+  constructor(deps: LeaseRevokerDeps, tokenLeases: TokenLeases) {
     this.#deps = deps;
+    this.#tokenLeases = tokenLeases;
     this.#pace = new Pace(deps.clock);
     this.#away = new AwayWatch({
       backend: deps.backend,
@@ -138,6 +141,7 @@ export class LeaseRevoker {
       });
       return;
     }
+    if (!lease.secret && (await this.#tokenLeases.reschedule(name)) !== undefined) return;
     // It stays in the index, where `resumeDue` finds it again.
     if (lease.secret && (await this.#isPaused(lease))) return;
     if (lease.tokenEnded && (await this.#deps.hasToken(lease.saltedTokenId))) return this.#reinstate(name);
@@ -261,6 +265,8 @@ export class LeaseRevoker {
     const left = await this.#deps.transactor.run(async (tx): Promise<Remainder | undefined> => {
       const lease = await tx.getParsed(key, parseLease);
       if (!lease || (dueMs !== undefined && lease.dueMs !== dueMs)) return undefined;
+      // A renewal may have been committed since `#settle` looked.
+      if (dueMs !== undefined && (await this.#tokenLeases.rescheduleIn(tx, lease)) !== undefined) return undefined;
       if (!lease.secret) return { token: lease.saltedTokenId, hasExpired: hasExpired(lease) };
       const warnings = await revokeSecret(this.#deps, tx, lease);
       if (warnings.length > 0) putUnconfirmed(tx, name, warnings.join('; '));
@@ -364,8 +370,19 @@ export class LeaseRevoker {
     return awaitsTakeover(this.#deps) && (await this.#deps.backend.get(REPEAT_PLAN_END_KEY)) !== undefined;
   }
 
+  /** See `LeaseManager.prepareTokenEnd`. A damaged record must not keep other leases from ending. */
+  async rescheduleBeforeEnd(name: LeaseName): Promise<void> {
+    try {
+      await this.#tokenLeases.reschedule(name);
+    } catch (error) {
+      if (!isCorrupt(error)) throw error;
+      this.#deps.log.warn('failed to read the expiry of a lease that is being revoked', { lease: name.id, error });
+    }
+  }
+
   /** From now on they are no good, and nobody renews them. What is due earlier stays so. */
-  #expire(names: readonly LeaseName[], dueInMs: number, isExpiry = false): Promise<void> {
+  async #expire(names: readonly LeaseName[], dueInMs: number, isExpiry = false): Promise<void> {
+    await Promise.all(names.map((name) => this.rescheduleBeforeEnd(name)));
     return this.#deps.transactor.run(async (tx) => {
       const nowMs = trustedMs(this.#deps.clock);
       const cause = isExpiry || (await this.#isRepeatingOnCopy()) ? {} : ({ wasRevoked: true } as const);
@@ -380,7 +397,8 @@ export class LeaseRevoker {
         const { revokeAttempts, ...rest } = lease;
         void revokeAttempts;
         const expiresMs = earlier(lease.expiresMs, nowMs);
-        putLease(tx, { ...rest, ...cause, expiresMs, dueMs: earlier(lease.dueMs, nowMs + dueInMs) }, lease);
+        const dueMs = earlier(lease.dueMs, nowMs + dueInMs);
+        putLease(tx, { ...rest, ...cause, ...(!lease.secret && { isEnding: true }), expiresMs, dueMs }, lease);
       }
     });
   }

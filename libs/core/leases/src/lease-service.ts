@@ -1,4 +1,4 @@
-import { inParallel, loopShare, tidyWarnings, withoutEndSlashes } from '@coffer/kernel';
+import { inParallel, loopShare, tidyWarnings, whenReady, withoutEndSlashes } from '@coffer/kernel';
 import type { MaybePromise, Secret } from '@coffer/kernel';
 import { ROOT_NAMESPACE, RequestError, badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
@@ -36,7 +36,6 @@ import { deleteLease, putLease, putToken } from './lease-writer.ts';
 import {
   BATCH_OWNER_KEYS,
   DUE_INDEX,
-  dueKey,
   failingOf,
   idKey,
   irrevocableOf,
@@ -49,10 +48,12 @@ import {
 } from './records.ts';
 import type { LeaseName, StoredLease } from './records.ts';
 import { renewSecret } from './secret-calls.ts';
+import { TokenLeases } from './token-leases.ts';
+import type { TokenLeaseDeps } from './token-leases.ts';
 import { dismissUnconfirmed, unconfirmedBelow, unconfirmedIn, unconfirmedOf } from './unconfirmed-revocations.ts';
 import { RevocationIndex } from './revocation-index.ts';
 
-export interface LeaseServiceDeps extends LeaseRevokerDeps, LeaseSurveyDeps, ConfirmedRevocationDeps {
+export interface LeaseServiceDeps extends LeaseRevokerDeps, LeaseSurveyDeps, ConfirmedRevocationDeps, TokenLeaseDeps {
   /** `TokenStore.saltedIdOf`. */
   readonly saltedIdOf: (token: Secret<string>) => string;
 }
@@ -86,13 +87,15 @@ export class LeaseService implements LeaseManager {
   readonly #due: DueQueue;
   readonly #revoker: LeaseRevoker;
   readonly #survey: LeaseSurvey;
+  readonly #tokenLeases: TokenLeases;
   /** Tokens that are about to be revoked. They can obtain more leases until then. */
   readonly #markedTokens = new Set<string>();
   #unsubscribe: (() => void) | undefined;
 
   constructor(deps: LeaseServiceDeps) {
     this.#deps = deps;
-    this.#revoker = new LeaseRevoker(deps);
+    this.#tokenLeases = new TokenLeases(deps);
+    this.#revoker = new LeaseRevoker(deps, this.#tokenLeases);
     this.#confirmed = new ConfirmedRevocations(deps, (namespace, id) => this.revoke(namespace, id, { sync: true }));
     this.#survey = new LeaseSurvey(deps);
     this.indexes = {
@@ -106,6 +109,7 @@ export class LeaseService implements LeaseManager {
       log: deps.log,
       index: DUE_INDEX,
       settle: (name, dueMs) => this.#revoker.settle(leaseNameOf(name, ''), dueMs),
+      reschedule: (name) => this.#tokenLeases.reschedule(leaseNameOf(name, '')),
       scheduledMsOf: async (name, dueMs) => {
         const { namespaceId, id } = leaseNameOf(name, '');
         const lease = await deps.backend.getParsed(idKey(namespaceId, id), parseLease);
@@ -241,10 +245,12 @@ export class LeaseService implements LeaseManager {
     return this.#deps.quotas().addLease(tx, { ...counted, namespace, path, mountAccessor, id });
   };
 
-  renewToken(tx: Transaction, lease: TokenLease, previousExpiresMs: number): void {
-    const id = putToken(tx, lease, this.#deps.clock.nowMs());
-    if (previousExpiresMs > 0 && previousExpiresMs !== lease.expiresMs)
-      tx.delete(dueKey(previousExpiresMs, lease.namespace.id, id));
+  renewToken(tx: Transaction, lease: TokenLease, renewedMs: number, previousExpiresMs: number): Promise<void> {
+    return this.#tokenLeases.renew(tx, lease, renewedMs, previousExpiresMs);
+  }
+
+  prepareTokenEnd(namespace: NamespaceRef, path: string, saltedTokenId: string): Promise<void> {
+    return this.#revoker.rescheduleBeforeEnd({ namespaceId: namespace.id, id: tokenLeaseId(path, saltedTokenId) });
   }
 
   async dropToken(tx: Transaction, namespace: NamespaceRef, path: string, saltedTokenId: string): Promise<void> {
@@ -257,7 +263,8 @@ export class LeaseService implements LeaseManager {
   }
 
   get(namespace: NamespaceRef, id: string): MaybePromise<LeaseEntry | undefined> {
-    return this.#deps.backend.getParsed(idKey(namespace.id, id), parseLease);
+    const stored = this.#deps.backend.getParsed(idKey(namespace.id, id), parseLease);
+    return whenReady(stored, (lease) => lease && this.#tokenLeases.current(lease));
   }
 
   /** `get`, for a client. */
@@ -528,7 +535,14 @@ export class LeaseService implements LeaseManager {
   }
 
   countExpired: LeaseManager['countExpired'] = (groupsOf) =>
-    new ExpiredLeases(this.#deps.backend, this.#deps.clock, groupsOf, (lease) => this.#revoker.isExpiryPaused(lease));
+    new ExpiredLeases(this.#deps.backend, this.#deps.clock, groupsOf, (lease) => this.#leavesQuota(lease));
+
+  /** Whether an overdue lease stops counting: a token that has expired, or a secret whose revocation is paused. */
+  async #leavesQuota(lease: StoredLease): Promise<boolean> {
+    if (lease.secret) return this.#revoker.isExpiryPaused(lease);
+    const { expiresMs } = await this.#tokenLeases.current(lease);
+    return expiresMs <= this.#deps.clock.nowMs();
+  }
 
   /** As `tidy`, in the background, and looks for what is due. @returns warnings */
   tidySoon(namespace: NamespaceRef): readonly string[] {

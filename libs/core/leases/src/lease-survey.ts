@@ -19,6 +19,7 @@ export interface LeaseSurveyDeps {
 export interface DueLease {
   readonly dueMs: number;
   readonly namespaceId: string;
+  readonly id: string;
 }
 
 /** Looks over all leases, page by page: for operators, not for requests. */
@@ -59,8 +60,7 @@ export class LeaseSurvey {
   /** When each lease is due, in milliseconds since 1970, from the first; irrevocable ones are due again, too. */
   async *dueTimes(): AsyncGenerator<DueLease> {
     for await (const keys of keyPages(this.#deps.backend, DUE_INDEX.prefix, PAGE))
-      for (const key of keys)
-        yield { dueMs: DUE_INDEX.dueMsOf(key), namespaceId: leaseNameOf(DUE_INDEX.nameOf(key), '').namespaceId };
+      for (const key of keys) yield { dueMs: DUE_INDEX.dueMsOf(key), ...leaseNameOf(DUE_INDEX.nameOf(key), '') };
   }
 
   /** See `LeaseManager.each`. */

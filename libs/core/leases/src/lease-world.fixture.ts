@@ -2,7 +2,7 @@ import { silentLog, systemRandom } from '@coffer/kernel';
 import { ROOT_NAMESPACE, RequestError } from '@coffer/sdk';
 import type { EngineType, NamespaceRef } from '@coffer/sdk';
 import { nowhere } from '@coffer/core-router';
-import type { LiveMount, Router } from '@coffer/core-api';
+import type { LiveMount, Router, TokenRenewal } from '@coffer/core-api';
 import { ManualClock, TestStore } from '@coffer/testing';
 import { LeaseService } from './lease-service.ts';
 
@@ -14,6 +14,7 @@ export function leaseWorld(store = new TestStore(), irrevocableSecondsMax?: numb
   const clock = new ManualClock();
   const revoked: string[] = [];
   const endedTokens: string[] = [];
+  const tokens = new Map<string, TokenRenewal>();
   const faults = { revoke: 0, hanging: false, isAway: false, unanswered: 0 };
   const type: EngineType<null> = {
     help: { synopsis: 'x', description: 'x' },
@@ -85,6 +86,7 @@ export function leaseWorld(store = new TestStore(), irrevocableSecondsMax?: numb
       endedTokens.push(id);
       return Promise.resolve();
     },
+    lastRenewalOf: (_, saltedId) => tokens.get(saltedId),
     hasToken: () => Promise.resolve(false),
     saltedIdOf: (token) => `salted-${token.reveal()}`,
   });
@@ -116,5 +118,5 @@ export function leaseWorld(store = new TestStore(), irrevocableSecondsMax?: numb
         },
       ),
     );
-  return { store, clock, counted, revoked, endedTokens, faults, transactor, leases, grant, mount };
+  return { store, clock, counted, revoked, tokens, endedTokens, faults, transactor, leases, grant, mount };
 }

@@ -10,7 +10,6 @@ import {
   failingOf,
   idKey,
   irrevocableKey,
-  leaseOfToken,
   tokenKey,
   tokenLeaseId,
 } from './records.ts';
@@ -36,17 +35,11 @@ export function putLease(tx: Transaction, lease: StoredLease, before?: StoredLea
   if (lease.irrevocable && !before?.irrevocable) tx.put(irrevocableKey(namespace.id, id), EMPTY);
 }
 
-/**
- * Writes the lease of a token, and when it is due.
- *
- * @param renewedMs undefined for a new lease, which is stored as a row
- * @returns its id
- */
-export function putToken(tx: Transaction, lease: TokenLease, renewedMs?: number): string {
+/** Writes the lease of a new token, and when it is due. @returns its id */
+export function putToken(tx: Transaction, lease: TokenLease): string {
   const { namespace, expiresMs } = lease;
   const id = tokenLeaseId(lease.path, lease.saltedTokenId);
-  const record = renewedMs === undefined ? TOKEN_LEASE_ROWS.encode(lease) : encodeLease(leaseOfToken(lease, renewedMs));
-  tx.put(idKey(namespace.id, id), record);
+  tx.put(idKey(namespace.id, id), TOKEN_LEASE_ROWS.encode(lease));
   if (expiresMs > 0) tx.put(dueKey(expiresMs, namespace.id, id), EMPTY);
   return id;
 }

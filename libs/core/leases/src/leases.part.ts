@@ -40,6 +40,7 @@ export const leases = definePart({
       irrevocableSecondsMax: context.settings.irrevocableLeaseSecondsMax,
       endToken: (saltedId) => tokens().revokeTree(saltedId),
       hasToken: async (saltedId) => (await tokens().revocable.bySaltedId(saltedId)) !== undefined,
+      lastRenewalOf: (reader, saltedId) => tokens().lastRenewalOf(reader, saltedId),
       treeOf: (saltedId) => tokens().treeOf(saltedId),
       saltedIdOf: (token) => tokens().saltedIdOf(token),
     }),

@@ -2,7 +2,7 @@ import { decodeUtf8, withoutEndSlashes } from '@coffer/kernel';
 import { RowForm, encodeJson, isRecordOf, isRow, placeOf, placeOfId } from '@coffer/core-records';
 import type { OwnedWork } from '@coffer/core-records';
 import { DueIndex } from '@coffer/core-scheduler';
-import type { LeaseEntry, TokenLease } from '@coffer/core-api';
+import type { LeaseEntry, TokenLease, TokenRenewal } from '@coffer/core-api';
 
 /*
  * Each lease is under its id, in the index of due times (when something is to be done about it) and, for a secret,
@@ -23,12 +23,29 @@ export interface StoredLease extends LeaseEntry, OwnedWork {
   readonly tokenEnded?: true | undefined;
   /** Somebody has ended it, as opposed to its own TTL or that of its token. */
   readonly wasRevoked?: true;
+  /** The lease of a token was ended before its time, also by a copy that sets no `wasRevoked`. No renewal moves it. */
+  readonly isEnding?: true;
   /** The hashed subjects of the token revocations that wait for its end: see `ConfirmedRevocations`. */
   readonly awaitedBy?: readonly string[];
 }
 
 /** Whether a lease that is due has merely run out of time. */
 export const hasExpired = (lease: StoredLease): boolean => !lease.wasRevoked && !lease.tokenEnded;
+
+/** Whether this is the lease of a token that nobody has ended, which therefore expires when the token does. */
+export const followsToken = (lease: StoredLease): boolean => !lease.secret && !lease.isEnding && hasExpired(lease);
+
+/**
+ * Gives a token's lease the times of the token. A renewal that extends a token does not write its lease, so the stored
+ * lease may expire earlier than the token, but never later.
+ *
+ * @returns the same object if the lease is up to date
+ */
+export function withRenewal(lease: StoredLease, token: TokenRenewal | undefined): StoredLease {
+  if (!token || !followsToken(lease) || token.expiresMs <= lease.expiresMs) return lease;
+  const { expiresMs, lastRenewedMs } = token;
+  return leaseOfToken({ ...lease, expiresMs }, lastRenewedMs);
+}
 
 export interface LeaseName {
   readonly namespaceId: string;

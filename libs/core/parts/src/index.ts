@@ -13,4 +13,5 @@ export {
 export { tokenRecords } from '@coffer/core-tokens';
 export { policyDeletionCheck, policyKeys, writablePrefixes } from '@coffer/core-policies';
 export { ENDED_TOKENS } from './lost-writes/ended-tokens.ts';
+export { readLease } from './lost-writes/read-lease.ts';
 export { BATCH_KEY_TYPE } from './lost-writes/tokens-and-leases.ts';

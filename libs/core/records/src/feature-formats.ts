@@ -14,6 +14,8 @@ export const FEATURE_FORMATS = {
   ignoredProtections: 8,
   /** Leases are indexed by the revocations that wait for them. An older node would leave the entries behind. */
   awaitedLeases: 8,
+  /** A renewal that extends a token leaves its lease behind. An older node would revoke the token at the old time. */
+  deferredTokenLeases: 8,
 } as const;
 
 /** Whether all nodes and sites support a feature. Ask in the transaction that would write its records. */

@@ -101,3 +101,39 @@ it.each([
   expect(settled).toEqual(['same-clock', 'other-clock']);
   queue.stop();
 });
+
+it('after a step back, times an entry by its real due time if its key is behind', async () => {
+  const step = { monotonicMs: clock.monotonicMs(), isBack: true };
+  const trustedMs = (): number => clock.nowMs();
+  const store = new InmemBackend();
+  const index = new DueIndex('due/');
+  const staleMs = clock.nowMs() + JUMP_MS;
+  const realMs = staleMs + 1000;
+  await store.write({ epoch: 1, ops: [{ kind: 'put', key: index.key(staleMs, 'token'), value: EMPTY }] });
+  const settled: number[] = [];
+  const queue = new DueQueue({
+    reader: store,
+    clock: { ...clock, trust: { isHeld: () => false, trustedMs, confirmedMs: trustedMs, lastStep: () => step } },
+    log: silentLog,
+    index,
+    scheduledMsOf: (_name, dueMs) => dueMs - (dueMs === realMs ? 5000 : 60_000),
+    reschedule: async (name) => {
+      const key = index.key(staleMs, name);
+      if (!(await store.get(key))) return undefined;
+      const moved = { kind: 'put', key: index.key(realMs, name), value: EMPTY } as const;
+      await store.write({ epoch: 1, ops: [{ kind: 'delete', key }, moved] });
+      return realMs;
+    },
+    settle: async (name, dueMs) => {
+      settled.push(dueMs);
+      await store.write({ epoch: 1, ops: [{ kind: 'delete', key: index.key(dueMs, name) }] });
+    },
+  });
+  store.subscribe((batch) => queue.applied(batch));
+  queue.start();
+  await advance(4500);
+  expect(settled).toEqual([]);
+  await advance(1000);
+  expect(settled).toEqual([realMs]);
+  queue.stop();
+});

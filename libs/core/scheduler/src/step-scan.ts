@@ -13,6 +13,8 @@ export interface StepScanDeps {
   readonly workOf?: (name: string) => WorkKind;
   /** The wall-clock time at which an entry was scheduled. Without it, the entry is due by `trustedMs` alone. */
   readonly scheduledMsOf?: (name: string, dueMs: number) => MaybePromise<number | undefined>;
+  /** Moves an entry that is in fact due later than its key says. @returns its new due time, if it has moved */
+  readonly reschedule?: (name: string) => Promise<number | undefined>;
 }
 
 const PAGE = 64;
@@ -90,13 +92,18 @@ export class StepScan {
       if (step !== this.#step || step !== clock.trust?.lastStep?.()) return true;
       if (atMs - clock.monotonicMs() < index.dueMsOf(key) - trustedMs(clock)) this.releaseAt(key, atMs);
     }
-    return keys.length === PAGE;
+    return keys.length === PAGE || this.#unread.size > 0;
   }
 
   /** The monotonic time from which an entry is certainly due. */
   async #releaseMsOf(key: string, step: ClockStep): Promise<number> {
-    const { reader, clock, index, workOf, scheduledMsOf } = this.#deps;
+    const { reader, clock, index, workOf, scheduledMsOf, reschedule } = this.#deps;
     if ((await reader.get(key)) === undefined) return Infinity;
+    const movedMs = await reschedule?.(index.nameOf(key));
+    if (movedMs !== undefined) {
+      this.#unread.add(index.key(movedMs, index.nameOf(key)));
+      return Infinity;
+    }
     const dueMs = index.dueMsOf(key);
     const isPast = dueMs <= clock.nowMs();
     if (isPast && workOf && !pauseOf({ clock }, workOf(index.nameOf(key)))) return -Infinity;

@@ -29,7 +29,7 @@ export interface RevocationDeps {
   readonly backend: ParsingBackend;
   readonly clock: Clock;
   readonly log: Log;
-  readonly leases: () => Pick<LeaseManager, 'dropToken' | 'revokeByToken'>;
+  readonly leases: () => Pick<LeaseManager, 'prepareTokenEnd' | 'dropToken' | 'revokeByToken'>;
   readonly router: () => Router;
   /** Has the mounts of a namespace serve (`Mounts.awaken`). */
   readonly awaken: (namespace: NamespaceRef) => MaybePromise<void>;
@@ -157,6 +157,7 @@ export class Revocations {
     try {
       await this.#deps.leases().revokeByToken(saltedId, () => this.#isBelowExpired(saltedId));
       await this.#emptyOwnedMounts(saltedId);
+      await this.#prepareLease(saltedId);
       await this.#remove(saltedId);
     } catch (cause) {
       throw isLeadLost(cause) ? new LeftToSuccessor(cause.message, { cause }) : cause;
@@ -259,6 +260,12 @@ export class Revocations {
       });
       if (found === 0) return;
     }
+  }
+
+  /** Only the lease of a renewed token can be behind. */
+  async #prepareLease(saltedId: string): Promise<void> {
+    const entry = await this.#deps.backend.getParsed(tokenKey(saltedId), parseToken);
+    if (entry?.lastRenewedMs) await this.#deps.leases().prepareTokenEnd(entry.namespace, entry.path, saltedId);
   }
 
   async #remove(saltedId: string): Promise<void> {

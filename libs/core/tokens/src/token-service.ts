@@ -23,6 +23,7 @@ import type {
   TenantQuotas,
   TokenEntry,
   TokenLineage,
+  TokenRenewals,
   TokenRenewer,
   TokenRoleGrant,
   TokenSource,
@@ -81,7 +82,10 @@ export interface TokenServiceDeps extends BatchKeyDeps {
   /** Keys of the cluster (`Barrier.derive`). */
   readonly derive: (purpose: string, length: number, version?: number) => Secret<Uint8Array>;
   readonly derivationVersion: () => number;
-  readonly leases: () => Pick<LeaseManager, 'registerToken' | 'renewToken' | 'dropToken' | 'revokeByToken'> &
+  readonly leases: () => Pick<
+    LeaseManager,
+    'registerToken' | 'renewToken' | 'prepareTokenEnd' | 'dropToken' | 'revokeByToken'
+  > &
     BatchTokenLeases &
     Pick<LeaseConfirmation, 'confirmRevocation'> &
     ReturnType<CleanupServices['leases']>;
@@ -490,8 +494,11 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer, Tok
     if (entry.expiresMs > 0) await this.#deps.leases().dropToken(tx, entry.namespace, entry.path, saltedId);
   }
 
+  readonly lastRenewalOf: TokenRenewals['lastRenewalOf'] = (reader, saltedId) =>
+    reader.getParsed(tokenKey(saltedId), parseToken);
+
   /** Writes a renewal: entry and lease end together. */
-  extend(tx: Transaction, entry: TokenEntry, ttlSeconds: number): TokenEntry {
+  extend(tx: Transaction, entry: TokenEntry, ttlSeconds: number): Promise<TokenEntry> {
     return this.#writer.extend(tx, entry, ttlSeconds);
   }
 

@@ -118,11 +118,11 @@ export class TokenWriter {
     };
   }
 
-  extend(tx: Transaction, entry: TokenEntry, ttlSeconds: number): TokenEntry {
+  async extend(tx: Transaction, entry: TokenEntry, ttlSeconds: number): Promise<TokenEntry> {
     const nowMs = this.#deps.clock.nowMs();
     const renewed = Object.freeze({ ...entry, lastRenewedMs: nowMs, expiresMs: nowMs + ttlSeconds * 1000 });
     tx.put(tokenKey(entry.saltedId), encode(renewed));
-    this.#deps.leases().renewToken(tx, this.#leaseOf(renewed), entry.expiresMs);
+    await this.#deps.leases().renewToken(tx, this.#leaseOf(renewed), nowMs, entry.expiresMs);
     return renewed;
   }
 }

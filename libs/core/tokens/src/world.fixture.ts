@@ -61,6 +61,10 @@ class RecordedLeases implements Pick<LeaseManager, 'registerToken' | 'renewToken
     this.registerToken(tx, lease);
   }
 
+  prepareTokenEnd(): void {
+    // These leases are never behind their tokens.
+  }
+
   dropToken(_tx: Transaction, _namespace: NamespaceRef, _path: string, saltedTokenId: string): void {
     this.tokens.delete(saltedTokenId);
   }

@@ -112,10 +112,13 @@ async function dueLeases(
 ): Promise<{ readonly byExpiration: readonly Reading[]; readonly namespaceIds: ReadonlySet<string> }> {
   const hours = new Map<number, number>();
   const namespaceIds = new Set<string>();
-  for await (const { dueMs, namespaceId } of leases.dueTimes()) {
+  for await (const { dueMs, namespaceId, id } of leases.dueTimes()) {
     await loopShare();
     namespaceIds.add(namespaceId);
-    const hour = Math.round(Math.max(0, dueMs - nowMs) / HOUR_MS);
+    // A renewed token expires later than the index says.
+    const ofToken = id.startsWith('auth/') ? await leases.get({ id: namespaceId, path: '' }, id) : undefined;
+    const endMs = Math.max(dueMs, ofToken?.expiresMs ?? 0);
+    const hour = Math.round(Math.max(0, endMs - nowMs) / HOUR_MS);
     if (hour < HOURS_MAX) hours.set(hour, (hours.get(hour) ?? 0) + 1);
   }
   const byExpiration = [...hours].map(([hour, count]) =>

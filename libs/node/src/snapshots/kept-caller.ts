@@ -2,7 +2,7 @@
 import type { LiveMount, MountEntry, TokenEntry } from '@coffer/core-api';
 import { leaseRecords } from '@coffer/core-leases';
 import { mountOfRecord } from '@coffer/core-mounts';
-import { entityOfToken, tokenRecords } from '@coffer/core-parts';
+import { entityOfToken, readLease, tokenRecords } from '@coffer/core-parts';
 import { prefixOf } from '@coffer/core-router';
 import { EMPTY } from '@coffer/core-scheduler';
 import type { LostObject } from '@coffer/sdk';
@@ -10,8 +10,9 @@ import type { ComparedStates } from '../replication/lost-writes/compared-states.
 import type { Difference } from '../replication/lost-writes/differences.ts';
 import { inTurns } from '../replication/lost-writes/in-turns.ts';
 import type { NodeServices } from '../services.ts';
+import { leaseKeyOf } from './renewals.ts';
 
-const { dueKey, encodeLease, idKey, parseLease, tokenLeaseId } = leaseRecords;
+const { dueKey, encodeLease, idKey } = leaseRecords;
 const { childKey, encode, parseToken, tokenKey } = tokenRecords;
 
 const WAY_OUT = 'Log in again, or run "operator generate-root".';
@@ -27,11 +28,11 @@ interface Comparison {
 type Records = AsyncGenerator<[string, Uint8Array]>;
 
 async function* recordsOfToken({ barrier, tokens }: NodeServices, token: TokenEntry): Records {
-  const { saltedId, accessor, parent, namespace, path } = token;
+  const { saltedId, accessor, parent, namespace } = token;
   yield [tokenKey(saltedId), encode(token)];
   yield [tokens.accessorKeyOf(accessor), encode({ accessor, saltedId })];
   if (parent !== '') yield [childKey(parent, saltedId), EMPTY];
-  const lease = await barrier.getParsed(idKey(namespace.id, tokenLeaseId(path, saltedId)), parseLease);
+  const lease = await readLease(barrier, leaseKeyOf(token));
   if (!lease) return;
   yield [idKey(namespace.id, lease.id), encodeLease(lease)];
   if (lease.dueMs > 0) yield [dueKey(lease.dueMs, namespace.id, lease.id), EMPTY];

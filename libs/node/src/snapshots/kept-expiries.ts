@@ -1,15 +1,16 @@
 /* A restore does not roll back when a lease or a token expires: its holder relies on the last renewal. */
 import { leaseRecords } from '@coffer/core-leases';
-import { tokenRecords } from '@coffer/core-parts';
+import { readLease, tokenRecords } from '@coffer/core-parts';
+import { TOKEN_KEYS, isRecordOf } from '@coffer/core-records';
 import type { ComparedView, LostObject } from '@coffer/sdk';
 import type { ComparedStates } from '../replication/lost-writes/compared-states.ts';
 import { leftoverKey } from './leftovers.ts';
 import type { StoredLeftover } from './leftovers.ts';
-import { applyRenewal, readRenewal } from './renewals.ts';
+import { applyRenewal, leaseKeyOf, readRenewal } from './renewals.ts';
 import type { Additions, Renewal } from './renewals.ts';
 import { visitSavedRecords } from './saved-records.ts';
 
-const { leaseIdOfKey, parseLease } = leaseRecords;
+const { leaseIdOfKey } = leaseRecords;
 const { parseToken, tokenKey } = tokenRecords;
 
 /** Returns the renewals that an earlier restore stored when it lost a lease, for the records that it lost too. */
@@ -27,14 +28,20 @@ async function lostRenewals(states: ComparedStates, key: string, leaseId: string
 export async function keepExpiries(states: ComparedStates, isAncestor: boolean, added: Additions): Promise<boolean> {
   const { former: present, current: restored } = states.views('');
   const lost = new Map<string, Renewal>();
+  const keepPresent = async (leaseKey: string): Promise<void> => {
+    const renewal = await readRenewal(present, leaseKey);
+    if (renewal) await applyRenewal(restored, renewal, isAncestor, added);
+  };
   const arePresentKept = await visitSavedRecords(states, async (key, { isInFormer }) => {
-    const leaseId = leaseIdOfKey(key);
-    if (leaseId === undefined) return;
-    if (isInFormer) {
-      const renewal = await readRenewal(present, key);
-      if (renewal) await applyRenewal(restored, renewal, isAncestor, added);
+    if (isInFormer && isRecordOf(key, TOKEN_KEYS)) {
+      // A renewal may have written only the token. A lease that differs too gets a visit of its own.
+      const token = await present.getParsed(key, parseToken);
+      if (token && !states.differences.has(leaseKeyOf(token))) await keepPresent(leaseKeyOf(token));
       return;
     }
+    const leaseId = leaseIdOfKey(key);
+    if (leaseId === undefined) return;
+    if (isInFormer) return keepPresent(key);
     // Leases can share a token, and different restores may have lost them.
     for (const renewal of await lostRenewals(states, key, leaseId)) {
       const known = lost.get(renewal.leaseKey);
@@ -60,7 +67,7 @@ export async function expiryOf(
     const added = records.get(at);
     return added ? parse(added) : restored.getParsed(at, parse);
   };
-  const lease = object.type === 'lease' ? await read(key, parseLease) : undefined;
+  const lease = object.type === 'lease' ? await readLease({ getParsed: read }, key) : undefined;
   let expiresMs = (lease ?? object).expiresMs || Infinity;
   const seen = new Set(['']);
   for (let id = (lease ?? object).saltedTokenId ?? ''; !seen.has(id);) {

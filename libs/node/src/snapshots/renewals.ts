@@ -1,6 +1,7 @@
 /* The last renewal of a lease or token, as a restore carries it from one state into another. */
+import type { TokenEntry } from '@coffer/core-api';
 import { leaseRecords } from '@coffer/core-leases';
-import { tokenRecords } from '@coffer/core-parts';
+import { readLease, tokenRecords } from '@coffer/core-parts';
 import { EMPTY } from '@coffer/core-scheduler';
 import type { ComparedView } from '@coffer/sdk';
 
@@ -28,7 +29,7 @@ export interface Renewal {
 
 /** Returns undefined if the lease is missing or revoked. A revocation moves the expiry too, and is repeated as such. */
 export async function readRenewal(state: ComparedView, leaseKey: string): Promise<Renewal | undefined> {
-  const lease = await state.getParsed(leaseKey, parseLease);
+  const lease = await readLease(state, leaseKey);
   if (!lease || !hasExpired(lease)) return undefined;
   const { expiresMs, lastRenewedMs, ttlSeconds } = lease;
   const renewal = { leaseKey, expiresMs, lastRenewedMs, ttlSeconds };
@@ -37,6 +38,10 @@ export async function readRenewal(state: ComparedView, leaseKey: string): Promis
   return token && !token.revoking ? { ...renewal, accessor: token.accessor } : undefined;
 }
 
+/** Returns the storage key of the lease that belongs to a stored token. */
+export const leaseKeyOf = ({ namespace, path, saltedId }: TokenEntry): string =>
+  idKey(namespace.id, tokenLeaseId(path, saltedId));
+
 /** Returns the renewals that keep a lease alive: its own, and those of its token and that token's ancestors. */
 export async function renewalsOfLease(state: ComparedView, leaseKey: string): Promise<readonly Renewal[]> {
   const lease = await state.getParsed(leaseKey, parseLease);
@@ -44,7 +49,7 @@ export async function renewalsOfLease(state: ComparedView, leaseKey: string): Pr
   let saltedId = lease?.saltedTokenId;
   while (saltedId) {
     const token = await state.getParsed(tokenKey(saltedId), parseToken);
-    const keyOfToken = token && idKey(token.namespace.id, tokenLeaseId(token.path, saltedId));
+    const keyOfToken = token && leaseKeyOf(token);
     if (!keyOfToken || leaseKeys.has(keyOfToken)) break;
     leaseKeys.add(keyOfToken);
     saltedId = token.parent;
@@ -65,8 +70,9 @@ export async function applyRenewal(
   added: Additions,
 ): Promise<void> {
   const saved = await restored.getParsed(leaseKey, parseLease);
-  if (!saved || !hasExpired(saved) || expiresMs === saved.expiresMs) return;
-  if (expiresMs < saved.expiresMs && !mayShorten) return;
+  const savedExpiresMs = (await readLease(restored, leaseKey))?.expiresMs ?? 0;
+  if (!saved || !hasExpired(saved) || expiresMs === savedExpiresMs) return;
+  if (expiresMs < savedExpiresMs && !mayShorten) return;
   const { id, namespace, saltedTokenId } = saved;
   if (!saved.secret) {
     const token = await restored.getParsed(tokenKey(saltedTokenId), parseToken);

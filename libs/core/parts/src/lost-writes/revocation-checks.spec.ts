@@ -32,6 +32,16 @@ describe('a token that ended on the former primary', () => {
     expect(await checks(END_MS + 1).tokenMayHaveExpired(id)).toBe(false);
   });
 
+  it('may have expired if the new primary has written the token, and not its lease', async () => {
+    const isFromBeforeFork = (key: string) => key !== 'sys/token/id/top';
+    expect(await checks(END_MS, { isFromBeforeFork }).tokenMayHaveExpired('leaf')).toBe(true);
+  });
+
+  it('was revoked if the new primary has only rescheduled its lease', async () => {
+    const isFromBeforeFork = (key: string) => !key.startsWith('sys/expire/');
+    expect(await checks(END_MS, { isFromBeforeFork }).tokenMayHaveExpired('leaf')).toBe(false);
+  });
+
   it('was revoked if its renewed ancestor outlived it', async () => {
     expect(await checks(END_MS, { former: view({ top: '' }) }).tokenMayHaveExpired('leaf')).toBe(false);
   });

@@ -1,11 +1,13 @@
 import { isRecordOf } from '@coffer/core-records';
-import type { TokenEntry } from '@coffer/core-api';
+import type { LeaseEntry, TokenEntry } from '@coffer/core-api';
 import { leaseRecords } from '@coffer/core-leases';
 import { tokenRecords } from '@coffer/core-tokens';
 import type { Comparison } from './comparison.ts';
 
 const { DUE_INDEX, idKey, tokenLeaseId } = leaseRecords;
 const { parseRevocation, parseToken, revokingKey, tokenKey } = tokenRecords;
+
+type CheckedLease = Pick<LeaseEntry, 'namespace' | 'id' | 'secret' | 'saltedTokenId'>;
 
 /** Finds the tokens and leases that ended on the former primary, and that must still not be revoked on the new one. */
 export class RevocationChecks {
@@ -18,16 +20,19 @@ export class RevocationChecks {
   }
 
   /** Whether a lease may have run out on the former primary while the new one renewed it. */
-  async leaseMayHaveExpired(namespaceId: string, id: string): Promise<boolean> {
-    if (this.#comparison.isFromBeforeFork(idKey(namespaceId, id))) return false;
-    return !(await (this.#unexpired ??= this.#readUnexpired())).has(`${namespaceId}/${id}`);
+  async leaseMayHaveExpired({ namespace, id, secret, saltedTokenId }: CheckedLease): Promise<boolean> {
+    // The renewal of a token writes the token, and not always its lease.
+    const renewedKey = secret ? idKey(namespace.id, id) : tokenKey(saltedTokenId);
+    if (this.#comparison.isFromBeforeFork(renewedKey)) return false;
+    return !(await (this.#unexpired ??= this.#readUnexpired())).has(`${namespace.id}/${id}`);
   }
 
   /** The same of a token, or of an ancestor that it ended with. */
   async tokenMayHaveExpired(saltedId: string): Promise<boolean> {
     for await (const [id, token] of this.#endedAncestry(saltedId)) {
       if (!token) return !this.#comparison.isLogComplete;
-      if (await this.leaseMayHaveExpired(token.namespace.id, tokenLeaseId(token.path, id))) return true;
+      const lease = { namespace: token.namespace, id: tokenLeaseId(token.path, id), saltedTokenId: id };
+      if (await this.leaseMayHaveExpired(lease)) return true;
     }
     return false;
   }

@@ -1,15 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { LeaseEntry, TokenEntry } from '@coffer/core-api';
-import { leaseRecords } from '@coffer/core-leases';
 import { tokenRecords } from '@coffer/core-tokens';
 import { isoTime } from '@coffer/kernel';
 import { lostVersions } from '@coffer/sdk';
 import type { LostObject, LostRecord, LostRecordDescribers } from '@coffer/sdk';
 import type { Comparison } from './comparison.ts';
+import { readLease } from './read-lease.ts';
 import { RevocationChecks } from './revocation-checks.ts';
 
 const { parseAccessor, parseToken, tokenKey } = tokenRecords;
-const { parseLease } = leaseRecords;
 
 const MAY_HAVE_EXPIRED =
   'It may only have expired on the former primary, and was renewed on the new one. ' +
@@ -83,8 +82,8 @@ async function lostLease(
   comparison: Comparison,
   checks: RevocationChecks,
 ): Promise<LostObject | undefined> {
-  const former = await record.former.getParsed(record.key, parseLease);
-  const current = await record.current.getParsed(record.key, parseLease);
+  const former = await readLease(record.former, record.key);
+  const current = await readLease(record.current, record.key);
   const lease = former ?? current;
   // A revocation that is queued, or that failed, has only moved the expiry.
   const isEnding = former && current && former.expiresMs <= comparison.endMs && former.expiresMs < current.expiresMs;
@@ -99,10 +98,7 @@ async function lostLease(
   if (!current) return { ...object, impact: 'external', remedy: UNKNOWN_LEASE };
   if (former && !isEnding) return { ...object, impact: 'data', remedy: LOST_RENEWAL };
   const revoked = { ...object, change: 'revoked', impact: 'access' } as const;
-  if (
-    (await checks.leaseMayHaveExpired(lease.namespace.id, lease.id)) ||
-    (await checks.tokenMayHaveExpired(lease.saltedTokenId))
-  )
+  if ((await checks.leaseMayHaveExpired(lease)) || (await checks.tokenMayHaveExpired(lease.saltedTokenId)))
     return { ...revoked, remedy: MAY_HAVE_EXPIRED };
   const repeat = { method: 'POST', path: 'leases/revoke', body: { lease_id: lease.id, sync: true } } as const;
   return { ...revoked, remedy: 'Revoke the lease again.', repeat };

@@ -90,7 +90,9 @@ async function renew(
   for (const warning of decided.warnings) context.warn(warning);
   const { transaction } = coreContext(context);
   const { internal } = terms;
-  const renewed = deps.tokens().extend(transaction, internal ? { ...entry, internal } : entry, decided.ttlSeconds);
+  const renewed = await deps
+    .tokens()
+    .extend(transaction, internal ? { ...entry, internal } : entry, decided.ttlSeconds);
   const identityPolicies =
     entry.entityId === '' ? [] : await deps.identity().policiesOf(entry.entityId, entry.namespace, transaction);
   const auth = authOf(renewed, text, decided.ttlSeconds, identityPolicies);
