@@ -8,6 +8,7 @@ import { certify, constrainedChain, dearChain, ownCurveChain } from '@coffer/tes
 import { CertificateGate } from './certificate-gate.ts';
 import { CHEAP_CURVES } from './cheap-curves.ts';
 import { EvenTurns } from './even-turns.ts';
+import type { HandshakeTurns } from './handshakes.ts';
 import { shownCertificates } from './shown-certificates.ts';
 
 const root = await certify('CN=root', { authority: true });
@@ -20,8 +21,8 @@ let server: TlsServer;
 let acceptor: Server;
 let accepted: Socket[];
 
-async function listen(requestCert: boolean, options = {}): Promise<void> {
-  const gate = new CertificateGate(new EvenTurns(), options);
+async function listen(requestCert: boolean, options = {}, turns: HandshakeTurns = new EvenTurns()): Promise<void> {
+  const gate = new CertificateGate(turns, options);
   accepted = [];
   const asks = { requestCert, rejectUnauthorized: false, ca: [], ecdhCurve: CHEAP_CURVES };
   server = createServer({ cert: own.certPem, key: own.keyPem, ...asks });
@@ -62,6 +63,25 @@ async function meet(options: ConnectionOptions): Promise<TLSSocket | undefined> 
 }
 
 const VERSIONS = ['TLSv1.2', 'TLSv1.3'] as const;
+
+it.each([true, false])('holds a second hello until its turn (certificates requested: %s)', async (requestCert) => {
+  const turns = new EvenTurns();
+  const firstTurn = Promise.withResolvers<() => void>();
+  let isFirst = true;
+  await listen(requestCert, undefined, {
+    waitForHandshake(from, go) {
+      if (!isFirst) return turns.waitForHandshake(from, go);
+      isFirst = false;
+      firstTurn.resolve(go);
+      return () => undefined;
+    },
+  });
+  const met = meet({ ecdhCurve: 'P-521:P-256' });
+  const go = await Promise.race([firstTurn.promise, met]);
+  if (typeof go !== 'function') throw new Error('the handshake waited for no turn');
+  go();
+  expect(await met).toBeDefined();
+});
 
 describe('clients that are asked for certificates', () => {
   beforeEach(() => listen(true));

@@ -52,17 +52,8 @@ export function serverNameIn(bytes: Buffer): string | undefined {
   return names?.toString('latin1', 5, 5 + pairAt(names, 3));
 }
 
-/**
- * The groups that a whole hello has sent a key for (RFC 8446, section 4.2.8); undefined where it is of an earlier
- * version.
- */
-export function keyGroupsIn(bytes: Buffer): readonly number[] | undefined {
-  const shares = extensionIn(bytes, KEY_SHARE);
-  if (!shares) return undefined;
-  const groups: number[] = [];
-  for (let at = 2; at < shares.length; at += 4 + pairAt(shares, at + 2)) groups.push(pairAt(shares, at));
-  return groups;
-}
+/** Whether a whole hello has the key shares of TLS 1.3 (RFC 8446, section 4.2.8). */
+export const hasKeyShares = (bytes: Buffer): boolean => extensionIn(bytes, KEY_SHARE) !== undefined;
 
 /** Lengths may lead beyond the end: there is nothing there. */
 const byteAt = (bytes: Buffer, at: number): number => bytes[at] ?? 0;

@@ -7,6 +7,8 @@ import type { WatchMeans } from './handshake-watch.ts';
 import type { HandshakeTurns } from './handshakes.ts';
 import { LaterRecords } from './later-records.ts';
 import { ONE_PIECE } from './one-piece.ts';
+import { isRetryRecord } from './server-hello.ts';
+import { RecordKind } from './tls-records.ts';
 
 /** Smaller records, in bytes, cost what is above them more than their bytes do: a letter takes some 15 µs. */
 const SMALL_BYTES = 512;
@@ -30,6 +32,8 @@ export class GuardedSocket extends Duplex {
   #hasEnded = false;
   /** The next records wait for a turn. */
   #waits = false;
+  /** The last hello that our side has sent: none, a request for another hello, or its final one. */
+  #ownHello: 'none' | 'retry' | 'final' = 'none';
   /** Reads what comes here. */
   #secured: TLSSocket | undefined;
 
@@ -41,7 +45,7 @@ export class GuardedSocket extends Duplex {
     this.#batchesReads = batchesReads;
     // What has come may still wait here, and be answered.
     plain.allowHalfOpen = true;
-    plain.on('data', (piece: Buffer) => this.#hear(piece));
+    plain.on('data', (piece: Buffer) => (this.#ownHello === 'retry' ? this.#hearInTurn(piece) : this.#hear(piece)));
     plain.on('end', () => {
       this.#hasEnded = true;
       if (this.#watch) this.#watch.end();
@@ -100,6 +104,17 @@ export class GuardedSocket extends Duplex {
         resolve();
       });
       this.once('close', cancel);
+    });
+  }
+
+  /** A second hello costs the key exchange and the signature, and a client could release many at once. */
+  #hearInTurn(piece: Buffer): void {
+    this.#waits = true;
+    this.#plain.pause();
+    void this.#turn().then(() => {
+      this.#waits = false;
+      this.#hear(piece);
+      this.#readOn();
     });
   }
 
@@ -164,6 +179,8 @@ export class GuardedSocket extends Duplex {
 
   /** Hears each piece that our side sends, before it goes. */
   protected say(piece: Buffer): void {
+    if (this.#ownHello !== 'final' && piece[0] === RecordKind.handshake)
+      this.#ownHello = isRetryRecord(piece) ? 'retry' : 'final';
     this.#watch?.say(piece);
   }
 

@@ -1,19 +1,13 @@
 import type { Socket } from 'node:net';
 import { FairRoom, LONGEST_TIMER_MS, clientNetwork } from '@coffer/kernel';
 import type { Place } from '@coffer/kernel';
-import { needsAnother } from './cheap-curves.ts';
-import { keyGroupsIn, readHello, serverNameIn } from './client-hello.ts';
+import { hasKeyShares, readHello, serverNameIn } from './client-hello.ts';
 import { connectionName } from './connection-name.ts';
 
 /** Handshakes in flight. All of them may finish in one event loop iteration. */
 const UNDER_WAY_MAX = 1024;
 /** One of TLS 1.2 counts as several: its key exchange is still to come. */
 const TLS_1_2_WEIGHT = 4;
-/**
- * Of these, such that take two hellos. The second costs the signature, and waits for no turn: a client can hold many
- * back and send them at once. Hardly any other client needs it.
- */
-const TWICE_MAX = 8;
 
 /** A fatal alert that says `unrecognized_name` (RFC 8446, section 6.2). */
 const UNKNOWN_NAME = Buffer.from([21, 3, 3, 0, 2, 2, 112]);
@@ -51,7 +45,6 @@ export class Handshakes {
   readonly #helloTimeoutMs: number;
   readonly #admits: (serverName: string | undefined, remoteAddress: string) => boolean;
   readonly #underWay = new FairRoom(UNDER_WAY_MAX);
-  readonly #twice = new FairRoom(TWICE_MAX);
   readonly #places = new Map<string, Place>();
 
   /**
@@ -109,15 +102,13 @@ export class Handshakes {
 
   #begin(socket: Socket, hello: Buffer): void {
     const name = connectionName(socket);
-    const groups = keyGroupsIn(hello);
-    const room = needsAnother(groups) ? this.#twice : this.#underWay;
-    const place = room.enter(socket.remoteAddress ?? '', () => socket.destroy());
+    const place = this.#underWay.enter(socket.remoteAddress ?? '', () => socket.destroy());
     this.#places.set(name, place);
     socket.once('close', () => {
       this.#places.delete(name);
       place.leave();
     });
-    place.take(groups ? 1 : TLS_1_2_WEIGHT);
+    place.take(hasKeyShares(hello) ? 1 : TLS_1_2_WEIGHT);
     socket.pause();
     socket.unshift(hello);
     this.#serve(socket, serverNameIn(hello));

@@ -1,4 +1,6 @@
 const FIXED_BYTES = 34;
+/** The heads of a record and of the message in it. */
+const HEADS_BYTES = 9;
 const RANDOM = { begin: 2, end: FIXED_BYTES };
 /** The random value of a server that asks for another hello (RFC 8446, section 4.1.3). */
 const RETRY = Buffer.from('cf21ad74e59a6111be1d8c021e65b891c2a211167abb8c5e079e09e2c8a8339c', 'hex');
@@ -14,11 +16,16 @@ export interface ServerHello {
   readonly suite: number;
 }
 
+const hasRetryRandom = (body: Buffer): boolean => body.subarray(RANDOM.begin, RANDOM.end).equals(RETRY);
+
+/** Whether the record of a server's hello, or its beginning, asks for another hello. */
+export const isRetryRecord = (record: Buffer): boolean => hasRetryRandom(record.subarray(HEADS_BYTES));
+
 /** @param body without the head of the message @throws RangeError for one that is cut short */
 export function readServerHello(body: Buffer): ServerHello {
   let at = FIXED_BYTES + 1 + body.readUInt8(FIXED_BYTES);
   const suite = body.readUInt16BE(at);
-  const isRetry = body.subarray(RANDOM.begin, RANDOM.end).equals(RETRY);
+  const isRetry = hasRetryRandom(body);
   // Behind the way of compression there are extensions, or nothing.
   for (at += 5; at < body.length; at += 4 + body.readUInt16BE(at + 2)) {
     if (body.readUInt16BE(at) === SUPPORTED_VERSIONS)

@@ -1,5 +1,6 @@
 import { RecordWriter, recordHello, until } from '@coffer/testing';
 import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -267,19 +268,17 @@ describe('a listener with TLS', () => {
     for (const socket of stalling) socket.destroy();
   });
 
-  it('has fewer of those that take two hellos, the second of which waits for no turn', async () => {
+  it('moves a burst of clients that prefer P-384 to a cheaper key exchange', async () => {
     const port = await open({ tls: first });
-    const hellos = await Promise.all(Array.from({ length: 20 }, () => recordHello('a', 'P-521:X25519')));
-    let closed = 0;
-    const stalling = hellos.map((hello) => {
-      const socket = connect({ port, host: '127.0.0.1' }, () => socket.write(hello));
-      socket.on('error', () => undefined).on('close', () => closed++);
-      return socket.resume();
-    });
-    for (let wait = 0; wait < 1000 && closed < 12; wait++) await new Promise((next) => setTimeout(next, 2));
-    expect(closed).toBe(12);
-    expect((await talkTls(port)).heard).toContain('GET 127.0.0.1');
-    for (const socket of stalling) socket.destroy();
+    const exchangeOf = async (): Promise<unknown> => {
+      const socket = connectTls({ port, rejectUnauthorized: false, ecdhCurve: 'P-384:X25519' });
+      await once(socket, 'secureConnect');
+      const exchange = socket.getEphemeralKeyInfo();
+      socket.destroy();
+      return exchange;
+    };
+    const exchanges = await Promise.all(Array.from({ length: 40 }, exchangeOf));
+    expect(exchanges).toEqual(Array(40).fill(expect.objectContaining({ name: 'X25519' })));
   });
 
   it('takes clients that know P-384 alone, and no key exchange by RSA', async () => {
