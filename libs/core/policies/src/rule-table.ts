@@ -2,7 +2,8 @@ import { Reach } from './reach.ts';
 import { ruleBytes } from './rule-bytes.ts';
 import { permissionOf } from './rule.ts';
 import type { Permission, PlacedRule } from './rule.ts';
-import { hasSegmentWildcards, matchesSegments, outranks, rankOf, segmentRule, unescaped } from './segment-rule.ts';
+import { SegmentIndex } from './segment-index.ts';
+import { hasSegmentWildcards, outranks, rankOf, segmentRule, unescaped } from './segment-rule.ts';
 import type { SegmentRule } from './segment-rule.ts';
 
 /** The rules of a table, by their kinds. */
@@ -15,7 +16,7 @@ export interface TableContents {
 }
 
 /**
- * Rules by their paths: exact paths and prefixes are map look-ups, `+` rules a short list in the order of their rank.
+ * Rules by their paths: exact paths and prefixes are map look-ups, and `+` rules are in a trie.
  * First denies whose path nobody can tell; then the exact rule; else, of the longest prefix and the highest `+` rule,
  * the one that outranks the other.
  *
@@ -33,6 +34,7 @@ export class RuleTable {
   /** By prefix without its `*`. */
   readonly #prefixes = new Map<string, Permission>();
   readonly #segments: SegmentRule[] = [];
+  readonly #segmentIndex: SegmentIndex;
   /** Denies whose path nobody can tell. */
   readonly #reaches: Reach[] = [];
   /** Lengths of prefixes that exist, the longest first. */
@@ -69,6 +71,7 @@ export class RuleTable {
     this.#rules = base ? undefined : byPath;
     this.#prefixLengths = [...new Set([...this.#prefixes.keys()].map(({ length }) => length))].sort((a, b) => b - a);
     this.#segments.sort(byRank);
+    this.#segmentIndex = new SegmentIndex(this.#segments);
   }
 
   /** All of it, with the base. Takes linear time. */
@@ -122,7 +125,7 @@ export class RuleTable {
     const patterns = new Map<string, Permission>();
     for (const table of this.#base ? [this.#base, this] : [this]) {
       const prefixes = table.#prefixLengths.flatMap((length) => table.#prefixes.get(path.slice(0, length)) ?? []);
-      const segments = table.#segments.flatMap((rule) => (matchesSegments(rule, parts) ? rule.permission : []));
+      const segments = table.#segmentIndex.matching(parts).map(({ permission }) => permission);
       for (const permission of [...prefixes, ...segments]) patterns.set(permission.path, permission);
     }
     const ranked = [...patterns.values()].sort((a, b) => (outranks(rankOf(a.path), rankOf(b.path)) ? -1 : 1));
@@ -150,8 +153,9 @@ export class RuleTable {
       if (prefix) break;
     }
     if (this.#segments.length === 0) return prefix;
-    const parts = path.split('/');
-    const segment = this.#segments.find((rule) => matchesSegments(rule, parts));
+    let segment: SegmentRule | undefined;
+    for (const rule of this.#segmentIndex.matching(path.split('/')))
+      if (!segment || outranks(rule.rank, segment.rank)) segment = rule;
     if (!segment || !prefix) return segment?.permission ?? prefix;
     return outranks(rankOf(prefix.path), segment.rank) ? prefix : segment.permission;
   }
