@@ -1,6 +1,6 @@
 import { ApiError, findMount } from '@coffer/api-client';
-import type { ApiClient, DeniedOperation } from '@coffer/api-client';
-import { withoutSlashes } from '@coffer/kernel';
+import type { ApiClient, DeniedOperation, FoundMount } from '@coffer/api-client';
+import { assert, inParallel, withoutSlashes } from '@coffer/kernel';
 import { CommandError, failure } from '../command-error.ts';
 import type { CommandContext } from '../command.ts';
 import { isKvMount, kvApiPath } from '../commands/kv/kv-mount.ts';
@@ -34,12 +34,26 @@ export interface PathReader<Secret> {
   /** @throws NoSecret */
   readonly read: (path: string) => Promise<Secret>;
   readonly list: (path: string) => Promise<readonly string[] | undefined>;
+  /** How many secrets of a folder are read concurrently. See `concurrentReads`. */
+  readonly readsMax: number;
   /** Whether there are secrets below a secret's path that the command would not read otherwise. */
   readonly hidesSecrets: (path: string) => Promise<boolean>;
   readonly warn: (text: string) => void;
 }
 
 const SECRETS_MAX = 1000;
+const CONCURRENT_READS_MAX = 8;
+
+/** Each request with a used or wrong MFA code counts towards a lockout, so none is sent beside another. */
+export const concurrentReads = ({ settings }: ApiClient): number => (settings.mfa?.length ? 1 : CONCURRENT_READS_MAX);
+
+/** The secrets below a KV path. */
+export interface Folder {
+  /** Mounts do not nest, so this is the mount of each secret, too. */
+  readonly mount: FoundMount;
+  /** Sorted. */
+  readonly paths: readonly string[];
+}
 
 /** @returns undefined if the response is no list @throws ApiError, ConnectionError */
 async function namesIn(probe: ApiClient, folder: KvPath): Promise<readonly string[] | undefined> {
@@ -64,16 +78,17 @@ export async function listChildren(probe: ApiClient, secret: KvPath): Promise<re
 }
 
 /**
- * The paths of the secrets below a KV path, sorted; undefined if it may not be listed.
+ * Returns the secrets below a KV path; undefined if it may not be listed.
  *
  * @throws CommandError if only a part can be listed, or the folder contains environments
  */
-export async function listBelow(probe: ApiClient, root: string): Promise<string[] | undefined> {
+export async function listBelow(probe: ApiClient, root: string): Promise<Folder | undefined> {
   const found: string[] = [];
   const folders = [root];
+  let mount: FoundMount | undefined;
   try {
-    const mount = await findMount(probe, root);
-    if (!isKvMount(mount) || `${root}/` === mount.mount) return [];
+    mount = await findMount(probe, root);
+    if (!isKvMount(mount) || `${root}/` === mount.mount) return { mount, paths: [] };
     for (const folder of folders) {
       const names = await namesIn(probe, { ...mount, path: folder });
       if (!names) return undefined;
@@ -85,11 +100,43 @@ export async function listBelow(probe: ApiClient, root: string): Promise<string[
     if (await containsEnvironments(probe, { ...mount, path: root }, found))
       throw new CommandError(`${root}/ contains environments. Name one of them, or single secrets.`);
   } catch (error) {
-    if (error instanceof ApiError && error.isMissing && folders.length === 1) return [];
+    if (mount && error instanceof ApiError && error.isMissing && folders.length === 1) return { mount, paths: [] };
     if (isDenied(error) && folders.length === 1) return undefined;
     throw failure(`Error listing ${root}/`, error);
   }
-  return found.sort();
+  return { mount, paths: found.sort() };
+}
+
+/**
+ * Reads the secrets of a folder, and returns them in the order of their paths. Only one that is missing or deleted is
+ * left out, with a warning.
+ *
+ * @throws the first other failure, after which no further read starts
+ */
+async function readEach<Secret>(
+  paths: readonly string[],
+  { read, readsMax, warn }: PathReader<Secret>,
+): Promise<readonly Secret[]> {
+  const results = new Map<string, Secret | NoSecret>();
+  const readOne = async (path: string): Promise<void> => {
+    try {
+      results.set(path, await read(path));
+    } catch (error) {
+      if (!(error instanceof NoSecret) || error.reason === 'denied') throw error;
+      results.set(path, error);
+    }
+  };
+  // The first is read alone, so that a folder that needs approval gets one request for it, and not several.
+  await inParallel(paths.slice(0, 1), readOne, 1);
+  await inParallel(paths.slice(1), readOne, readsMax);
+  const secrets: Secret[] = [];
+  for (const path of paths) {
+    const result = results.get(path);
+    assert(result !== undefined, 'each read has a result unless one has failed');
+    if (result instanceof NoSecret) warn(`${path} is ${result.reason}, so it is left out.`);
+    else secrets.push(result);
+  }
+  return secrets;
 }
 
 /**
@@ -101,8 +148,9 @@ export async function listBelow(probe: ApiClient, root: string): Promise<string[
 export async function readPath<Secret>(
   given: string,
   isRecursive: boolean | undefined,
-  { read, list, hidesSecrets, warn }: PathReader<Secret>,
+  reader: PathReader<Secret>,
 ): Promise<readonly Secret[]> {
+  const { read, list, hidesSecrets, warn } = reader;
   const path = withoutSlashes(given);
   const secrets: Secret[] = [];
   let absent: NoSecret | undefined;
@@ -116,13 +164,7 @@ export async function readPath<Secret>(
   }
   const below = await list(path);
   if (!below && !absent) warn(`You may not list ${path}/, so any secrets below it are left out.`);
-  for (const each of below ?? [])
-    try {
-      secrets.push(await read(each));
-    } catch (error) {
-      if (!(error instanceof NoSecret) || error.reason === 'denied') throw error;
-      warn(`${each} is ${error.reason}, so it is left out.`);
-    }
+  secrets.push(...(await readEach(below ?? [], reader)));
   if (absent && secrets.length === 0) throw absent;
   if (absent?.reason === 'denied' && !given.endsWith('/'))
     warn(`You may not read ${path} itself, so only the secrets below it are used. To confirm that, write ${path}/.`);

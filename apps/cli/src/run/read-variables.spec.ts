@@ -16,7 +16,9 @@ async function read(stored: Record<string, Record<string, string>>, sources: Par
   warnings = [];
   const defaults = { paths: ['app'], variables: [], resolvesReferences: true, allowed: [] };
   return Object.fromEntries(
-    await readVariables({ ...defaults, ...sources }, { get, list, childrenOf: list }, (text) => warnings.push(text)),
+    await readVariables({ ...defaults, ...sources }, { get, list, childrenOf: list, readsMax: 8 }, (text) =>
+      warnings.push(text),
+    ),
   );
 }
 

@@ -6,7 +6,7 @@ import type { Resolver, Secret } from './references.ts';
 import type { VariableSources } from './run-options.ts';
 import type { SecretCache } from './secret-cache.ts';
 
-export type SecretReader = Pick<SecretCache, 'get' | 'list' | 'childrenOf'>;
+export type SecretReader = Pick<SecretCache, 'get' | 'list' | 'childrenOf' | 'readsMax'>;
 
 /** Reads the paths of `run` or `kv export`. @throws CommandError */
 export async function resolveEnvironment(
@@ -20,6 +20,7 @@ export async function resolveEnvironment(
     const found = await readPath(path, sources.isRecursive, {
       read: (each) => secrets.get(each, true),
       list: (each) => secrets.list(each),
+      readsMax: secrets.readsMax,
       hidesSecrets: async (each) => (await secrets.childrenOf(each)).some((child) => !named.includes(child)),
       warn,
     });

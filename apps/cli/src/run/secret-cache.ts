@@ -3,10 +3,10 @@ import { ApiClient, ApiError, findMount } from '@coffer/api-client';
 import type { ApiResponse, FoundMount } from '@coffer/api-client';
 import { withoutSlashes } from '@coffer/kernel';
 import { isValidPath } from '@coffer/secret-files';
-import { CommandError } from '../command-error.ts';
+import { CommandError, isNotFound } from '../command-error.ts';
 import type { CommandContext } from '../command.ts';
 import { isKvMount, kvApiPath } from '../commands/kv/kv-mount.ts';
-import { NoSecret, isInvalidToken, listBelow, listChildren, readFailure } from './environment-path.ts';
+import { NoSecret, concurrentReads, isInvalidToken, listBelow, listChildren, readFailure } from './environment-path.ts';
 
 export interface ReadSecret {
   readonly path: string;
@@ -43,7 +43,7 @@ export class SecretCache {
   }
 
   /**
-   * One call at a time.
+   * One call at a time, except for different paths that `list` has returned, which are all in KV.
    *
    * @param isNamedByUser otherwise, only KV secrets and paths that were read before are allowed. The author of a
    *   reference could else put new credentials into a URL
@@ -55,8 +55,9 @@ export class SecretCache {
     if (known) return known;
     if (!isValidPath(path))
       throw new CommandError(`Invalid path ${JSON.stringify(given)}: a segment is empty, "." or ".."`, 1);
+    const knownMount = this.#mounts.get(path);
     try {
-      const mount = this.#mounts.get(path) ?? (await findMount(this.#clients.probe, path));
+      const mount = knownMount ?? (await findMount(this.#clients.probe, path));
       this.#mounts.set(path, mount);
       if (isKvMount(mount)) return await this.#read(path, mount);
       if (!isSecretsEngine(path, mount)) throw new CommandError(`${path} is not in a secrets engine`);
@@ -70,6 +71,8 @@ export class SecretCache {
       if (this.#needsLogin(error))
         throw new LoginNeeded(`Error reading ${path}: the token is missing, expired or revoked. Run "coffer login".`);
       if (!(error instanceof ApiError) || !error.isMissing) throw readFailure(`Error reading ${path}`, error);
+      // A mount that was moved or disabled since its lookup must not pass for a missing secret.
+      if (knownMount && isKvMount(knownMount) && !isNotFound(error)) throw readFailure(`Error reading ${path}`, error);
       this.#childless.delete(path);
       const hasData = mount?.version === 2 && path.startsWith(`${mount.mount}data/`);
       const hint = error.body?.data ? ': its current version is deleted' : hasData ? ': leave out "data/"' : '';
@@ -77,9 +80,17 @@ export class SecretCache {
     }
   }
 
-  /** See `listBelow`. */
-  list(path: string): Promise<readonly string[] | undefined> {
-    return listBelow(this.#clients.probe, path);
+  /** See `listBelow`. `get` needs no mount lookup for the paths that it returns. */
+  async list(path: string): Promise<readonly string[] | undefined> {
+    const folder = await listBelow(this.#clients.probe, path);
+    if (!folder) return undefined;
+    for (const each of folder.paths) this.#mounts.set(each, folder.mount);
+    return folder.paths;
+  }
+
+  /** See `concurrentReads`. */
+  get readsMax(): number {
+    return concurrentReads(this.#clients.client);
   }
 
   /** See `listChildren`. It spends no use of a token that has few. @param path of a secret that `get` has returned */

@@ -4,7 +4,7 @@ import type { CommandContext } from '../../../command.ts';
 import { UsageError } from '../../../flags.ts';
 import { withoutRepeats } from '../../../output/without-repeats.ts';
 import type { ProjectEnvironment } from '../../../project/project-file.ts';
-import { listBelow, listChildren, readPath, recursiveOption } from '../../../run/environment-path.ts';
+import { concurrentReads, listBelow, listChildren, readPath, recursiveOption } from '../../../run/environment-path.ts';
 import { projectEnvironment } from '../../../run/run-options.ts';
 import { isKvMount } from '../kv-mount.ts';
 import type { KvPath } from '../kv-mount.ts';
@@ -70,7 +70,8 @@ export async function readRoot(
   const isRecursive = recursiveOption(context) ?? (root.hasUseLimit && !root.hasSlash ? false : undefined);
   return readPath(root.path + (root.hasSlash ? '/' : ''), !isOfOneSecret && isRecursive, {
     read: async (path) => present(await read({ ...root, path })),
-    list: (path) => listBelow(probe, path),
+    list: async (path) => (await listBelow(probe, path))?.paths,
+    readsMax: concurrentReads(context.client),
     hidesSecrets: async () => (await listChildren(probe, root)).some((child) => !root.namedPaths?.includes(child)),
     warn: warningsTo(context),
   });
