@@ -38,6 +38,8 @@ export class GoTemplate {
   readonly #name: string;
   readonly #source: string;
   readonly #templates: Templates;
+  /** The functions that it calls anywhere. An execution needs no others. */
+  readonly usedFunctions: ReadonlySet<string>;
 
   /**
    * @param text as bytes, it may be in any encoding that has ASCII in it: what is outside of actions stays as it is
@@ -47,9 +49,15 @@ export class GoTemplate {
     const { name = '', functions = [], left, right } = options;
     this.#name = name;
     this.#source = typeof text === 'string' ? toBytesText(text) : text.toString('latin1');
+    const known = new Set([...BUILTIN_NAMES, ...functions]);
+    const used = new Set<string>();
+    this.usedFunctions = used;
     this.#templates = parse(this.#source, {
       name,
-      functions: new Set([...BUILTIN_NAMES, ...functions]),
+      isFunction: (called) => {
+        used.add(called);
+        return known.has(called);
+      },
       delimiters: { left: toBytesText(left || '{{'), right: toBytesText(right || '}}') },
     });
   }

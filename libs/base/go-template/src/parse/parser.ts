@@ -10,7 +10,8 @@ import type { Command, Node, Operand, Pipeline } from './tree.ts';
 export interface ParseOptions {
   /** Named in errors; '' leaves places out of them. */
   readonly name: string;
-  readonly functions: ReadonlySet<string>;
+  /** Is asked about each name that the text uses as a function. */
+  readonly isFunction: (name: string) => boolean;
   readonly delimiters: { readonly left: string; readonly right: string };
 }
 
@@ -304,7 +305,7 @@ class Parser {
         if (!this.#variables.includes(text)) this.#fail(`undefined variable "${fromBytesText(text)}"`, at);
         return { kind, name: text, names: [], at, end };
       case 'name':
-        if (!this.#options.functions.has(text)) this.#fail(`function "${fromBytesText(text)}" not defined`, at);
+        if (!this.#options.isFunction(text)) this.#fail(`function "${fromBytesText(text)}" not defined`, at);
         return { kind: 'function', name: text, at, end };
       default:
         return this.#parenthesized(at);

@@ -1,6 +1,5 @@
 import { constants, fchownSync, lstatSync, statSync } from 'node:fs';
-import type { Stats } from 'node:fs';
-import { open, readFile, readlink, rename, rm, stat, symlink } from 'node:fs/promises';
+import { open, readFile, readlink, rename, rm, symlink } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { effectiveMode, makeFolders, rejectOnWindows, specialFileAt, writeIfSpecial } from '@coffer/kernel';
 
@@ -61,8 +60,10 @@ export function keepOwner(descriptor: number, path: string): void {
 export async function writeWhole(path: string, bytes: Uint8Array, options: FileOptions): Promise<void> {
   if (writeIfSpecial(path, bytes)) return;
   const folder = dirname(path);
-  if (options.makesFolders) await makeFolders(folder, FOLDER_MODE);
-  const before = await statOrNone(path);
+  // These entries are cached, as `writeIfSpecial` has just looked them up. A worker thread would cost ten times as much.
+  const before = statSync(path, { throwIfNoEntry: false });
+  if (options.makesFolders && !statSync(folder, { throwIfNoEntry: false })?.isDirectory())
+    await makeFolders(folder, FOLDER_MODE);
   const mode = options.mode ?? (before?.isFile() ? before.mode & PERMISSIONS : USUAL_MODE);
   await replace(path, bytes, { ...options, mode, keepsBackup: options.keepsBackup === true && before !== undefined });
 }
@@ -76,7 +77,7 @@ async function replace(
 ): Promise<void> {
   const draft = draftOf(path);
   try {
-    await rm(draft, { force: true });
+    if (lstatSync(draft, { throwIfNoEntry: false })) await rm(draft, { force: true });
     const mode = options.obeysUmask ? await maskedMode(draft, options.mode) : options.mode;
     const file = await open(draft, 'wx', 0o600);
     try {
@@ -125,15 +126,6 @@ async function backUp(path: string): Promise<void> {
     await replace(`${path}.bak`, await file.readFile(), { mode, keepsOwner: true }, path);
   } finally {
     await file.close();
-  }
-}
-
-async function statOrNone(path: string): Promise<Stats | undefined> {
-  try {
-    return await stat(path);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-    throw error;
   }
 }
 

@@ -3,7 +3,6 @@ import { ApiError } from '@coffer/api-client';
 import type { ApiClient } from '@coffer/api-client';
 import { certificatesIn, keyIn } from './certificate-bundle.ts';
 import type { CertificateBundle } from './certificate-bundle.ts';
-import { matchesRequest } from './certificate-match.ts';
 import type { IssueParameters } from './certificate-match.ts';
 
 /** The mount, and the issuer if the path names one. */
@@ -24,6 +23,9 @@ export async function reusableCertificate(
   nowMs: number,
 ): Promise<CertificateBundle | undefined> {
   const all = certificatesIn(text);
+  if (all.length === 0) return undefined;
+  // The X.509 parser is large, and most agents never need it.
+  const { matchesRequest } = await import('./certificate-match.ts');
   const [certificate, another] = all.filter(
     (each) => !each.ca && !isIssuedBy(each, each) && matchesRequest(each.raw, parameters, nowMs),
   );

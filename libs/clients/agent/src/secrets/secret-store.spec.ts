@@ -1,7 +1,7 @@
-import { until } from '@coffer/testing';
+import { ManualClock, until } from '@coffer/testing';
 import { USUAL_SETTINGS } from '../config/read-templates.ts';
 import { TestServer } from '../test-server.fixture.ts';
-import type { Query } from './query.ts';
+import type { Found, Query } from './query.ts';
 import { SecretStore } from './secret-store.ts';
 
 describe('the secrets of templates', () => {
@@ -36,6 +36,26 @@ describe('the secrets of templates', () => {
     expect(store.look(query)).toEqual({ value: 'next' });
     expect(refused).toEqual([]);
     store.stop();
+  });
+
+  it('are asked for a few at a time, but do not wait for slow ones', async () => {
+    const ignore = () => undefined;
+    const clock = new ManualClock();
+    const events = { changed: ignore, refused: ignore, gaveUp: ignore };
+    const store = new SecretStore(server.world(clock), USUAL_SETTINGS, events);
+    const pending: ((found: Found) => void)[] = [];
+    const ask = (): Promise<Found> => new Promise((resolve) => pending.push(resolve));
+    for (let number = 0; number < 30; number++) store.look({ key: String(number), ask });
+    await clock.advance(1);
+    expect(pending).toHaveLength(8);
+    pending[0]?.({ value: 'a', answer: {} });
+    await clock.advance(1);
+    expect(pending).toHaveLength(9);
+    await clock.advance(260);
+    expect(pending).toHaveLength(17);
+    store.stop();
+    await clock.advance(1000);
+    expect(pending).toHaveLength(17);
   });
 
   it('keep a valid certificate across a login, unless it has a lease', async () => {

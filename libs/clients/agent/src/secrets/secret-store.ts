@@ -1,7 +1,7 @@
 import { ApiClient, ApiError } from '@coffer/api-client';
 import type { ApiResponse } from '@coffer/api-client';
 import type { Value } from '@coffer/go-template';
-import { Backoff } from '@coffer/kernel';
+import { Backoff, Semaphore } from '@coffer/kernel';
 import type { TemplateSettings } from '../config/agent-config.ts';
 import { isExpected } from '../expected-failure.ts';
 import { pause } from '../pause.ts';
@@ -13,6 +13,10 @@ import type { Found, Query } from './query.ts';
 
 const RETRY_MS_MIN = 250;
 const RETRY_MS_MAX = 60_000;
+/** Each concurrent query needs a connection, whose TLS handshake costs as much as many requests. */
+const CONCURRENT_QUERIES_MAX = 8;
+/** A query that takes longer no longer counts towards that limit, so that a slow engine does not hold up the others. */
+const PERMIT_MS_MAX = 250;
 
 /** What the store tells of. */
 export interface StoreEvents {
@@ -53,6 +57,7 @@ export class SecretStore {
   readonly #settings: TemplateSettings;
   readonly #events: StoreEvents;
   readonly #watches = new Map<string, Watch>();
+  readonly #permits: Semaphore;
   #client: ApiClient;
 
   constructor(world: AgentWorld, settings: TemplateSettings, events: StoreEvents) {
@@ -60,6 +65,12 @@ export class SecretStore {
     this.#settings = settings;
     this.#events = events;
     this.#client = new ApiClient(world.settings);
+    this.#permits = new Semaphore({
+      permits: CONCURRENT_QUERIES_MAX,
+      lengthMax: Infinity,
+      clock: world.clock,
+      error: (failure) => new Error(`a wait without a limit has failed: ${failure}`),
+    });
   }
 
   /** With another token secrets are asked for anew: leases end with the token that they belong to. */
@@ -138,11 +149,16 @@ export class SecretStore {
   async #ask(query: Query, watch: Watch): Promise<Found | undefined> {
     const { log, random } = this.#world;
     const backoff = new Backoff(RETRY_MS_MIN, RETRY_MS_MAX, random);
-    while (!watch.stop.signal.aborted) {
+    for (;;) {
+      const release = await this.#permitFor(query);
+      if (watch.stop.signal.aborted) {
+        release();
+        return undefined;
+      }
       const client = this.#client;
       watch.isStale = false;
       try {
-        const found = await query.ask(client, watch.stop.signal);
+        const found = await query.ask(client, watch.stop.signal).finally(release);
         // The lease of an answer to the former token ends with that.
         if (client === this.#client || query.needsNoToken) return found;
       } catch (error) {
@@ -161,7 +177,18 @@ export class SecretStore {
         await this.#pause(pauseMs, watch);
       }
     }
-    return undefined;
+  }
+
+  /** Waits until a query may start. @returns the function to call when it has ended */
+  async #permitFor(query: Query): Promise<() => void> {
+    // Such a query needs no connection to the server, and may block for minutes.
+    if (query.needsNoToken) return () => undefined;
+    const release = await this.#permits.acquire(undefined);
+    const cancel = this.#world.clock.after(PERMIT_MS_MAX, release);
+    return () => {
+      cancel();
+      release();
+    };
   }
 
   #settle(watch: Watch): void {

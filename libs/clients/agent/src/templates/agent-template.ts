@@ -67,16 +67,15 @@ export class AgentTemplate {
     this.#name = file ?? `contents of ${place.destination}`;
     const text = contents ?? bytesOf(file ?? '', world.log);
     this.#place = { ...place, parts: partsUsedBy(text.toString()) };
+    const unbound = this.#functionTables(
+      () => undefined,
+      () => '',
+      () => false,
+      () => undefined,
+    );
     this.#template = new GoTemplate(text, {
       name: this.#name,
-      functions: Object.keys(
-        this.#functions(
-          () => undefined,
-          () => '',
-          () => false,
-          () => undefined,
-        ),
-      ),
+      functions: unbound.flatMap((table) => Object.keys(table)),
       ...(left ? { left } : {}),
       ...(right ? { right } : {}),
     });
@@ -104,7 +103,7 @@ export class AgentTemplate {
     };
     const execute = (name: string, dot: Value): Value => this.#template.run(dot, world, name);
     const wait = (): void => void (isWhole = false);
-    world.functions = Object.entries(this.#functions(look, execute, () => isWhole, wait));
+    world.functions = this.#usedFunctions(this.#functionTables(look, execute, () => isWhole, wait));
     try {
       const text = this.#template.run(undefined, world);
       return { text: isWhole ? text : undefined, used };
@@ -117,31 +116,43 @@ export class AgentTemplate {
     }
   }
 
-  #functions(
+  /** Returns the functions that the template calls. Of two with one name, that of the later table counts. */
+  #usedFunctions(tables: readonly Functions[]): (readonly [string, TemplateFunction])[] {
+    const used: (readonly [string, TemplateFunction])[] = [];
+    for (const name of this.#template.usedFunctions) {
+      const declared = tables.findLast((table) => Object.hasOwn(table, name))?.[name];
+      // Go's own functions are in no table.
+      if (declared) used.push([name, this.#allowed(name, declared)]);
+    }
+    return used;
+  }
+
+  #functionTables(
     look: Look,
     execute: (name: string, dot: Value) => Value,
     isWhole: () => boolean,
     wait: () => void,
-  ): Functions {
+  ): readonly Functions[] {
     const pad = scratchPad();
-    const all: Functions = {
-      ...STATIC,
-      ...catalogFunctions(look, wait, this.#world),
-      ...machineFunctions(this.#world, isWhole),
-      ...secretFunctions(look, { ...this.#place, sandboxPath: this.#source.sandboxPath }, this.#world),
-      ...spewFunctions(this.#world.print),
-      ...sprigChance(this.#world.random),
-      ...sprigCrypto(this.#world.random),
-      ...sprigDates(this.#world.clock),
-      ...sprigKeys(look, this.#world),
-      scratch: { parameters: [], run: () => pad },
-      executeTemplate: {
-        parameters: ['string'],
-        rest: 'any',
-        run: (name, dot) => execute(String(name), dot),
+    return [
+      STATIC,
+      catalogFunctions(look, wait, this.#world),
+      machineFunctions(this.#world, isWhole),
+      secretFunctions(look, { ...this.#place, sandboxPath: this.#source.sandboxPath }, this.#world),
+      spewFunctions(this.#world.print),
+      sprigChance(this.#world.random),
+      sprigCrypto(this.#world.random),
+      sprigDates(this.#world.clock),
+      sprigKeys(look, this.#world),
+      {
+        scratch: { parameters: [], run: () => pad },
+        executeTemplate: {
+          parameters: ['string'],
+          rest: 'any',
+          run: (name, dot) => execute(String(name), dot),
+        },
       },
-    };
-    return Object.fromEntries(Object.entries(all).map(([name, declared]) => [name, this.#allowed(name, declared)]));
+    ];
   }
 
   #allowed(name: string, declared: TemplateFunction): TemplateFunction {

@@ -1,5 +1,6 @@
+import { basename } from 'node:path';
 import type { Log } from '@coffer/kernel';
-import { specialFileAt } from '@coffer/kernel';
+import { KeyedLock, specialFileAt } from '@coffer/kernel';
 import type { TemplateConfig, TemplateSettings } from '../config/agent-config.ts';
 import { runCommand } from '../exec/run-command.ts';
 import { idOf } from '../files/owner.ts';
@@ -18,6 +19,15 @@ export interface CommandWatch {
   /** @param key that of the command, which several templates may share */
   readonly onSuccess: (key: string) => Promise<void>;
 }
+
+/** Two templates may write the same file. They would share its draft, and so they write one after the other. */
+const fileLocks = new KeyedLock();
+
+/** Is the same for all paths that may lead to one file or to its backup: by links to folders, or in another case. */
+const lockKeyOf = (destination: string): string =>
+  basename(destination)
+    .toLowerCase()
+    .replace(/\.bak$/, '');
 
 /** A file that a template makes. */
 export class TemplateFile implements Rendered {
@@ -56,7 +66,11 @@ export class TemplateFile implements Rendered {
   }
 
   /** Writes the file where it is not so already. @returns whether its command is due @throws NodeJS.ErrnoException */
-  async take(text: string): Promise<boolean> {
+  take(text: string): Promise<boolean> {
+    return fileLocks.run(lockKeyOf(this.name), () => this.#write(text));
+  }
+
+  async #write(text: string): Promise<boolean> {
     const { destination, mode, user, group, makesFolders, keepsBackup } = this.#config;
     const bytes = Buffer.from(text, 'latin1');
     const before = specialFileAt(destination) ? this.#written : await readOrNone(destination);

@@ -28,6 +28,31 @@ describe('a template', () => {
     expect(attempts).toBe(3);
   });
 
+  it('is written beside the others of its pass, and its command waits for all of them', async () => {
+    const clock = new ManualClock();
+    const world = server.world(clock);
+    const ignore = (): void => undefined;
+    const runner = new TemplateRunner(USUAL_SETTINGS, world, { refused: ignore, allDone: ignore, gaveUp: ignore });
+    const source = { contents: 'a', failsOnMissingKey: false, denied: [] };
+    const template = new AgentTemplate(source, { destination: '/a', renewalThreshold: 0.9 }, world);
+    const writes: ((isChanged: boolean) => void)[] = [];
+    const take = (): Promise<boolean> => new Promise((resolve) => writes.push(resolve));
+    let runs = 0;
+    const run = (): Promise<void> => Promise.resolve(void runs++);
+    const command = { key: 'reload', run };
+    runner.use(['a', 'b'].map((name) => ({ name, template, waitSeconds: 0, waitSecondsMax: 0, take, command })));
+    runner.useToken('t');
+    await clock.advance(1);
+    expect(writes).toHaveLength(2);
+    for (const finish of writes) {
+      expect(runs).toBe(0);
+      finish(true);
+      await clock.advance(1);
+    }
+    runner.stop();
+    expect(runs).toBe(1);
+  });
+
   it('waits for further changes of a secret that changes all the time, but not for ever', async () => {
     const clock = new ManualClock();
     const world = server.world(clock);

@@ -1,5 +1,5 @@
 import { TemplateError } from '@coffer/go-template';
-import { Backoff, SerialQueue } from '@coffer/kernel';
+import { Backoff, SerialQueue, inParallel } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
 import type { TemplateSettings } from '../config/agent-config.ts';
 import { SecretStore } from '../secrets/secret-store.ts';
@@ -50,7 +50,7 @@ const MISTAKE_RETRY_MS_MAX = 60_000;
 
 /**
  * Renders templates as soon as their secrets are there, and again when one of them changes. It works in passes: each
- * renders the templates that are due, writes them all, and then runs each distinct command once.
+ * renders the templates that are due, writes them concurrently, and then runs each distinct command once.
  */
 export class TemplateRunner {
   readonly #world: AgentWorld;
@@ -162,7 +162,9 @@ export class TemplateRunner {
     // Rendered without a pause, so that all see the same values.
     const rendered = this.#entries.filter(({ isDue }) => isDue).map((entry) => ({ entry, text: this.#render(entry) }));
     this.#store.keepOnly(new Set(this.#entries.flatMap(({ used }) => [...used])));
-    for (const { entry, text } of rendered) if (text !== undefined) await this.#write(entry, text);
+    await inParallel(rendered, async ({ entry, text }) => {
+      if (text !== undefined) await this.#write(entry, text);
+    });
     await this.#runCommands();
     if (this.#commands.isEmpty && this.#entries.every(({ isDone }) => isDone)) this.#events.allDone();
   }
