@@ -9,7 +9,7 @@ import { DENY } from './rule.ts';
 import type { PathRule } from './rule.ts';
 import { isTemplated } from './templates.ts';
 
-/** A stored policy and its rules, parsed once. */
+/** A stored policy and its rules. They are parsed once, when first used: reads, lists and writes need only `stored`. */
 export interface LoadedPolicy {
   /** Of this reading: another text is another number, even one of the same version and millisecond. */
   readonly reading: number;
@@ -43,16 +43,34 @@ const withWholeLists = (rule: PathRule): PathRule =>
 
 let readings = 0;
 
-export function load(stored: StoredPolicy): LoadedPolicy {
+type Rules = Pick<LoadedPolicy, 'parsed' | 'plainRules' | 'templatedRules'>;
+
+function rulesOf(stored: StoredPolicy): Rules {
   const written = parseStoredPolicy(stored.name, stored.text);
   const rules = withProjectGrants(stored, stored.supportsMfa ? written.rules : written.rules.map(denyIfMfa));
   const parsed = { ...written, rules: stored.allowsListItems ? rules : rules.map(withWholeLists) };
-  return Object.freeze({
-    reading: ++readings,
-    stored: Object.freeze(stored),
+  return {
     parsed,
     plainRules: parsed.rules.filter((rule) => !isTemplated(rule)),
     templatedRules: parsed.rules.filter(isTemplated),
+  };
+}
+
+export function load(stored: StoredPolicy): LoadedPolicy {
+  let rules: Rules | undefined;
+  const parsedOnce = (): Rules => (rules ??= rulesOf(stored));
+  return Object.freeze({
+    reading: ++readings,
+    stored: Object.freeze(stored),
+    get parsed() {
+      return parsedOnce().parsed;
+    },
+    get plainRules() {
+      return parsedOnce().plainRules;
+    },
+    get templatedRules() {
+      return parsedOnce().templatedRules;
+    },
   });
 }
 

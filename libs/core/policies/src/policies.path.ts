@@ -16,6 +16,7 @@ import { dependsOnPolicy, reviewPolicy } from './held-policy.ts';
 import { PolicyHistory } from './history/policy-history.ts';
 import type { PolicyService, PolicyWrite } from './policy-service.ts';
 import { policyResponse } from './responses.ts';
+import type { Finding } from './trial/lint-rules.ts';
 
 /** Kept as it was sent, apart from base64. */
 const text = { spelling: 'policy-text', asWritten: true } as const;
@@ -92,13 +93,7 @@ const write = async (
 const FINDINGS_LENGTH_MAX = 4000;
 
 /** What is hardly meant, in a header: clients count on an answer without a body. */
-async function findingsIn(
-  policies: PolicyService,
-  context: RequestContext,
-  text = '',
-): Promise<ResponseWith | undefined> {
-  const { principal } = coreContext(context);
-  const found = principal ? await policies.lint(context.request.namespace, policyText(text), principal) : [];
+function findingsHeader(found: readonly Finding[]): ResponseWith | undefined {
   if (found.length === 0) return undefined;
   let fitting = '';
   for (const { line, text: told } of found) {
@@ -228,11 +223,13 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
       summary: 'Write a policy; omitted settings are kept',
       response: returns.empty,
       handler: async (policies: PolicyService, fields, context) => {
+        let findings: readonly Finding[] = [];
         const warnings = await write(policies, context, fields.name, {
           text: fields.policy,
           ...settingsOf(fields, context.nowMs),
+          onFindings: (found) => (findings = found),
         });
-        return { ...(await findingsIn(policies, context, fields.policy)), warnings };
+        return { ...findingsHeader(findings), warnings };
       },
     },
     patch: {

@@ -69,7 +69,7 @@ const COMPILED_BYTES_MAX = 2 ** 27;
 
 /** For `ownTurn`: parsing or compiling a policy takes as long as several passes over its text. */
 const PASSES = 8;
-/** A list parses each policy that is not cached. */
+/** A list decodes each policy that is not cached. */
 const LISTED_AT_ONCE = 32;
 
 /** Per write of a policy. */
@@ -111,6 +111,8 @@ export interface PolicyWrite {
   readonly warn?: Warn;
   /** With it, `warn` is also told of protection that does not protect. */
   readonly author?: Principal | undefined;
+  /** Gets what is probably a mistake in the policy. It needs `author`. */
+  readonly onFindings?: (findings: readonly Finding[]) => void;
 }
 
 /** ACL policies and what they compile to, on every node: what is applied drops what was compiled before. */
@@ -249,6 +251,8 @@ export class PolicyService implements PolicyStore {
       protection && write.author ? await protectionWarnings(protection, namespace, { name, rules }, write.author) : [];
     for (const { line, text } of gaps.slice(0, WARNINGS_MAX)) write.warn?.(`line ${String(line)}: ${text}`);
     if (gaps.length > WARNINGS_MAX) write.warn?.('the preview of this policy has more warnings');
+    if (write.author && write.onFindings)
+      write.onFindings(await lintPolicy(this.#deps.router, namespace, { text: write.text, rules }, write.author));
     return after;
   }
 
@@ -444,12 +448,6 @@ export class PolicyService implements PolicyStore {
       this.#sets.set(set.key, set);
       return acl;
     });
-  }
-
-  /** What is hardly meant in a policy. @throws RequestError `bad-request` for one that cannot be parsed */
-  async lint(namespace: NamespaceRef, text: string, author: Principal): Promise<readonly Finding[]> {
-    await ownTurn(PASSES * text.length);
-    return lintPolicy(this.#deps.router, namespace, text, author);
   }
 
   async namesOf(entry: PolicyHolder, namespace = entry.namespace): Promise<readonly string[]> {

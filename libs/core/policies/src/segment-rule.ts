@@ -50,8 +50,11 @@ export function outranks(challenger: Rank, holder: Rank): boolean {
   return challenger.path > holder.path;
 }
 
+/** A `+` that is a whole segment, apart from a `*` that ends the path. */
+const SEGMENT_WILDCARD = /(?:^|\/)\+(?:\/|\*?$)/;
+
 export function hasSegmentWildcards(path: string): boolean {
-  return (path.endsWith('*') ? path.slice(0, -1) : path).split('/').includes('+');
+  return SEGMENT_WILDCARD.test(path);
 }
 
 export function segmentRule(permission: Permission): SegmentRule {

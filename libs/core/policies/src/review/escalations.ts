@@ -1,5 +1,5 @@
 import type { Router } from '@coffer/core-api';
-import { loopShare } from '@coffer/kernel';
+import { forEachSharing, loopShare } from '@coffer/kernel';
 import { foldName } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import type { PathRule } from '../rule.ts';
@@ -28,6 +28,7 @@ const PARTIAL =
 const NEW_NAME = '~any~';
 /** Objects that are tried for one rule of one client. */
 const OBJECTS_MAX = 200;
+const INDEXED_AT_ONCE = 64;
 
 function candidateAt(route: EscalationRoute, pattern: string): readonly Candidate[] {
   const { path, isPrefix } = rankOf(pattern);
@@ -60,6 +61,8 @@ export class Escalations {
   readonly #candidates = new Map<string, readonly Candidate[]>();
   /** The names of the objects that have the access, by their folder. */
   readonly #objects = new Map<string, Set<string>>();
+  /** The clients whose objects are not in `#objects` yet. Most reports never look at those. */
+  readonly #unindexed: Client[] = [];
 
   constructor(router: Router, namespaces: readonly NamespaceRef[], unknown: Set<string>) {
     this.#router = router;
@@ -69,7 +72,16 @@ export class Escalations {
   }
 
   /** Notes a client whose access is worth taking over. */
-  add({ token, objects }: Client): void {
+  add(client: Client): void {
+    this.#unindexed.push(client);
+  }
+
+  async #objectsIn(folder: string): Promise<Set<string>> {
+    await forEachSharing(this.#unindexed.splice(0), (client) => this.#index(client), INDEXED_AT_ONCE);
+    return this.#objects.get(folder) ?? new Set();
+  }
+
+  #index({ token, objects }: Client): void {
     for (const path of objects)
       for (let end = path.indexOf('/') + 1; end > 0; end = path.indexOf('/', end) + 1) {
         const folder = token.namespace.path + path.slice(0, end);
@@ -98,7 +110,11 @@ export class Escalations {
     return [...found.values()];
   }
 
-  #namesFor({ policies, client }: ClientAccess, route: EscalationRoute, entityNames: readonly string[]): Set<string> {
+  async #namesFor(
+    { policies, client }: ClientAccess,
+    route: EscalationRoute,
+    entityNames: readonly string[],
+  ): Promise<Set<string>> {
     const { scope, namespace, before } = route;
     if (scope === 'policy') {
       // A policy that does not exist yet counts too.
@@ -108,7 +124,7 @@ export class Escalations {
     const ownEntity = before.endsWith('/id/') ? entityNames.slice(0, 1) : entityNames.slice(1);
     if (scope === 'entity') return new Set(namespace.id === client.token.namespace.id ? ownEntity : []);
     const folder = before.replace('auth/token/create/', 'auth/token/roles/').replace('scim/v2/Groups', 'group/id');
-    return this.#objects.get(namespace.path + folder) ?? new Set();
+    return this.#objectsIn(namespace.path + folder);
   }
 
   async #try(
@@ -132,7 +148,7 @@ export class Escalations {
       if (found.granted.some((one) => scope !== 'policies' || setsPolicies(route, one))) return found;
       if (scope !== 'policies') return undefined;
     }
-    const names = this.#namesFor(access, route, entityNames);
+    const names = await this.#namesFor(access, route, entityNames);
     const start = foldName(name.slice(0, -1));
     const covered = name.endsWith('*')
       ? names.values().filter((one) => foldName(one).startsWith(start))

@@ -43,8 +43,11 @@ export class PolicyFilter {
     for (const { namespace, policies } of [home, ...entity.descendantPolicies])
       for (const name of policies) {
         const key = `${namespace.id}/${name}`;
-        const policy = this.#known.get(key) ?? (await this.#read(namespace, name));
-        this.#known.set(key, policy);
+        let policy = this.#known.get(key);
+        if (!policy) {
+          policy = await this.#read(namespace, name);
+          this.#known.set(key, policy);
+        }
         found.mayMatch ||= policy.mayMatch;
         found.mayEscalate ||= policy.mayEscalate;
         if (type !== 'token' && open.test(policy.templates))

@@ -66,8 +66,12 @@ export class ReportBuilder {
   }
 
   shows(namespace: NamespaceRef, path: string): boolean {
-    const isShown = this.#shown.get(namespace.path + path) ?? mayShow(this.caller, namespace, path);
-    this.#shown.set(namespace.path + path, isShown);
+    const key = namespace.path + path;
+    let isShown = this.#shown.get(key);
+    if (isShown === undefined) {
+      isShown = mayShow(this.caller, namespace, path);
+      this.#shown.set(key, isShown);
+    }
     if (!isShown) this.omitRows('Your policies hide some clients, groups, rules or copies from this report.');
     return isShown;
   }

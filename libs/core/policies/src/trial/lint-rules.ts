@@ -3,7 +3,6 @@ import { isVisible } from '@coffer/core-authorizer';
 import { loopShare } from '@coffer/kernel';
 import type { NamespaceRef } from '@coffer/sdk';
 import { hasPlace, placesIn } from '../mount-places.ts';
-import { parsePolicy } from '../parse-policy.ts';
 import type { RouteOf } from '../protection/write-ways.ts';
 import type { PathRule } from '../rule.ts';
 import { EffectFinder } from './without-effect.ts';
@@ -27,15 +26,13 @@ const LENGTH_MAX = 200_000;
  * What is hardly meant in a policy. It takes linear time, and other requests have their turn.
  *
  * @param author learns nothing of mounts that it may not see
- * @throws RequestError `bad-request` for a policy that cannot be parsed
  */
 export async function lintPolicy(
   router: Pick<Router, 'route'>,
   namespace: NamespaceRef,
-  text: string,
+  { text, rules }: { readonly text: string; readonly rules: readonly PathRule[] },
   author: Principal,
 ): Promise<readonly Finding[]> {
-  const { rules } = parsePolicy('', text);
   if (text.length > LENGTH_MAX)
     return [{ line: 0, text: `not checked: the policy has more than ${String(LENGTH_MAX)} characters` }];
   const routeOf = visibleRoutes(router, namespace, author);

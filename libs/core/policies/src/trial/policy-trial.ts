@@ -16,6 +16,7 @@ import type { EntityView, NamespaceRef } from '@coffer/sdk';
 import { CompiledAcl } from '../compiled-acl.ts';
 import type { NameRouter } from '../compiled-acl.ts';
 import { newPolicy } from '../loaded-policy.ts';
+import { parsePolicy } from '../parse-policy.ts';
 import { protectionWarnings } from '../protection/policy-warnings.ts';
 import type { ProtectionDeps } from '../protection/policy-warnings.ts';
 import type { PathRule } from '../rule.ts';
@@ -115,7 +116,8 @@ export class PolicyTrial {
   async run(proposal: Proposal, author: Principal): Promise<TrialResult> {
     const { policies, identity, router, clock } = this.#deps;
     const { namespace, name, text, paths, address } = proposal;
-    const lint = text === undefined ? [] : await lintPolicy(router, namespace, text, author);
+    const written = text === undefined ? undefined : { text, rules: parsePolicy('', text).rules };
+    const lint = written ? await lintPolicy(router, namespace, written, author) : [];
     const stored = (await policies.get(namespace, name)) ?? newPolicy(namespace.id, name);
     const edit = new PolicyEdit(stored, text, clock.nowMs());
     const findings = [

@@ -18,8 +18,8 @@ interface AtPath {
 /** Finds rules that change nothing, of all that are asked for in their order. */
 export class EffectFinder {
   readonly #paths = new Map<string, AtPath>();
-  /** Those that end with `*`, the longest first; none where it differs from path to path which one decides. */
-  readonly #wide: readonly PathRule[];
+  /** The lengths of the prefixes before a `*`, the longest first. None if the deciding rule differs by path. */
+  readonly #prefixLengths: readonly number[];
 
   constructor(rules: readonly PathRule[]) {
     for (const [path, own] of Map.groupBy(rules, (rule) => rule.path)) {
@@ -28,10 +28,10 @@ export class EffectFinder {
       const denying = own.find(({ capabilities }) => capabilities.has('deny'));
       this.#paths.set(path, { first: compared(first), denying, said: new Map() });
     }
-    const firsts = [...this.#paths.values()].map(({ first }) => first.rule);
-    this.#wide = firsts.some(({ path }) => hasSegmentWildcards(path) || path.includes('{{'))
-      ? []
-      : firsts.filter(({ path }) => path.endsWith('*')).sort((a, b) => b.path.length - a.path.length);
+    const paths = [...this.#paths.keys()];
+    const differs = paths.some((path) => hasSegmentWildcards(path) || path.includes('{{'));
+    const lengths = differs ? [] : paths.filter((path) => path.endsWith('*')).map(({ length }) => length - 1);
+    this.#prefixLengths = [...new Set(lengths)].sort((a, b) => b - a);
   }
 
   /** Why a rule has no effect; undefined for one that has. */
@@ -40,7 +40,7 @@ export class EffectFinder {
     if (!there) return undefined;
     if (there.denying && !rule.capabilities.has('deny'))
       return `no effect: line ${String(there.denying.line)} denies the same path`;
-    const own = compared(rule);
+    const own = rule === there.first.rule ? there.first : compared(rule);
     const said = there.said.get(own.restrictions) ?? [];
     const earlier = said.find((other) => grantsAsMuch(other, rule));
     if (earlier) return `no effect: it duplicates line ${String(earlier.line)}`;
@@ -54,8 +54,13 @@ export class EffectFinder {
 
   /** The rule that would decide without this one. */
   #widerThan({ path }: PathRule): Compared | undefined {
-    const wider = this.#wide.find((other) => path !== other.path && path.startsWith(other.path.slice(0, -1)));
-    return wider && this.#paths.get(wider.path)?.first;
+    for (const length of this.#prefixLengths) {
+      if (length > path.length) continue;
+      const pattern = `${path.slice(0, length)}*`;
+      const wider = pattern === path ? undefined : this.#paths.get(pattern);
+      if (wider) return wider.first;
+    }
+    return undefined;
   }
 }
 
