@@ -454,7 +454,7 @@ export class IdentityService implements Identity {
   }
 
   simulated(): SimulatedIdentity {
-    return simulatedIdentity(this);
+    return simulatedIdentity(this, this.#memberships);
   }
 
   async agentCeiling({ id }: NamespaceRef, entityId: string): Promise<readonly string[] | undefined> {

@@ -5,6 +5,7 @@ import { accessorOf, agents, ceilingOf, issuerProfiles } from './agents/records.
 import { entitiesById, entityOfToken, entityRegister } from './entities.ts';
 import { saidTo, viewIn, viewOf } from './entity-view.ts';
 import { groupByAlias, groupRegister, groupsById } from './group/groups.ts';
+import type { KnownMemberships } from './group/known-memberships.ts';
 import { NO_GROUPS, membershipOf } from './group/membership.ts';
 import type { IdentityService } from './identity-service.ts';
 import type { StoredEntity } from './records.ts';
@@ -28,7 +29,7 @@ const joined = (entity: StoredEntity | undefined, groups: readonly ListedGroup[]
 });
 
 /** See `SimulatedIdentity`. */
-export function simulatedIdentity(service: IdentityService): SimulatedIdentity {
+export function simulatedIdentity(service: IdentityService, memberships: KnownMemberships): SimulatedIdentity {
   const { reader } = service;
   const simulated = new Map<string, StoredEntity>();
   const add = (namespace: NamespaceRef, entity: Partial<StoredEntity>): string => {
@@ -88,7 +89,7 @@ export function simulatedIdentity(service: IdentityService): SimulatedIdentity {
       }),
     async sourcesOf(entityId) {
       const entity = entityId && (simulated.get(entityId) ?? (await entityOfToken(reader, entityId)));
-      return entity ? { ...(await membershipOf(reader, entity)), policies: entity.policies } : NO_GROUPS;
+      return entity ? { ...(await memberships.of(entity)), policies: entity.policies } : NO_GROUPS;
     },
   };
 }
