@@ -60,7 +60,7 @@ export function keepOwner(descriptor: number, path: string): void {
 export async function writeWhole(path: string, bytes: Uint8Array, options: FileOptions): Promise<void> {
   if (writeIfSpecial(path, bytes)) return;
   const folder = dirname(path);
-  // These entries are cached, as `writeIfSpecial` has just looked them up. A worker thread would cost ten times as much.
+  // Synchronous, because `writeIfSpecial` has just looked these entries up, and the system has them cached.
   const before = statSync(path, { throwIfNoEntry: false });
   if (options.makesFolders && !statSync(folder, { throwIfNoEntry: false })?.isDirectory())
     await makeFolders(folder, FOLDER_MODE);
