@@ -1,8 +1,9 @@
-import { ApiError, findMount } from '@coffer/api-client';
+import { ApiError } from '@coffer/api-client';
 import type { ApiClient, ApiResponse, FoundMount } from '@coffer/api-client';
 import { toBytesText } from '@coffer/go-template';
 import type { Value } from '@coffer/go-template';
 import { withoutEndSlashes } from '@coffer/kernel';
+import { MountLookups } from './mount-lookups.ts';
 import { secretValue } from './secret-value.ts';
 import { cleanPath, listCandidates, readCandidates } from './template-path.ts';
 
@@ -27,8 +28,12 @@ export interface Query {
   readonly needsNoToken?: boolean;
   /** Takes on the needs of another query with the same key. @returns false if its last value does not meet them */
   merge?(other: Query): boolean;
-  /** @param signal no template uses it any more @throws ApiError, ConnectionError, MissingSecret */
-  ask(client: ApiClient, signal?: AbortSignal): Promise<Found>;
+  /**
+   * @param signal no template uses it any more
+   * @param mounts shared with the queries that are asked at the same time
+   * @throws ApiError, ConnectionError, MissingSecret
+   */
+  ask(client: ApiClient, signal?: AbortSignal, mounts?: MountLookups): Promise<Found>;
 }
 
 /** There is no such secret now; there may be one later. */
@@ -43,8 +48,8 @@ export function readQuery(text: string): Query {
   return {
     key: `read ${candidates.map(({ path, query }) => `${path}?${query}`).join(' or ')}`,
     place,
-    ask: async (client) => {
-      const { answer, isFound } = await get(client);
+    ask: async (client, _signal, mounts) => {
+      const { answer, isFound } = await get(client, mounts);
       // What is deleted is answered like what never was, with its metadata.
       if (!isFound || !answer || (isVersion(answer) && answer.data?.data === null))
         throw new MissingSecret(`no secret exists at ${place()}`);
@@ -66,16 +71,16 @@ interface Fetched {
 function firstExisting(
   candidates: readonly { readonly path: string; readonly query: string }[],
   part: 'data' | 'metadata',
-): { readonly place: () => string; readonly get: (client: ApiClient) => Promise<Fetched> } {
+): { readonly place: () => string; readonly get: (client: ApiClient, mounts?: MountLookups) => Promise<Fetched> } {
   let left = candidates.map(({ path, query }) => ({
     ...kvPlace(path, part),
     query: Object.fromEntries(new URLSearchParams(query)),
   }));
-  const get = async (client: ApiClient): Promise<Fetched> => {
+  const get = async (client: ApiClient, mounts?: MountLookups): Promise<Fetched> => {
     let answer: ApiResponse | undefined;
     for (const candidate of left) {
       try {
-        const path = await candidate.find(client);
+        const path = await candidate.find(client, mounts);
         answer = await client.send({ method: 'GET', path, query: candidate.query, headers: NO_APPROVAL_REQUEST });
         left = [candidate];
         if (answer?.wrap_info && !answer.data)
@@ -127,8 +132,8 @@ export function listQuery(text: string): Query {
   return {
     key: `list ${paths.join(' or ')}`,
     place,
-    ask: async (client) => {
-      const { answer } = await get(client);
+    ask: async (client, _signal, mounts) => {
+      const { answer } = await get(client, mounts);
       const keys = answer?.data?.keys ?? [];
       // An empty folder is a 404 without errors. That of a missing mount must not empty a file.
       if (Array.isArray(answer?.errors) && answer.errors.length > 0)
@@ -149,15 +154,15 @@ function kvPlace(
   path: string,
   part: 'data' | 'metadata',
 ): {
-  readonly find: (client: ApiClient) => Promise<string>;
+  readonly find: (client: ApiClient, mounts?: MountLookups) => Promise<string>;
   readonly known: () => string;
   readonly isVersioned: () => boolean;
 } {
   let mount: FoundMount | undefined;
   const known = (): string => withoutEndSlashes(mount ? placeIn(mount, path, part) : path);
-  const find = async (client: ApiClient): Promise<string> => {
+  const find = async (client: ApiClient, mounts = new MountLookups()): Promise<string> => {
     try {
-      mount ??= await findMount(client, path);
+      mount ??= await mounts.find(client, path);
       return known();
     } catch (error) {
       // A token that may not ask may read the secret all the same. It may also be the next token that is answered.

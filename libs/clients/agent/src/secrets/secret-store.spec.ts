@@ -1,6 +1,7 @@
 import { ManualClock, until } from '@coffer/testing';
 import { USUAL_SETTINGS } from '../config/read-templates.ts';
 import { TestServer } from '../test-server.fixture.ts';
+import { readQuery } from './query.ts';
 import type { Found, Query } from './query.ts';
 import { SecretStore } from './secret-store.ts';
 
@@ -56,6 +57,27 @@ describe('the secrets of templates', () => {
     store.stop();
     await clock.advance(1000);
     expect(pending).toHaveLength(17);
+  });
+
+  it('share the mount lookup of their folder, but not with a later query', async () => {
+    const ignore = () => undefined;
+    const events = { changed: ignore, refused: ignore, gaveUp: ignore };
+    const store = new SecretStore(server.world(new ManualClock()), USUAL_SETTINGS, events);
+    let version = '1';
+    let lookups = 0;
+    server.answer = ({ request }) => {
+      if (!request.includes('/sys/')) return { body: { data: { request } } };
+      lookups++;
+      return { body: { data: { path: 'kv/', options: { version } } } };
+    };
+    const queries = Array.from({ length: 30 }, (_, number) => readQuery(`kv/app/${String(number)}`));
+    await until(() => queries.filter((each) => store.look(each)).length === queries.length);
+    expect(lookups).toBe(8);
+    version = '2';
+    const later = readQuery('kv/app/later');
+    await until(() => store.look(later) !== undefined);
+    store.stop();
+    expect(server.seen.at(-1)?.request).toBe('GET /v1/kv/data/app/later');
   });
 
   it('keep a valid certificate across a login, unless it has a lease', async () => {

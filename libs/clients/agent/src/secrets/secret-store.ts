@@ -8,6 +8,7 @@ import { pause } from '../pause.ts';
 import type { AgentWorld } from '../world.ts';
 import { keepLease } from './keep-lease.ts';
 import { isCertificate, isSameRotation } from './lease-timing.ts';
+import { MountLookups } from './mount-lookups.ts';
 import { MissingSecret } from './query.ts';
 import type { Found, Query } from './query.ts';
 
@@ -58,6 +59,8 @@ export class SecretStore {
   readonly #events: StoreEvents;
   readonly #watches = new Map<string, Watch>();
   readonly #permits: Semaphore;
+  /** Replaced as soon as no query is in flight, so that a later one sees a changed mount. */
+  #mounts = new MountLookups();
   #client: ApiClient;
 
   constructor(world: AgentWorld, settings: TemplateSettings, events: StoreEvents) {
@@ -158,7 +161,7 @@ export class SecretStore {
       const client = this.#client;
       watch.isStale = false;
       try {
-        const found = await query.ask(client, watch.stop.signal).finally(release);
+        const found = await query.ask(client, watch.stop.signal, this.#mounts).finally(release);
         // The lease of an answer to the former token ends with that.
         if (client === this.#client || query.needsNoToken) return found;
       } catch (error) {
@@ -193,6 +196,7 @@ export class SecretStore {
 
   #settle(watch: Watch): void {
     watch.isFetching = false;
+    if (!this.isFetching) this.#mounts = new MountLookups();
     this.#events.settled?.();
   }
 
