@@ -2,7 +2,7 @@ import { loopIterationsDuring } from '@coffer/testing';
 import { event, started } from './audit-world.fixture.ts';
 
 const TEXT = `x${'😀'.repeat(300_000)}`;
-const LIST = Array.from({ length: 600 }, () => ({ plaintext: 'a'.repeat(1000) }));
+const LIST = Array.from({ length: 1000 }, () => ({ plaintext: 'a'.repeat(1000) }));
 const sending = (value: unknown) => ({ ...event(), request: { ...event().request, data: { value } }, notes: [] });
 
 describe('a large value in an audit entry', () => {
