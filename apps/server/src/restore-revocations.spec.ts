@@ -383,3 +383,40 @@ it.each(['', 'branch/'])('keeps a person disabled whose first login came after t
   await server.write(`${space}identity/entity/name/ann`, { disabled: false });
   expect((await logIn('joiners')).auth.entity_id).toBe(id);
 });
+
+describe('an alias that a disabled entity got after the snapshot', () => {
+  const logIn = (user: string) => server.write(`auth/late/login/${user}`, { password: 'password' });
+  const addUser = (user: string) => server.write(`auth/late/users/${user}`, { password: 'password' });
+  const addEntity = async (name: string) => String((await server.write('identity/entity', { name })).data.id);
+  const addAlias = async (name: string, id: string) => {
+    const { accessor } = (await server.must({ path: 'sys/auth/late' })).data;
+    return server.write('identity/entity-alias', { name, canonical_id: id, mount_accessor: accessor });
+  };
+  beforeAll(() => server.write('sys/auth/late', { type: 'userpass' }));
+
+  it.each(['written', 'merged', 'moved'])('stays blocked if it was %s', async (way) => {
+    await addUser(way);
+    const id = await addEntity(`late-${way}`);
+    if (way === 'moved') await logIn(way);
+    const snapshot = await save();
+    if (way === 'merged') {
+      const from = (await logIn(way)).auth.entity_id;
+      await server.write('identity/entity/merge', { from_entity_ids: [from], to_entity_id: id });
+    } else await addAlias(way, id);
+    await server.write(`identity/entity/id/${id}`, { disabled: true });
+    for (let round = 0; round < 2; round++) {
+      expect(await reportOf(snapshot)).toMatchObject({ complete: true, repeated: { 'disabled entity-alias': 1 } });
+      await expect(logIn(way)).rejects.toThrow('400');
+    }
+  });
+
+  it('makes the restore incomplete if the entity has another alias on that mount', async () => {
+    await addUser('renamed');
+    const id = await addEntity('late-renamed');
+    const { id: aliasId } = (await addAlias('former', id)).data;
+    const snapshot = await save();
+    await server.write(`identity/entity-alias/id/${String(aliasId)}`, { name: 'renamed' });
+    await server.write(`identity/entity/id/${id}`, { disabled: true });
+    expect(await reportOf(snapshot)).toMatchObject({ complete: false, not_repeated: { 'disabled entity-alias': 1 } });
+  });
+});

@@ -44,8 +44,13 @@ export class AliasIndex {
     }
   }
 
+  /** Returns the storage key of the entry that names an alias's owner. */
+  idKey(namespaceId: string, aliasId: string): string {
+    return this.#ids(namespaceId) + aliasId;
+  }
+
   ownerOf(reader: ParsedReader, namespaceId: string, aliasId: string): MaybePromise<string | undefined> {
-    return reader.getParsed(this.#ids(namespaceId) + aliasId, parseId);
+    return reader.getParsed(this.idKey(namespaceId, aliasId), parseId);
   }
 
   /** Owners of aliases with this name, or with one that differs by case or composition only. */

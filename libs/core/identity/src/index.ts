@@ -1,7 +1,7 @@
 export * from './identity-engine.ts';
 export * from './identity-service.ts';
 export * from './identity.part.ts';
-export { entitiesByAlias, entityByName, entityOfToken } from './entities.ts';
+export { entitiesByAlias, entityAliases, entityByName, entityOfToken } from './entities.ts';
 export { entityKey, wasDisabledKey } from './records.ts';
 export { groupKey } from './group/records.ts';
 export * from './lost-writes.ts';

@@ -4,6 +4,7 @@ export * from './part-sequence.ts';
 export { lostCoreRecords } from './lost-writes/core-records.ts';
 export {
   entitiesByAlias,
+  entityAliases,
   entityByName,
   entityKey,
   entityOfToken,

@@ -49,7 +49,8 @@ const disabledEntity = (id: string, name: string): LostObject => ({
   resolvedBy: { member: 'disabled' },
 });
 
-async function wasDisabled(present: ComparedView, id: string): Promise<boolean> {
+/** Whether an entity, or the one that it was merged into, is disabled, or was when it was deleted. */
+export async function wasDisabled(present: ComparedView, id: string): Promise<boolean> {
   const successor = await entityOfToken(present, id);
   return successor?.disabled ?? (await present.getParsed(wasDisabledKey(id), Boolean)) === true;
 }

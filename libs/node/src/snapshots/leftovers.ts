@@ -39,7 +39,8 @@ export async function* leftoverPages({ deps, records }: NodeReplication): AsyncG
     for (const key of keys) {
       const stored = (await deps.barrier.getParsed(key, parseFrozen)) as StoredLeftover | undefined;
       if (!stored) continue;
-      const { createdOn, renewals: _, ...leftover } = stored;
+      const { createdOn, type, change, namespace, mount, name, details, remedy } = stored;
+      const leftover = { type, change, namespace, mount, name, details, remedy, restore_time: stored.restore_time };
       const isListed = !records.awaitsTakeover || createdOn === deps.raft.clusterId();
       if (isListed) page.set(key.slice(LEFTOVERS_PREFIX.length), leftover);
     }

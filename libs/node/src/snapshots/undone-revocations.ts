@@ -20,6 +20,7 @@ import type { StoredObject } from '../replication/lost-writes/stored-report.ts';
 import type { ReplicationDeps } from '../replication/replication-deps.ts';
 import { accessOfDeletedEntities } from './deleted-entities.ts';
 import type { Found } from './deleted-entities.ts';
+import { aliasesOfDisabledEntities } from './disabled-aliases.ts';
 import { keepCaller } from './kept-caller.ts';
 import { expiryOf, keepExpiries } from './kept-expiries.ts';
 import { keepTokenStates } from './kept-token-state.ts';
@@ -103,6 +104,20 @@ function addFinding({ summary, plan, obsoleteKeys }: Findings, { object, place, 
   plan.push({ ...object, ...place, ...NO_FAILOVER, repeat, contents: [], key, digest: digestOf(difference.current) });
 }
 
+/** Adds the access that comes back with an entity's record, though no record of its own differs. */
+async function addAccessOfEntities(
+  findings: Findings,
+  { present, states, describer }: { present: PresentState; states: ComparedStates; describer: RecordDescriber },
+  isLate: () => boolean,
+): Promise<void> {
+  for (const find of [accessOfDeletedEntities, aliasesOfDisabledEntities]) {
+    for await (const found of find(present, states, describer)) {
+      addFinding(findings, found);
+      if (isLate()) return;
+    }
+  }
+}
+
 /** @returns why the comparison is incomplete */
 async function compare(
   deps: ReplicationDeps,
@@ -143,7 +158,7 @@ async function compare(
   const ownerOf = await ownerCheck(deps, restore, states);
   endMs = clock.monotonicMs() + phaseMs;
   const keptKeys: string[] = [];
-  const facts = { present, states, hasFormerDerivationKey: derivationVersion < barrier.derivationVersion() };
+  const facts = { states, hasFormerDerivationKey: derivationVersion < barrier.derivationVersion() };
   // Tokens and policies have the last keys.
   for await (const [key, difference] of inTurns([...byKey].reverse())) {
     if (isLate()) break;
@@ -166,12 +181,7 @@ async function compare(
     }
   }
   if (plan) for (const [key, value] of await keptWithdrawals(barrier, states, keptKeys)) records.set(key, value);
-  if (repeatRevocations) {
-    for await (const found of accessOfDeletedEntities(present, states, describer)) {
-      addFinding(findings, found);
-      if (isLate()) break;
-    }
-  }
+  if (repeatRevocations) await addAccessOfEntities(findings, { present, states, describer }, isLate);
   if (isTruncated || isLate()) return 'the comparison reached its limit of time or memory';
   return expiredUntilMs < fork.endMs ? CLOCK_IN_DOUBT : undefined;
 }
