@@ -65,6 +65,13 @@ describe('server -test', () => {
     expect(said).toContain(expected);
   });
 
+  it('fails for a compatibility setting with which the node would stay sealed', async () => {
+    const file = configured('good.pem', 'good.key');
+    writeFileSync(file, 'compatibility = "0.3"\n', { flag: 'a' });
+    expect(await runTest({ configPaths: [file] })).toBe(1);
+    expect(said).toContain('stays sealed');
+  });
+
   it('tells programs the same in JSON, without checks that are left out', async () => {
     const configPaths = [configured('expired.pem', 'expired.key')];
     expect(await runDiagnose(configPaths, { inJson: true })).toBe(1);

@@ -3,6 +3,7 @@ import type { Finding, ServerConfig } from '@coffer/config';
 import { systemClock } from '@coffer/kernel';
 import type { Trace } from '@coffer/seals';
 import { checkLogFile, logFileSettings } from '../logging/log-file.ts';
+import { checkCompatibility } from '../settings/compatibility-setting.ts';
 import { loadSettings } from '../settings/load-settings.ts';
 import { checkSeeds } from '../seed/seed-values.ts';
 import type { LoadFlags } from '../settings/load-settings.ts';
@@ -129,6 +130,7 @@ async function diagnose(flags: LoadFlags): Promise<readonly Finding[]> {
     ...sealFindings(config, process.env),
     ...(await folderFindings(config, process.env)),
     ...logFileFindings(flags.logFile ?? config.logFile),
+    ...mistakesIn('Check Compatibility', () => checkCompatibility(config, process.env)),
     ...mistakesIn('Check Initialize Blocks', () => checkSeeds(config.seeds, process.env)),
   ];
   // What a start reads first, the environment included. Where something failed, it would say the same again.

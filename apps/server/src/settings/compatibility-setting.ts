@@ -9,3 +9,16 @@ export function compatibilityFrom(env: Readonly<Record<string, string | undefine
   if (value) return value;
   throw new ConfigError('COFFER_COMPATIBILITY', undefined, `expected one of ${COMPATIBILITY_VALUES.join(', ')}`);
 }
+
+/** @throws ConfigError for a setting with which the node would stay sealed */
+export function checkCompatibility(
+  config: Pick<ServerSettings, 'compatibility'>,
+  env: Readonly<Record<string, string | undefined>>,
+): void {
+  if ((compatibilityFrom(env) ?? config.compatibility) !== '0.3') return;
+  throw new ConfigError(
+    'compatibility',
+    undefined,
+    'with "0.3", the node stays sealed: see the changelog, and set "none"',
+  );
+}

@@ -48,3 +48,5 @@ export async function checkUpgrade(send: ReadCluster, namespace: string): Promis
 export function checkImportSource(send: ReadCluster): Promise<ChangeReport> {
   return check('Vault', new ClusterReader(send, ''));
 }
+
+export { MIN_FORMAT } from '@coffer/node/version';

@@ -32,7 +32,8 @@ const DISCOVERY_MS = 5000;
 const OLD_DATA = `the data is older than format ${String(MIN_FORMAT)}, and is not served until it is migrated`;
 const WAITING =
   `${OLD_DATA}. That needs all nodes of the cluster unsealed on this release: stop all nodes, upgrade them, and ` +
-  `unseal them. For a rolling upgrade, first upgrade all nodes to ${PREVIOUS_VERSION}, and finalize that`;
+  'unseal them. If a member is lost, remove it with peers.json. ' +
+  `For a rolling upgrade, first upgrade all nodes to ${PREVIOUS_VERSION}, and finalize that`;
 const WAITING_FOR_PRIMARY = `${OLD_DATA}: upgrade the primary, or promote this cluster`;
 const MIGRATING = `${OLD_DATA}. The active node does that now; see its log`;
 

@@ -4,7 +4,11 @@ import { upgradeCheck } from './operator-upgrade.ts';
 
 const EMPTY = { 'sys/mounts': {}, 'sys/auth': {} };
 const LISTED = { ...EMPTY, 'sys/policies/acl/': { keys: ['ops'] } };
-const runs = (version: string) => ({ ...EMPTY, 'sys/seal-status': { version: `1.21.0+coffer.${version}` } });
+const runs = (version: string, format: unknown = 7) => ({
+  ...EMPTY,
+  'sys/seal-status': { version: `1.21.0+coffer.${version}` },
+  'sys/upgrade/status': { data: { data_format: format } },
+});
 const OVERDUE_CRL = {
   ...EMPTY,
   'sys/auth': { 'cert/': { type: 'cert' } },
@@ -40,6 +44,8 @@ describe('operator upgrade check', () => {
   it.each([
     [0, runs('0.6.0'), /No stored object.*Clients were not checked/s],
     [0, EMPTY, /The release was not checked/],
+    [2, runs('0.6.0', 6), /not finalized.*upgrade finalize/],
+    [1, runs('0.6.0', null), /reports no data format/],
     [2, runs('0.5.0'), /rolling upgrade is not possible.*stop all nodes/],
     [2, { ...EMPTY, 'sys/compatibility': { enabled: true, reason: 'it is set' } }, /stays sealed.*"none".*it is set/s],
     [0, { ...EMPTY, 'sys/compatibility': { enabled: false } }, /No stored object/],

@@ -80,7 +80,7 @@ export const upgradeCheck: Command = {
       print.line(release.advice ?? 'Clients were not checked: see the upgrade steps in the changelog.');
       printDiskReserve(disks, print);
     }
-    if (!report.complete) return 1;
+    if (!report.complete || release.isFormatUnknown) return 1;
     const needsAction = !release.isUpgraded && report.changed_objects.some((object) => object.needs_action);
     return needsAction || release.isTooOld || disks.nodes.some(lacksSpace) ? 2 : 0;
   },

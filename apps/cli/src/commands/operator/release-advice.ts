@@ -8,12 +8,18 @@ const NEEDS_FULL_STOP =
   `${PREVIOUS_VERSION} and finalize that first, or stop all nodes: see docs/operations/upgrades.md. Only the ` +
   `changes since ${PREVIOUS_VERSION} were checked; the changelog has the earlier ones.`;
 
+const NOT_FINALIZED =
+  `The upgrade to ${PREVIOUS_VERSION} is not finalized, so upgraded nodes would not serve. Start, upgrade or remove ` +
+  'the nodes that "coffer operator upgrade status" names, and run "coffer operator upgrade finalize".';
+
 /** What the check knows of the release that a node runs. */
 export interface ServerRelease {
   /** Whether it is this release or a later one. False also if that is unknown. */
   readonly isUpgraded: boolean;
-  /** Whether it is too old for a rolling upgrade. */
+  /** Whether it, or the format of its data, is too old for a rolling upgrade. */
   readonly isTooOld: boolean;
+  /** The node runs the previous release, but its data format could not be read. */
+  readonly isFormatUnknown?: boolean;
   /** Undefined if there is nothing to say. */
   readonly advice: string | undefined;
 }
@@ -23,17 +29,26 @@ const isAtLeast = (version: string, wanted: string): boolean =>
 
 /** Asks the node for its version. A failure becomes the advice. */
 export async function readRelease(client: Pick<ApiClient, 'send'>): Promise<ServerRelease> {
+  let isPrevious = false;
   const unknown = (reason: string): ServerRelease => ({
     isUpgraded: false,
     isTooOld: false,
+    isFormatUnknown: isPrevious,
     advice: `The release was not checked: ${reason}. A rolling upgrade needs a finalized ${PREVIOUS_VERSION}.`,
   });
   try {
     const status = await client.send({ method: 'GET', path: 'sys/seal-status' });
     const version = /\+coffer\.(\d+\.\d+\.\d+)/.exec(String(status?.version))?.[1];
     if (version === undefined) return unknown('the node reports no version of Coffer');
-    const isTooOld = !isAtLeast(version, PREVIOUS_VERSION);
-    return { isUpgraded: isAtLeast(version, COFFER_VERSION), isTooOld, advice: isTooOld ? NEEDS_FULL_STOP : undefined };
+    if (isAtLeast(version, COFFER_VERSION)) return { isUpgraded: true, isTooOld: false, advice: undefined };
+    if (!isAtLeast(version, PREVIOUS_VERSION)) return { isUpgraded: false, isTooOld: true, advice: NEEDS_FULL_STOP };
+    isPrevious = true;
+    const upgrade = await client.send({ method: 'GET', path: 'sys/upgrade/status' });
+    const { MIN_FORMAT } = await import('@coffer/server/upgrade-check');
+    const format = upgrade?.data?.data_format;
+    if (typeof format !== 'number') return unknown('the node reports no data format');
+    const isTooOld = format < MIN_FORMAT;
+    return { isUpgraded: false, isTooOld, advice: isTooOld ? NOT_FINALIZED : undefined };
   } catch (error) {
     if (!(error instanceof ApiError || error instanceof ConnectionError)) throw error;
     return unknown(error.message.replace(/\s+/g, ' '));
