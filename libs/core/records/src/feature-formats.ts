@@ -16,6 +16,8 @@ export const FEATURE_FORMATS = {
   awaitedLeases: 8,
   /** A renewal that extends a token leaves its lease behind. An older node would revoke the token at the old time. */
   deferredTokenLeases: 8,
+  /** An overwrite by a copy or move obeys `cas_required`. Its `cas` could not be sent before. */
+  overwriteCas: 8,
 } as const;
 
 /** Whether all nodes and sites support a feature. Ask in the transaction that would write its records. */

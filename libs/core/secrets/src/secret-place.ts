@@ -14,7 +14,7 @@ export interface SecretPlace extends Reach {
   readonly name: string;
   readonly view: StorageView;
   /** The one that `view` writes into. */
-  readonly transaction: Pick<Transaction, 'rehearse'>;
+  readonly transaction: Pick<Transaction, 'rehearse' | 'getParsed'>;
 }
 
 /**

@@ -1,5 +1,6 @@
 /* Check-and-set for an overwrite. One value stands for all the secrets that a copy, a move or a recovery replaces. */
 import { createHash } from 'node:crypto';
+import { formatAllows } from '@coffer/core-records';
 import { badRequest, field } from '@coffer/sdk';
 import type { RequestContext } from '@coffer/sdk';
 import type { SecretPlace } from './secret-place.ts';
@@ -53,7 +54,7 @@ export async function checkCas(
     if (!to.tree.casState) throw badRequest(`cas: the mount ${to.mount.prefix} has no check-and-set: omit it`);
     if (request.cas !== cas)
       throw badRequest('cas: does not match the secrets at the destination: repeat the dry run, and send its cas');
-  } else if (requiredBy !== undefined) {
+  } else if (requiredBy !== undefined && (await formatAllows(to.transaction, 'overwriteCas'))) {
     const required = `"${requiredBy}" requires check-and-set`;
     if (!request.isPreview) throw badRequest(`${required}: review what is replaced in a dry run, and send its cas`);
     warn(`${required}: to replace these secrets, send cas=${String(cas)} (in the CLI, -force -cas=${String(cas)})`);

@@ -1,7 +1,6 @@
 import type { Command } from '../../command.ts';
 import { withErrorPrefix } from '../../command-error.ts';
-import { showTransferred, transferFlags } from './kv-transfer.ts';
-import type { Transferred } from './kv-transfer.ts';
+import { showTransferred, transferFlags, transferredIn } from './kv-transfer.ts';
 import { SILENCE_MS_MAX } from '../operator/operator-snapshot.ts';
 
 const restore: Command = {
@@ -29,7 +28,7 @@ const restore: Command = {
       'Error: nothing was restored',
       client.send({ method: 'POST', path: 'sys/secrets/recover', query, bodyFile, timeoutMsMin: SILENCE_MS_MAX }),
     );
-    const secrets = (answer?.data?.secrets ?? []) as readonly Transferred[];
+    const secrets = transferredIn(answer?.data);
     if (print.value(secrets)) return 0;
     if (isPreview) showTransferred(print, secrets);
     else print.line(`Success! Secrets restored: ${String(secrets.length)}`);

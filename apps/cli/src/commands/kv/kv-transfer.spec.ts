@@ -2,7 +2,7 @@ import { ApiError } from '@coffer/api-client';
 import type { ApiRequest, ApiResponse } from '@coffer/api-client';
 import type { CommandContext } from '../../command.ts';
 import { parseFlags } from '../../flags.ts';
-import { kvTransferCommands, transferFlags } from './kv-transfer.ts';
+import { kvTransferCommands, transferFlags, transferredIn } from './kv-transfer.ts';
 
 const [copy] = kvTransferCommands;
 
@@ -35,5 +35,9 @@ describe('kv copy', () => {
     [['-force', '-dry-run'], 0, [preview]],
   ])('with %j asks for no preview that nobody looks at', async (argv, code, asked) => {
     expect(await run(...argv)).toEqual([code, asked]);
+  });
+
+  it('keeps the cas of a dry run in the list that it prints', () => {
+    expect(transferredIn({ secrets: [{ to: 'b' }], cas: 'abc' })).toEqual([{ to: 'b', cas: 'abc' }]);
   });
 });

@@ -24,6 +24,12 @@ export const transferFlags: readonly FlagSpec[] = [
 
 type Kind = 'copy' | 'move';
 
+/** Returns the secrets of a response. Each has the `cas` of a dry run, because the JSON output is only this list. */
+export function transferredIn(data: Readonly<Record<string, unknown>> | null | undefined): readonly Transferred[] {
+  const secrets = (data?.secrets ?? []) as readonly Transferred[];
+  return data?.cas === undefined ? secrets : secrets.map((secret) => ({ ...secret, cas: data.cas }));
+}
+
 async function ask({ args, client, flags }: CommandContext, kind: Kind, more: object): Promise<readonly Transferred[]> {
   const [from, to] = args;
   const answer = await client.send({
@@ -31,7 +37,7 @@ async function ask({ args, client, flags }: CommandContext, kind: Kind, more: ob
     path: `sys/secrets/${kind}`,
     body: { from, to, cas: flags.text('cas'), ...more },
   });
-  return (answer?.data?.secrets ?? []) as readonly Transferred[];
+  return transferredIn(answer?.data);
 }
 
 /** Asks for a preview only after a rejection, to show what is in the way: it counts against rate limits, too. */
