@@ -27,7 +27,7 @@ function outputFlags(command: Command): readonly FlagSpec[] {
   return command.output === 'field' ? [field, format] : [format];
 }
 
-/** Help texts write each example for `vault`, after a prompt, a pipe or a quote. This names the program that was run. */
+/** Names the program that was run. Help texts write each example for `vault`, after a prompt, a pipe or a quote. */
 export const withProgram = (help: string, program: string): string =>
   help.replaceAll(/(?<=[$|] |")vault(?= )/g, () => program);
 

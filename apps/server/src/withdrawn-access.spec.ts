@@ -440,7 +440,8 @@ describe('a renewal', () => {
     expect((await renew({ client_token: id })).errors).toMatch(/bindings are tighter/);
   });
 
-  const [firstKey, secondKey] = [1, 2].map(() => generateKeyPairSync('ec', { namedCurve: 'P-256' }).publicKey);
+  const firstKey = generateKeyPairSync('ec', { namedCurve: 'P-256' }).publicKey;
+  const secondKey = generateKeyPairSync('ec', { namedCurve: 'P-256' }).publicKey;
   const pemKeys = (...keys: KeyObject[]) => ({
     jwt_validation_pubkeys: keys.map((key) => key.export({ type: 'spki', format: 'pem' })),
   });
@@ -455,10 +456,10 @@ describe('a renewal', () => {
   const TENANT = { tenant_id: 'one', resource: 'https://management.azure.com/' };
   const SPIFFE_ROLE = { workload_id_patterns: 'app' };
   it.each<[string, string, Data, Data, Data, Data]>([
-    ['jwt', 'key', JWT_ROLE, pemKeys(firstKey!), pemKeys(secondKey!, firstKey!), pemKeys(secondKey!)],
+    ['jwt', 'key', JWT_ROLE, pemKeys(firstKey), pemKeys(secondKey, firstKey), pemKeys(secondKey)],
     ['azure', 'tenant', { bound_group_ids: 'g' }, TENANT, { ...TENANT, tenant_id: 'ONE' }, { tenant_id: 'two' }],
-    ['spiffe', 'key', SPIFFE_ROLE, bundle(firstKey!), bundle(secondKey!, firstKey!), bundle(secondKey!)],
-    ['spiffe', 'audience', SPIFFE_ROLE, bundle(firstKey!), bundle(firstKey!), { ...bundle(firstKey!), audience: 'b' }],
+    ['spiffe', 'key', SPIFFE_ROLE, bundle(firstKey), bundle(secondKey, firstKey), bundle(secondKey)],
+    ['spiffe', 'audience', SPIFFE_ROLE, bundle(firstKey), bundle(firstKey), { ...bundle(firstKey), audience: 'b' }],
   ])(
     'of a %s token that does not record its login stops when a %s is removed',
     async (type, what, role, ...configs) => {

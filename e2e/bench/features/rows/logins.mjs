@@ -6,7 +6,7 @@ import { service } from '../services.mjs';
 import { LOGIN_POLICY, assertLoggedIn, createAppRole, passwordUser, teamPolicies } from './fixtures.mjs';
 import { HASHING_CLIENTS } from './floors.mjs';
 
-/** So many identities log in by turns. */
+/** The number of identities that log in by turns. */
 const IDENTITIES = 20;
 const BASE_DN = 'dc=example,dc=com';
 const LDAP_USERS = 100;

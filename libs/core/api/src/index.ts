@@ -42,4 +42,3 @@ export type * from './conditions.ts';
 export type * from './clients.ts';
 export type * from './access-review.ts';
 export type * from './withdrawals.ts';
-export * from './identity-paths.ts';

@@ -1,5 +1,5 @@
 /* Entities and groups are reached by ID and by name. A rule for either path holds for every route to them. */
-import { identityPathsOf } from '@coffer/core-api';
+import { identityPathsOf } from '@coffer/core-records';
 import { mapInSlices } from '@coffer/kernel';
 import type { OtherPath, PathLookup } from '@coffer/sdk';
 import { entityById } from './entities.ts';

@@ -1,5 +1,5 @@
 /* The other paths that the administration of an entity's TOTP secret obeys. */
-import { identityPathsOf } from '@coffer/core-api';
+import { identityPathsOf } from '@coffer/core-records';
 import type { OtherPath, PathLookup } from '@coffer/sdk';
 import { configOf } from './methods.ts';
 import type { MfaService } from './mfa-service.ts';

@@ -5,6 +5,7 @@ export * from './data-format.ts';
 export * from './exposure-mark.ts';
 export * from './feature-formats.ts';
 export * from './grant-at.ts';
+export * from './identity-paths.ts';
 export * from './import-hold.ts';
 export * from './json-record.ts';
 export * from './key-pages.ts';

@@ -51,7 +51,7 @@ export interface LostObject {
    * request must address something that cannot be created again, such as an accessor or a serial number.
    */
   readonly repeat?: RepeatRequest | undefined;
-  /** Replaces `repeat` in a restore. Unlike a new primary, a restored state cannot have come to depend on the object. */
+  /** Replaces `repeat` in a restore. Unlike a new primary, a restored state has not built on the object. */
   readonly repeatAfterRestore?: RepeatRequest;
   /** Storage prefixes that `repeat` deletes too: it is not offered once the new primary has written there. */
   readonly contents?: readonly string[];

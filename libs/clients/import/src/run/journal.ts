@@ -102,7 +102,7 @@ export class Journal {
     this.#forgetEmptyMounts();
   }
 
-  /** Whether a part had stayed behind at the first cut-over. A journal without `refused` has only those that had not. */
+  /** Whether a part stayed behind at the first cut-over. A journal without `refused` has only those that did not. */
   leftBehind(part: string): boolean {
     return this.#partsAtCutOver !== undefined && (this.#refused?.includes(part) ?? !this.#partsAtCutOver.has(part));
   }

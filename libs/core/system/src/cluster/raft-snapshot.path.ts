@@ -91,25 +91,31 @@ const FORCE_HELP = {
     'If the snapshot needs an auto-unseal key that no configured seal has, nothing changes.',
 };
 
+function restore(
+  snapshots: SnapshotOperations,
+  context: RequestContext,
+  force: boolean,
+  options: RestoreOptions,
+): Response {
+  const { bodyStream } = context.request;
+  if (!bodyStream) throw badRequest('the request body must be a snapshot archive');
+  return {
+    afterCommit: async () => {
+      const withCaller = { ...options, callerAccessor: context.caller?.accessor };
+      const { isUsable, warning, revocations } = await snapshots.restore(bodyStream, force, withCaller);
+      if (warning) context.warn(warning);
+      // Vault's clients expect 204.
+      const wantsReport = options.repeatRevocations === true || prefersBody(context.request);
+      return isUsable && !(revocations && wantsReport) ? undefined : { data: { usable: isUsable, ...revocations } };
+    },
+  };
+}
+
 /** `sys/storage/raft/snapshot` and `…/snapshot-force`. @param isDamaged whether records failed to decrypt */
 export function raftSnapshotPaths(
   snapshots: SnapshotOperations,
   isDamaged: () => boolean,
 ): readonly PathDeclaration<unknown>[] {
-  const restore = (context: RequestContext, force: boolean, options: RestoreOptions): Response => {
-    const { bodyStream } = context.request;
-    if (!bodyStream) throw badRequest('the request body must be a snapshot archive');
-    return {
-      afterCommit: async () => {
-        const withCaller = { ...options, callerAccessor: context.caller?.accessor };
-        const { isUsable, warning, revocations } = await snapshots.restore(bodyStream, force, withCaller);
-        if (warning) context.warn(warning);
-        // Vault's clients expect 204.
-        const wantsReport = options.repeatRevocations === true || prefersBody(context.request);
-        return isUsable && !(revocations && wantsReport) ? undefined : { data: { usable: isUsable, ...revocations } };
-      },
-    };
-  };
   return [
     definePath('storage/raft/snapshot', {
       fields,
@@ -143,7 +149,7 @@ export function raftSnapshotPaths(
         summary: 'Restore a snapshot',
         runs: 'active',
         handler: (_: unknown, { hold, take_over: takeOver, repeat_revocations: repeatRevocations }, context) =>
-          restore(context, false, { hold, takeOver, repeatRevocations }),
+          restore(snapshots, context, false, { hold, takeOver, repeatRevocations }),
       },
     }),
     definePath('storage/raft/snapshot-force', {
@@ -159,7 +165,7 @@ export function raftSnapshotPaths(
           _: unknown,
           { hold, take_over: takeOver, skip_seal_check: skipSealCheck, repeat_revocations: repeatRevocations },
           context,
-        ) => restore(context, true, { hold, takeOver, skipSealCheck, repeatRevocations }),
+        ) => restore(snapshots, context, true, { hold, takeOver, skipSealCheck, repeatRevocations }),
       },
     }),
   ];

@@ -1,4 +1,4 @@
-/* Names, keys and extensions can come from a CSR. Only well-formed DER is signed, so that all verifiers read it alike. */
+/* Names, keys and extensions can come from a CSR. Only valid DER is signed, so that all verifiers read it alike. */
 import { isUtf8 } from 'node:buffer';
 import { der } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
@@ -74,7 +74,7 @@ export function checkedPublicKey(publicKey: Uint8Array): Uint8Array {
   });
 }
 
-/** Returns an extension as DER. Some clients write out that it is not critical, which DER omits. @throws RequestError */
+/** Returns an extension as DER. Some clients state that it is not critical, which DER omits. @throws RequestError */
 export function normalizedExtension(bytes: Uint8Array): Buffer {
   return rejectingMalformed('malformed extension', () => {
     const [whole] = derElements(bytes, 1);

@@ -1,7 +1,7 @@
 import { httpClient } from '@coffer/http-client';
 import { AskedOnce, Complaints, PasswordSeal } from '@coffer/outside-login';
-import { RequestError, badRequest, failedWith, loginSemaphore } from '@coffer/sdk';
-import type { MountContext, Request, Semaphore } from '@coffer/sdk';
+import { badRequest, failedWith, loginSemaphore } from '@coffer/sdk';
+import type { RequestError, MountContext, Request, Semaphore } from '@coffer/sdk';
 import type { Config } from './config.ts';
 import { GithubApi, GithubRateLimit } from './github-api.ts';
 import type { Member } from './github-api.ts';
