@@ -420,3 +420,55 @@ describe('an alias that a disabled entity got after the snapshot', () => {
     expect(await reportOf(snapshot)).toMatchObject({ complete: false, not_repeated: { 'disabled entity-alias': 1 } });
   });
 });
+
+it('is incomplete if a disabled user has an auth method that the snapshot has under another accessor', async () => {
+  const addUser = async () => {
+    await server.write('sys/auth/replaced', { type: 'userpass' });
+    await server.write('auth/replaced/users/ann', { password: 'password' });
+  };
+  await addUser();
+  const snapshot = await save();
+  await remove('sys/auth/replaced');
+  await addUser();
+  const { entity_id: id } = (await server.write('auth/replaced/login/ann', { password: 'password' })).auth;
+  await server.write(`identity/entity/id/${id}`, { disabled: true });
+  expect(await reportOf(snapshot)).toMatchObject({ complete: false, not_repeated: { 'disabled entity-alias': 1 } });
+});
+
+it('keeps the logins blocked that a directory has removed', async () => {
+  const names = ['saved', 'newer', 'renamed', 'kept'];
+  const logIn = async (name: string) =>
+    (await server.call({ method: 'POST', path: `auth/corp/login/${name}`, body: { password: 'password' } })).status;
+  await server.write('sys/auth/corp', { type: 'userpass' });
+  for (const name of names) await server.write(`auth/corp/users/${name}`, { password: 'password' });
+  const policy = 'path "identity/scim/v2/*" { capabilities = ["create", "read", "update", "patch", "delete"] }';
+  await server.write('sys/policies/acl/directory', { policy });
+  await server.write('auth/token/roles/directory', { allowed_entity_aliases: 'directory' });
+  const { auth } = await server.write('auth/token/create/directory', {
+    entity_alias: 'directory',
+    policies: 'directory',
+  });
+  const { accessor } = (await server.must({ path: 'sys/auth/corp' })).data;
+  await server.write('identity/scim/client/corp', {
+    access_grant_principal: auth.entity_id,
+    alias_mount_accessor: accessor,
+  });
+  const send = (method: string, path: string, body?: object) =>
+    server.must({ method, path: `identity/scim/v2/${path}`, token: auth.client_token, ...(body && { body }) });
+  const user = (userName: string, active = true) => ({
+    schemas: ['urn:ietf:params:scim:schemas:core:2.0:User'],
+    userName,
+    active,
+  });
+  const provision = async (name: string) => ((await send('POST', 'Users', user(name))) as { id?: string }).id;
+  const saved = await provision('saved');
+  await provision('kept');
+  const snapshot = await save();
+
+  for (const id of [saved, await provision('newer')]) await send('DELETE', `Users/${String(id)}`);
+  await send('PUT', `Users/${String(await provision('renamed'))}`, user('left', false));
+  for (let round = 0; round < 2; round++) {
+    expect((await reportOf(snapshot)).not_repeated).toEqual({});
+    expect(await Promise.all(names.map(logIn))).toEqual([400, 400, 400, 200]);
+  }
+});

@@ -7,3 +7,4 @@ export { groupKey } from './group/records.ts';
 export * from './lost-writes.ts';
 export * from './clients/clients.part.ts';
 export type * from './clients/client-directory.ts';
+export { wasDeletedByDirectory } from './scim/former-logins.ts';

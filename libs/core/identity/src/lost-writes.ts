@@ -56,10 +56,27 @@ async function lostMember({ name, change, former, current }: LostRecord): Promis
   };
 }
 
+/** Describes a record by which a directory blocks logins. Its deletion gave a name back, which exposes nothing. */
+async function lostLoginBlock({ key, name, change, former }: LostRecord): Promise<LostObject | undefined> {
+  if (change === 'deleted') return undefined;
+  const owner = await former.getJson<string | true>(key);
+  return {
+    type: 'scim-login',
+    // The record of a former name holds the entity's ID, and that of a deleted user is named after it.
+    name: typeof owner === 'string' ? owner : name.slice(name.lastIndexOf('/') + 1),
+    change: 'revoked',
+    impact: 'access',
+    remedy: 'The directory removed this user or one of its names, which can log in again. Remove it again.',
+    survivesRestore: true,
+  };
+}
+
 /** Describes entities and groups in a report of lost writes. */
 export const lostIdentityRecords: LostRecordDescribers = {
   ...Object.fromEntries(INDEXES.map((index) => [`sys/identity/${index}/`, null])),
   'sys/identity/entity/': lostEntity,
   'sys/identity/member/': lostMember,
+  'sys/identity/scim/former-login/': lostLoginBlock,
+  'sys/identity/scim/deleted-user/': lostLoginBlock,
   [GROUP_RECORDS]: async (record) => lostNamed('group', record, ...(await lostVersions<StoredGroup>(record))),
 };

@@ -9,6 +9,7 @@ export {
   entityKey,
   entityOfToken,
   groupKey,
+  wasDeletedByDirectory,
   wasDisabledKey,
 } from '@coffer/core-identity';
 export { tokenRecords } from '@coffer/core-tokens';

@@ -1,5 +1,5 @@
 /* The tokens of a deleted entity are denied only because it is missing. A restore brings it back, and revokes them. */
-import { entityKey, entityOfToken, tokenRecords, wasDisabledKey } from '@coffer/core-parts';
+import { entityKey, entityOfToken, tokenRecords, wasDeletedByDirectory, wasDisabledKey } from '@coffer/core-parts';
 import { isRecordOf } from '@coffer/core-records';
 import type { ComparedView, LostObject } from '@coffer/sdk';
 import type { ComparedStates } from '../replication/lost-writes/compared-states.ts';
@@ -49,10 +49,11 @@ const disabledEntity = (id: string, name: string): LostObject => ({
   resolvedBy: { member: 'disabled' },
 });
 
-/** Whether an entity, or the one that it was merged into, is disabled, or was when it was deleted. */
+/** Whether an entity, or the one that it was merged into, is disabled, or its logins were blocked when it went. */
 export async function wasDisabled(present: ComparedView, id: string): Promise<boolean> {
   const successor = await entityOfToken(present, id);
-  return successor?.disabled ?? (await present.getParsed(wasDisabledKey(id), Boolean)) === true;
+  if (successor) return successor.disabled;
+  return (await present.getParsed(wasDisabledKey(id), Boolean)) === true || wasDeletedByDirectory(present, id);
 }
 
 /** Returns the snapshot's entities that are gone, by ID. One that was merged into an enabled entity lives on. */

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { namespaceIdOf } from '@coffer/core-records';
 import { foldAddress } from '@coffer/kernel';
 import type { Transaction } from '@coffer/storage';
 import { entityOfToken } from '../entities.ts';
@@ -46,6 +47,11 @@ export function recordFormerLogins(
 export function recordDeletedUser(tx: Transaction, user: StoredEntity): void {
   deletedUsers.put(tx, user.namespaceId, user.id, true);
   recordFormerLogins(tx, user, { ...user, aliases: [] }, []);
+}
+
+/** Whether a directory has deleted the user with this entity ID. */
+export async function wasDeletedByDirectory(reader: ParsedReader, id: string): Promise<boolean> {
+  return (await deletedUsers.get(reader, namespaceIdOf(id), id)) === true;
 }
 
 /** Returns who lost this name, unless an operator has deleted that entity. A deleted user has no `entity`. */
