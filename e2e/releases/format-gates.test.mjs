@@ -56,6 +56,7 @@ it('requires no cas for an overwrite while it cannot be sent', async (t) => {
   const copy = { from: 'strict/a', to: 'strict/b', overwrite: true };
   await site.refuses('POST', 'sys/secrets/copy', copy, 400, /requires check-and-set/);
   await addOlderMember(t, site, DATA_FORMAT - 1);
+  assert.equal((await site.must('POST', 'sys/secrets/copy', { ...copy, dry_run: true })).data.cas, undefined);
   await site.must('POST', 'sys/secrets/copy', copy);
 });
 

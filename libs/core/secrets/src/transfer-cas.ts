@@ -49,12 +49,13 @@ export async function checkCas(
   request: { readonly cas: string | undefined; readonly isPreview: boolean },
   warn: RequestContext['warn'],
 ): Promise<string | undefined> {
+  if (!request.cas && !(await formatAllows(to.transaction, 'overwriteCas'))) return undefined;
   const { cas, requiredBy } = await readReplaced(to, names);
   if (request.cas) {
     if (!to.tree.casState) throw badRequest(`cas: the mount ${to.mount.prefix} has no check-and-set: omit it`);
     if (request.cas !== cas)
       throw badRequest('cas: does not match the secrets at the destination: repeat the dry run, and send its cas');
-  } else if (requiredBy !== undefined && (await formatAllows(to.transaction, 'overwriteCas'))) {
+  } else if (requiredBy !== undefined) {
     const required = `"${requiredBy}" requires check-and-set`;
     if (!request.isPreview) throw badRequest(`${required}: review what is replaced in a dry run, and send its cas`);
     warn(`${required}: to replace these secrets, send cas=${String(cas)} (in the CLI, -force -cas=${String(cas)})`);
