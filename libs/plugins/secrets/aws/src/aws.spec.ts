@@ -810,8 +810,8 @@ describe('the aws engine', () => {
 
   it('warns of a time without effect, and refuses what contradicts itself', async () => {
     const engine = await open();
-    const warned = await engine.update('roles/s3', { credential_type: 'iam_user', default_sts_ttl: 60 });
-    expect(warned?.warnings).toEqual([expect.stringContaining('default_sts_ttl has no effect')]);
+    await engine.update('roles/s3', { credential_type: 'iam_user', default_sts_ttl: 60 });
+    expect(engine.warnings).toEqual([expect.stringContaining('default_sts_ttl has no effect')]);
     for (const [fields, message] of [
       [{}, 'did not supply credential_type'],
       [{ credential_type: 'x' }, 'unrecognized credential_type: "x"'],

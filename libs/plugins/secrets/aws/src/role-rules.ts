@@ -35,25 +35,24 @@ const isGiven = (value: unknown): boolean =>
 /**
  * Judges a role as a whole.
  *
- * @returns warnings for what has no effect
+ * @param warn is told of fields that have no effect
+ * @returns the warnings for a role that can issue nothing
  * @throws RequestError for what contradicts itself
  */
-export function checkRole(role: Role): readonly string[] {
+export function checkRole(role: Role, warn: (text: string) => void): readonly string[] {
   const { credentialType } = role;
-  const warnings: string[] = [];
   for (const [name, value] of Object.entries(fieldsOf(role))) {
     const rule: Rule = RULES[name as keyof typeof RULES];
     if (!isGiven(value) || rule.types.includes(credentialType)) continue;
     const where = `it is for credential_type ${rule.types.join(', ')}`;
     if (!rule.isHarmless) throw badRequest(`cannot supply ${name} when credential_type is ${credentialType}: ${where}`);
-    warnings.push(`${name} has no effect with credential_type ${credentialType}: ${where}`);
+    warn(`${name} has no effect with credential_type ${credentialType}: ${where}`);
   }
   if (role.defaultStsTtl > role.maxStsTtl && role.maxStsTtl > 0)
     throw badRequest('"default_sts_ttl" value must be less than or equal to "max_sts_ttl" value');
   if (role.userPath !== '' && !USER_PATH.test(role.userPath))
     throw badRequest(`The specified value for user_path is invalid. It must match '${USER_PATH.source}' regexp`);
-  if (credentialType === 'federation_token' && !hasPolicy(role)) warnings.push(POLICY_REQUIRED);
-  return warnings;
+  return credentialType === 'federation_token' && !hasPolicy(role) ? [POLICY_REQUIRED] : [];
 }
 
 export const POLICY_REQUIRED =

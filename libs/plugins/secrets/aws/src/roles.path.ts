@@ -50,9 +50,9 @@ export const rolePath = definePath('roles/:name', {
   update: {
     summary: 'Create or update a role',
     response: returns.empty,
-    handler: async (_: Aws, sent, { view }) => {
+    handler: async (_: Aws, sent, { view, warn }) => {
       const role = roleOf(modern(sent), await roles.get(view, sent.name));
-      const warnings = [...(sent.arn || sent.policy ? [OLD_FORM] : []), ...checkRole(role)];
+      const warnings = [...(sent.arn || sent.policy ? [OLD_FORM] : []), ...checkRole(role, warn)];
       const ownArn = (await root.get(view))?.roleArn ?? '';
       if (!hasPolicy(role)) for (const arn of role.roleArns) refuseSameRole(ownArn, arn);
       roles.put(view, sent.name, role);
