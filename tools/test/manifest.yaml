@@ -404,6 +404,7 @@ tasks:
       - libs/plugins/secrets/pki/src/issuers/issuer-settings.spec.ts
       - libs/plugins/secrets/pki/src/issuers/rotation.spec.ts
       - libs/plugins/secrets/pki/src/issuing/requests.spec.ts
+      - libs/plugins/secrets/pki/src/issuing/usages.spec.ts
       - libs/plugins/secrets/pki/src/issuing/usual-requests.spec.ts
       - libs/plugins/secrets/pki/src/names/check-constraints.spec.ts
       - libs/plugins/secrets/pki/src/names/sent-names.spec.ts
@@ -535,6 +536,7 @@ tasks:
         postgresql,
         rabbitmq,
         redis,
+        releases,
         slapd,
         vault,
         wrk,
