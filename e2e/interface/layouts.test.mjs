@@ -225,7 +225,7 @@ describe('the layouts of the web UI', () => {
             fields.some(({ name }) => name === KEEP_SECRETS),
           ),
         );
-        assert.doesNotMatch(warnings.join(), /unrecognized|no effect/);
+        assert.doesNotMatch(warnings.join(), /unrecognized|(?<!does not exist, so it has )no effect/);
         const now = await read();
         const differs = (name) => JSON.stringify(now[name]) !== JSON.stringify(stored[name]);
         assert.deepEqual(

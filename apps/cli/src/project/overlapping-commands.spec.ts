@@ -29,7 +29,8 @@ const senderWith = (token: string | undefined): SendRequest =>
   senderOf(new ApiClient(clientSettings(parseFlags([], []).flags, { VAULT_ADDR: process.env.VAULT_ADDR }, token)));
 const root = senderWith('root');
 /** Skips the searches for dependents, which take most of the time, in the commands that do not overlap. */
-const quickRoot: SendRequest = (request) => (request.isOptional ? Promise.resolve({ status: 403 }) : root(request));
+const quickRoot: SendRequest = (request) =>
+  request.isOptional && !request.path.startsWith('secret/') ? Promise.resolve({ status: 403 }) : root(request);
 await server.write('identity/entity/name/ann');
 await server.write('sys/auth/kubernetes', { type: 'kubernetes' });
 await server.write('auth/kubernetes/config', { kubernetes_host: cluster.url });
