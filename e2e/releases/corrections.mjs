@@ -151,6 +151,7 @@ export const RESPONSE_CORRECTIONS = {
         'ldap/41-auth-rotation-fields.txt:126 status 200 -> 204',
         'password-policies/40-entropy-source.txt:10 status 200 -> 204',
         'policies/40-list-rules.txt:79 status 200 -> 204',
+        'read-back/42-aws-engine-updates.txt:96 status 200 -> 204',
         'read-back/50-aws-auth.txt:178 status 200 -> 204',
         'sys-internal/40-routes-and-messages.txt:77 status 200 -> 204',
       ],
