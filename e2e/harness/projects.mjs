@@ -16,7 +16,9 @@ export const senderOf =
     const { data, errors, wrap_info: held, warnings: inBody } = response.body ?? {};
     const { status, headers: received } = response;
     warnings.push(...[inBody, received.get('x-coffer-warning')].flat().filter(Boolean));
-    return { status, data, errors, held, isHeld: Boolean(held), etag: received.get('x-coffer-etag') ?? undefined };
+    const isChanged = (received.get('x-coffer-codes') ?? '').includes('cas-mismatch');
+    const etag = received.get('x-coffer-etag') ?? undefined;
+    return { status, data, errors, held, isHeld: Boolean(held), isChanged, etag };
   };
 
 /** @returns the plan that was applied */

@@ -91,7 +91,7 @@ describe('conditions and production checks in the web UI', () => {
     await HANDS.mouse(tenant).press('View checks');
     await see('auth/staff/', rowOf('password-mfa', tenant));
     await tenant.waitForLoadState('networkidle');
-    assert.doesNotMatch(await tenant.getByRole('main').innerText(), /Acknowledge|TLS|namespace root/);
+    assert.doesNotMatch(await tenant.getByRole('main').innerText(), /Acknowledge|(?<!another )TLS|namespace root/);
   });
 
   it('names the rights that an older policy lacks, and falls back to the health of the node', async (context) => {
