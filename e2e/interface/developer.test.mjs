@@ -52,7 +52,7 @@ describe('a developer in a namespace', () => {
 
   async function generateCredentials() {
     await ann.goto(`${urlOf('engine/ssh')}&at=creds/{role}&name=app`);
-    await ann.getByLabel(/^ip/).fill('127.0.0.1');
+    await ann.getByLabel(/^IP/).fill('127.0.0.1');
     await press(ann, 'Write');
     await see(ann, /Expires in .*, when your token expires/);
   }

@@ -185,7 +185,7 @@ describe('the start page', () => {
     await see(/-ci-1-/);
     await press('Clear it now');
     await press('Get an OTP: bastion in ssh/');
-    await page.getByLabel(/^ip/).fill('127.0.0.1');
+    await page.getByLabel(/^IP/).fill('127.0.0.1');
     await press('Get an OTP');
     assert.equal((await runCopied()).username, 'deploy');
   });

@@ -115,6 +115,11 @@ describe('details', () => {
     ['team/auth/userpass/login/ann', { password: 'wrong' }, [{ type: 'wrong-password' }]],
     ['team/auth/userpass/login/nobody', { password: 'wrong' }, [{ type: 'wrong-password' }]],
     ['sys/policies/acl/bad', { policy: '\n}' }, [{ type: 'policy-syntax', line: 2, column: 1 }]],
+    [
+      'team/auth/userpass/users/bob',
+      { token_ttl: 'soon' },
+      [{ type: 'invalid-field', field: 'token_ttl', reason: 'expected a duration such as "30s" or "768h"' }],
+    ],
     ['nowhere', {}, []],
   ])('describe an error of %s, only on request', async (path, body, details) => {
     const plain = await post({ path, body });

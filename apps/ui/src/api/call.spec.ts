@@ -22,6 +22,13 @@ it('shows the header warnings of each write', async () => {
   expect(siteWarnings.get()).toEqual(['a|b', 'ä', 'later']);
 });
 
+it.each(['secret/data/t/../elsewhere', 'secret/data/./a', 'sys/mounts/..'])('does not send %s', async (path) => {
+  const fetched = jest.spyOn(globalThis, 'fetch').mockResolvedValue(new Response(null, { status: 204 }));
+  await expect(call('POST', path, { session: 'none' })).rejects.toMatchObject({ status: 400 });
+  expect(fetched).not.toHaveBeenCalled();
+  fetched.mockRestore();
+});
+
 it.each([
   ['GET', '{"errors":[]}', 404],
   ['GET', '{"data":{"metadata":{}}}', 404],

@@ -84,6 +84,8 @@ export async function call(method: Method, path: string, options: CallOptions): 
   const parameters = query
     ? `?${new URLSearchParams(Object.entries(query).map(([name, value]) => [name, String(value)])).toString()}`
     : '';
+  // A browser resolves these segments, and would send the request to another path.
+  if (/(?:^|\/)\.\.?(?:\/|$)/.test(path)) throw new ApiError(400, `No segment of a path may be "." or "..": ${path}`);
   const url = encodePath(path) + parameters;
   const content = file ?? text ?? (body === undefined ? undefined : JSON.stringify(body));
   if (session) return sendOnce(method, url, content, options);

@@ -24,7 +24,9 @@ const LABELS: ReadonlyMap<string, string> = new Map(
     oidc_client_secret: 'Client secret',
     oidc_discovery_ca_pem: 'CA certificate',
     oidc_discovery_url: 'Issuer URL',
+    path_prefix: 'Folder or key prefix',
     plugin_name: 'Database plugin',
+    retain: 'Snapshots to keep',
     secret_id_num_uses: 'Secret ID use limit',
     server_flag: 'Server authentication',
     starttls: 'StartTLS',
@@ -38,7 +40,7 @@ const LABELS: ReadonlyMap<string, string> = new Map(
 );
 
 const ACRONYM =
-  /\b(ami|api|arn|aws|ca|cidr|cn|crl|csr|dns|dn|ec2|gce|hmac|iam|id|ip|json|jwks|jwt|ldif|mfa|nas|ocsp|oid|oidc|ou|pem|pss|san|sts|tls|ttl|uri|url|vpc)(s?)\b/g;
+  /\b(ami|api|arn|aws|ca|cidr|cn|crl|csr|dns|dn|ec2|gce|hmac|iam|id|ip|json|jwks|jwt|ldif|mfa|nas|ocsp|oid|oidc|ou|pem|pss|s3|san|sts|tls|ttl|uri|url|vpc)(s?)\b/g;
 
 /** `token_bound_cidrs` becomes `Token bound CIDRs`. */
 export function labelOf(name: string): string {

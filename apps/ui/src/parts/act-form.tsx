@@ -1,6 +1,6 @@
 import { useState } from 'react';
 import type { ReactElement, ReactNode } from 'react';
-import { notDone } from './not-done.ts';
+import { FormFailure } from './form-failure.tsx';
 
 interface ActFormProps {
   readonly children?: ReactNode;
@@ -13,14 +13,14 @@ interface ActFormProps {
 /** Fields with the button that uses them. What failed is said below it. */
 export function ActForm({ children, action, isReady = true, act }: ActFormProps): ReactElement {
   const [isBusy, setBusy] = useState(false);
-  const [failure, setFailure] = useState('');
+  const [failure, setFailure] = useState<unknown>();
   const go = async (): Promise<void> => {
     setBusy(true);
-    setFailure('');
+    setFailure(undefined);
     try {
       await act();
     } catch (error) {
-      setFailure(notDone('The request failed.', error));
+      setFailure(error);
     } finally {
       setBusy(false);
     }
@@ -40,9 +40,7 @@ export function ActForm({ children, action, isReady = true, act }: ActFormProps)
           {action}
         </button>
       </p>
-      <p className="refused" role="alert">
-        {failure}
-      </p>
+      <FormFailure what="The request failed." error={failure} />
     </form>
   );
 }

@@ -1,7 +1,7 @@
 import { useEffect, useId, useRef, useState } from 'react';
 import type { ReactElement, ReactNode } from 'react';
 import { asConfirmed } from '../api/consequences.ts';
-import { notDone } from './not-done.ts';
+import { FormFailure } from './form-failure.tsx';
 
 interface QuestionProps {
   readonly title: string;
@@ -24,7 +24,7 @@ export function Question(props: QuestionProps): ReactElement {
   const { title, children, action, takesAway = false, isReady = true, act, close } = props;
   const titleId = useId();
   const dialog = useRef<HTMLDialogElement>(null);
-  const [state, setState] = useState<{ isBusy: boolean; failure?: string }>({ isBusy: false });
+  const [state, setState] = useState<{ isBusy: boolean; failure?: unknown }>({ isBusy: false });
   useEffect(() => {
     const before = document.activeElement;
     const shown = dialog.current;
@@ -40,7 +40,7 @@ export function Question(props: QuestionProps): ReactElement {
       await asConfirmed(act);
       close();
     } catch (error) {
-      setState({ isBusy: false, failure: notDone(props.failed ?? 'Nothing was changed.', error) });
+      setState({ isBusy: false, failure: error });
     }
   };
   return (
@@ -54,11 +54,7 @@ export function Question(props: QuestionProps): ReactElement {
       >
         <h2 id={titleId}>{title}</h2>
         {children}
-        {state.failure !== undefined && (
-          <p className="refused" role="alert">
-            {state.failure}
-          </p>
-        )}
+        <FormFailure what={props.failed ?? 'Nothing was changed.'} error={state.failure} />
         <p className="row">
           <button className={`button ${takesAway ? 'danger' : 'primary'}`} disabled={state.isBusy || !isReady}>
             {action}

@@ -6,7 +6,7 @@ import { isGranted } from '../../api/capabilities.ts';
 import { assertUnchanged } from '../../api/conflict.ts';
 import { checkedWrite } from '../../api/preconditions.ts';
 import { Question } from '../../parts/question.tsx';
-import { FormField } from './form-field.tsx';
+import { FormField, trimmed } from './form-field.tsx';
 import type { Field } from './form-field.tsx';
 import { rebased } from './form-values.ts';
 import type { Values } from './form-values.ts';
@@ -61,7 +61,7 @@ export function FormDialog<V extends Values>(props: FormDialogProps<V>): ReactEl
   const act = async (): Promise<void> => {
     await checkedWrite(
       async () => stored && checkConflict(stored),
-      async () => await save(values),
+      async () => await save(trimmed(fields, values)),
     );
   };
   return (

@@ -17,6 +17,15 @@ export interface Field<V extends Values> {
   readonly isShown?: (values: V) => boolean;
 }
 
+/** Removes the spaces around each text of one line. A secret stays as it was typed. */
+export function trimmed<V extends Values>(fields: readonly Field<V>[], values: V): V {
+  const texts = fields.flatMap(({ name, isSecret, isMultiline }) => {
+    const value = values[name];
+    return typeof value === 'string' && !isSecret && !isMultiline ? [[name, value.trim()] as const] : [];
+  });
+  return { ...values, ...Object.fromEntries(texts) };
+}
+
 interface FormFieldProps<V extends Values> {
   readonly field: Field<V>;
   readonly value: string | boolean;
@@ -26,7 +35,7 @@ interface FormFieldProps<V extends Values> {
 export function FormField<V extends Values>({ field, value, change }: FormFieldProps<V>): ReactElement {
   const id = useId();
   const { label, hint, choices, isMultiline, isRequired, isSecret } = field;
-  const described = { id, 'aria-describedby': hint && `${id}-hint` };
+  const described = { id, 'data-field': field.name, 'aria-describedby': hint && `${id}-hint` };
   const note = hint && <small id={`${id}-hint`}>{hint}</small>;
   if (typeof value === 'boolean')
     return (

@@ -1,8 +1,14 @@
-import { itemsOf, pairsOf, positiveNumber, rebased, segmentOf } from './form-values.ts';
+import { itemsOf, pairsOf, pathOf, positiveNumber, rebased, segmentOf } from './form-values.ts';
 
 it('reads lists and pairs', () => {
   expect(itemsOf(' a, b,,')).toEqual(['a', 'b']);
   expect(pairsOf('Metadata', 'a = b=c\n\nd=')).toEqual({ a: 'b=c', d: '' });
+});
+
+it('trims a path, and rejects one that leads elsewhere', () => {
+  expect(pathOf('Path', ' /shop /my key/ ')).toBe('shop/my key');
+  for (const text of [' ', 't/../elsewhere', 't/ ..', './t', 'a//b'])
+    expect(() => pathOf('Path', text)).toThrow(/^Path: /);
 });
 
 it('names the field of bad input', () => {

@@ -1,4 +1,5 @@
 import { ApiError } from '../../api/api-error.ts';
+import { fieldError } from '../../parts/field-error.ts';
 
 /** The state of a form, by field name. */
 export type Values = Readonly<Record<string, string | boolean>>;
@@ -16,7 +17,7 @@ export const itemsOf = (text: string): string[] => linesOf(text.replaceAll(',', 
 /** @throws ApiError 400, naming the field */
 export function positiveNumber(label: string, text: string): number {
   const number = Number(text);
-  if (!Number.isFinite(number) || number <= 0) throw new ApiError(400, `${label}: expected a number above 0`);
+  if (!Number.isFinite(number) || number <= 0) throw fieldError(label, 'expected a number above 0');
   return number;
 }
 
@@ -25,9 +26,9 @@ export function pairsOf(label: string, text: string): Record<string, string> {
   const pairs = new Map<string, string>();
   for (const line of linesOf(text)) {
     const at = line.indexOf('=');
-    if (at < 1) throw new ApiError(400, `${label}: expected key=value, found "${line}"`);
+    if (at < 1) throw fieldError(label, `expected key=value, found "${line}"`);
     const key = line.slice(0, at).trim();
-    if (pairs.has(key)) throw new ApiError(400, `${label}: the key "${key}" appears twice`);
+    if (pairs.has(key)) throw fieldError(label, `the key "${key}" appears twice`);
     pairs.set(key, line.slice(at + 1).trim());
   }
   return Object.fromEntries(pairs);
@@ -36,8 +37,24 @@ export function pairsOf(label: string, text: string): Record<string, string> {
 /** A name that becomes one segment of an API path, and must not lead to another. @throws ApiError 400 */
 export function segmentOf(label: string, text: string): string {
   const name = text.trim();
-  if (/^\.{0,2}$|\//.test(name)) throw new ApiError(400, `${label}: expected a name without slashes`);
+  if (/^\.{0,2}$|\//.test(name)) throw fieldError(label, 'expected a name without slashes');
   return name;
+}
+
+/** A typed path without the spaces around its segments, and without slashes at its ends. */
+export const trimPath = (text: string): string =>
+  text
+    .split('/')
+    .map((segment) => segment.trim())
+    .join('/')
+    .replaceAll(/^\/+|\/+$/g, '');
+
+/** As `trimPath`, for a path that is sent. @throws ApiError 400 for one that would lead to another path */
+export function pathOf(label: string, text: string): string {
+  const path = trimPath(text);
+  const isPlain = path.split('/').every((segment) => !/^\.{0,2}$/.test(segment));
+  if (!isPlain) throw fieldError(label, 'no segment may be empty, "." or ".."');
+  return path;
 }
 
 /** After a conflict: what the user edited stays, and all other fields take the stored values. */

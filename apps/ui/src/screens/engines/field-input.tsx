@@ -2,12 +2,15 @@ import type { ReactElement } from 'react';
 import { CodeEditor } from '../../editor/code-editor.tsx';
 import { isOnePerLine } from '../../engines/api-document.ts';
 import type { FormField } from '../../engines/api-document.ts';
+import { labelOf } from '../../engines/labels.ts';
 import { referenceOf } from '../../engines/references.ts';
 import { LinesInput } from '../../parts/lines-input.tsx';
 import { NamePicker } from '../../parts/name-picker.tsx';
 
 interface FieldInputProps {
   readonly field: FormField;
+  /** Shown in place of the field's name in the API, which then follows its description. */
+  readonly label?: string;
   readonly value: string;
   readonly type: (text: string) => void;
 }
@@ -43,13 +46,20 @@ export const FieldInputs = ({ fields, typed, change }: FieldInputsProps): readon
     <FieldInput
       key={field.name}
       field={field}
+      label={labelOf(field.name)}
       value={typed.get(field.name) ?? ''}
       type={(text) => change(new Map([...typed, [field.name, text]]))}
     />
   ));
 
 /** The input that fits a declared field. */
-export function FieldInput({ field: { name, schema, isRequired }, value, type }: FieldInputProps): ReactElement {
+export function FieldInput({ field, label = field.name, value, type }: FieldInputProps): ReactElement {
+  const { name, schema, isRequired } = field;
+  const hint = (
+    <small>
+      {schema.description} {label !== name && <code>{name}</code>}
+    </small>
+  );
   const choices = schema.type === 'boolean' ? ['true', 'false'] : schema.enum;
   const usual =
     schema.default === undefined || schema.default === ''
@@ -57,6 +67,7 @@ export function FieldInput({ field: { name, schema, isRequired }, value, type }:
       : `default: ${typeof schema.default === 'string' ? schema.default : JSON.stringify(schema.default)}`;
   const shared = {
     value,
+    'data-field': name,
     required: isRequired,
     onChange: (event: { target: { value: string } }) => type(event.target.value),
   };
@@ -65,14 +76,14 @@ export function FieldInput({ field: { name, schema, isRequired }, value, type }:
   if (schema.type === 'object')
     return (
       <div className="field">
-        {name}
-        <CodeEditor label={name} language="json" text={value} change={type} />
-        <small>{schema.description}</small>
+        {label}
+        <CodeEditor label={label} language="json" text={value} change={type} />
+        {hint}
       </div>
     );
   return (
     <label className="field">
-      {name}
+      {label}
       {choices ? (
         <select {...shared}>
           <option value="">{usual || 'not set'}</option>
@@ -85,9 +96,16 @@ export function FieldInput({ field: { name, schema, isRequired }, value, type }:
       ) : schema.type === 'integer' ? (
         <input {...shared} inputMode="numeric" autoComplete="off" placeholder={usual} />
       ) : (
-        <LinesInput value={value} type={type} required={isRequired} isHidden={sensitive} placeholder={usual} />
+        <LinesInput
+          data-field={name}
+          value={value}
+          type={type}
+          required={isRequired}
+          isHidden={sensitive}
+          placeholder={usual}
+        />
       )}
-      <small>{schema.description}</small>
+      {hint}
     </label>
   );
 }

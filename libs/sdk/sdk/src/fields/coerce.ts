@@ -1,5 +1,4 @@
-import { badRequest } from '../errors.ts';
-import type { RequestError } from '../errors.ts';
+import { RequestError, badRequest } from '../errors.ts';
 import type { Field, Fields } from './field.ts';
 import type { JsonObject } from '../request.ts';
 import {
@@ -196,12 +195,17 @@ const STRING_FORMS: Readonly<Record<string, string>> = {
   time: 'a time such as "2030-01-31T12:00:00Z"',
 };
 
+/** @param text in Vault's words @param reason for people, where Vault's words name a type of Go */
+function invalidField(name: string, text: string, reason = text): RequestError {
+  const message = `Field validation failed: error converting input for field "${name}": ${text}`;
+  return new RequestError('bad-request', message, { detail: { type: 'invalid-field', field: name, reason } });
+}
+
 function failed(name: string, expected: string, value: unknown): RequestError {
   const form = typeof value === 'string' ? STRING_FORMS[expected] : undefined;
   const got = form === undefined ? typeName(value) : `a string that is not ${form}`;
-  return badRequest(
-    `Field validation failed: error converting input for field "${name}": expected type '${expected}', got ${got}`,
-  );
+  const text = `expected type '${expected}', got ${got}`;
+  return invalidField(name, text, form === undefined ? text : `expected ${form}`);
 }
 
 function typeName(value: unknown): string {
@@ -251,9 +255,7 @@ function asDuration(name: string, value: unknown, negativeAllowed: boolean): num
   if (seconds === undefined || !Number.isInteger(seconds) || Math.abs(seconds) > DURATION_SECONDS_MAX)
     throw failed(name, 'duration', value);
   if (seconds < 0 && !negativeAllowed) {
-    throw badRequest(
-      `Field validation failed: error converting input for field "${name}": cannot provide negative value '${String(seconds)}'`,
-    );
+    throw invalidField(name, `cannot provide negative value '${String(seconds)}'`);
   }
   return seconds;
 }
@@ -266,9 +268,7 @@ function asInnerText(name: string, item: unknown): string {
 const itemsMaxOf = ({ itemsMax }: Field<unknown>): number => itemsMax ?? ITEMS_MAX;
 
 const tooMany = (name: string, itemsMax: number): RequestError =>
-  badRequest(
-    `Field validation failed: error converting input for field "${name}": more than ${String(itemsMax)} items`,
-  );
+  invalidField(name, `more than ${String(itemsMax)} items`);
 
 function asTexts(name: string, value: unknown, split: boolean, itemsMax: number): readonly string[] {
   if (typeof value === 'string') {
@@ -293,10 +293,7 @@ const isEmptyObject = (value: unknown): boolean =>
  * @throws RequestError `bad-request`
  */
 function splitAtCommas(name: string, text: string, itemsMax: number): readonly string[] {
-  if (text.length > COMMA_LENGTH_MAX)
-    throw badRequest(
-      `Field validation failed: error converting input for field "${name}": more than ${String(COMMA_LENGTH_MAX)} characters`,
-    );
+  if (text.length > COMMA_LENGTH_MAX) throw invalidField(name, `more than ${String(COMMA_LENGTH_MAX)} characters`);
   let items = 1;
   for (let at = text.indexOf(','); at !== -1; at = text.indexOf(',', at + 1)) {
     if (++items > itemsMax) throw tooMany(name, itemsMax);
@@ -332,10 +329,7 @@ function asKeyValues(name: string, value: unknown, itemsMax: number): Readonly<R
   // "a=b,c=d" is one pair, as in Vault; several come as a list.
   for (const item of asTexts(name, value, false, itemsMax)) {
     const equals = item.indexOf('=');
-    if (equals <= 0)
-      throw badRequest(
-        `Field validation failed: error converting input for field "${name}": expected "key=value" pairs`,
-      );
+    if (equals <= 0) throw invalidField(name, 'expected "key=value" pairs');
     pairs[item.slice(0, equals).trim()] = item.slice(equals + 1).trim();
   }
   return pairs;

@@ -63,6 +63,7 @@ function Control({
   const usual = !isStored && fallback !== '' ? `Default: ${displayOf(setting, fallback)}` : '';
   const shared = {
     id,
+    'data-field': setting.name,
     disabled,
     value: text,
     required: setting.isRequired,
