@@ -339,19 +339,57 @@ describe('external plugins', { skip: skipWithoutGo }, () => {
     await must(server, 'GET', 'team/app/echo');
   });
 
-  it('removing a pin that downgrades a mount warns, as does deregistering a plugin in use', async () => {
-    const warningsOf = async (path) => (await warningsFrom(server, 'DELETE', `sys/plugins/${path}`)).join();
-    await mount('aging', 'secrets', { version: 'v1.0.0' });
-    for (const version of ['v2.0.0', 'v3.0.0'])
-      await register(server, directory, 'secret', 'aging', 'secrets', { version });
-    await must(server, 'POST', 'sys/plugins/pins/secret/aging', { version: 'v2.0.0' });
-    await must(server, 'POST', 'sys/plugins/reload/secret/aging', {});
-    assert.match(await warningsOf('pins/secret/aging'), /downgraded .*aging\/ \(v2.0.0 to v1.0.0\)/);
-    assert.equal(await warningsOf('pins/secret/aging'), '');
-    assert.equal(await warningsOf('catalog/secret/aging?version=v3.0.0'), '');
-    assert.match(await warningsOf('catalog/secret/aging?version=v1.0.0'), /in use by aging\//);
-    assert.match(await warningsOf('catalog/moving'), /in use by team\/moved\//);
-    assert.match(await warningsOf('catalog/database/file'), /connections/);
+  describe('a change of the catalog', () => {
+    const PIN = 'sys/plugins/pins/secret/aging';
+    const MOUNTS = ['aging', 'team/aging'];
+    const pin = (version) => must(server, 'POST', PIN, { version });
+    const deregister = (query) => warningsFrom(server, 'DELETE', `sys/plugins/catalog/secret/aging?${query}`);
+    async function versionsAfterReload() {
+      await must(server, 'POST', 'sys/plugins/reload/secret/aging', {});
+      const entries = MOUNTS.map((path) => must(server, 'GET', path.replace('aging', 'sys/mounts/aging')));
+      return (await Promise.all(entries)).map(({ data }) => data.running_plugin_version).join();
+    }
+
+    it('downgrades no mount when a pin is removed', async () => {
+      for (const version of ['v1.0.0', 'v2.0.0', 'v3.0.0', 'v4.0.0'])
+        await register(server, directory, 'secret', 'aging', 'secrets', { version, allowed_namespaces: 'team' });
+      for (const path of ['sys/mounts/aging', 'team/sys/mounts/aging'])
+        await must(server, 'POST', path, { type: 'aging', config: { plugin_version: 'v1.0.0' } });
+      await pin('v2.0.0');
+      assert.equal(await versionsAfterReload(), 'v2.0.0,v2.0.0');
+      await pin('v3.0.0');
+      assert.match(await errorOf('DELETE', PIN), /^400 .*team\/aging\/ would be downgraded.*pin the version/);
+      await pin('v2.0.0');
+      for (let round = 0; round < 2; round++) await must(server, 'DELETE', PIN);
+      assert.equal(await versionsAfterReload(), 'v2.0.0,v2.0.0');
+    });
+
+    it('downgrades with force', async () => {
+      await pin('v3.0.0');
+      assert.equal(await versionsAfterReload(), 'v3.0.0,v3.0.0');
+      await must(server, 'DELETE', `${PIN}?force=true`);
+      assert.equal(await versionsAfterReload(), 'v2.0.0,v2.0.0');
+    });
+
+    it('leaves a deregistered version to its mounts alone', async () => {
+      assert.deepEqual(await deregister('version=v4.0.0'), []);
+      assert.match((await deregister('version=v2.0.0')).join(), /stays available to aging\/.*team\/aging\//);
+      assert.equal(await versionsAfterReload(), 'v2.0.0,v2.0.0');
+      assert.equal((await ask('GET', 'sys/plugins/catalog/secret/aging?version=v2.0.0')).status, 404);
+      const another = { type: 'aging', config: { plugin_version: 'v2.0.0' } };
+      assert.match(await errorOf('POST', 'sys/mounts/another', another), /not found in the catalog/);
+    });
+
+    it('keeps the namespaces of a version that is replaced, as Terraform does it', async () => {
+      await register(server, directory, 'secret', 'aging', 'secrets', { version: 'v2.0.0' });
+      assert.equal(await versionsAfterReload(), 'v2.0.0,v2.0.0');
+    });
+
+    it('never starts a version again that is deregistered with force', async () => {
+      await deregister('version=v2.0.0');
+      await deregister('version=v2.0.0&force=true');
+      await assert.rejects(versionsAfterReload(), /not found in the catalog/);
+    });
   });
 
   it('a database plugin that was killed is started again', async () => {

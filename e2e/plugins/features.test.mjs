@@ -125,7 +125,7 @@ describe('external plugins', { skip: skipWithoutGo }, () => {
     await must(server, 'POST', 'sys/namespaces/team', {});
     await register(server, directory, 'secret', 'shared', 'secrets', { allowed_namespaces: 'team' });
     await must(server, 'POST', 'team/sys/mounts/app', { type: 'shared' });
-    await must(server, 'DELETE', 'sys/plugins/catalog/secret/shared');
+    await must(server, 'DELETE', 'sys/plugins/catalog/secret/shared?force=true');
     await must(server, 'GET', 'team/app/echo');
     const warnings = await register(server, directory, 'secret', 'shared', 'secrets');
     assert.equal((await ask('GET', 'team/app/echo')).status, 500);

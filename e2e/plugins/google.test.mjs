@@ -71,8 +71,8 @@ describe('mounts of the gcp plugin', { skip: skipWithoutGo || skipWithout() }, (
   });
 
   it('are not opened by the built-in engine once the plugin is deregistered', async () => {
-    await cluster.must('DELETE', `${CATALOG}?version=v0.24.0`);
-    assert.equal((await cluster.cli(node, ['plugin', 'deregister', 'secret', 'gcp'])).code, 0);
+    await cluster.must('DELETE', `${CATALOG}?version=v0.24.0&force=true`);
+    assert.equal((await cluster.cli(node, ['delete', CATALOG, 'force=true'])).code, 0);
     await assert.rejects(cluster.must('POST', 'sys/mounts/plain/tune', { plugin_version: BUILT_IN }), /data differs/);
     await assert.rejects(reload(), /not found in the catalog/);
     await restart();

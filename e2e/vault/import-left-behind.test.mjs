@@ -247,7 +247,7 @@ describe('the plugins of an import', { skip }, () => {
   });
 
   it('keep their mounts in a catch-up, also in place of a built-in type', async () => {
-    await must(target, 'DELETE', 'sys/plugins/catalog/secret/gcp?version=v1.0.0');
+    await must(target, 'DELETE', 'sys/plugins/catalog/secret/gcp?version=v1.0.0&force=true');
     assert.match((await importSome(target, 'final.snap')).stdout, /nothing left to import/);
     assert.equal((await read(target, 'sys/mounts/gcp')).running_plugin_version, 'v1.0.0');
   });

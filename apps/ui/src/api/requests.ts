@@ -547,8 +547,9 @@ export interface Requests {
     oci_image?: string;
     runtime?: string;
     download?: boolean;
+    force?: boolean;
   };
-  'POST sys/plugins/pins/{type}/{name}': { type: string; name: string; version?: string };
+  'POST sys/plugins/pins/{type}/{name}': { type: string; name: string; version?: string; force?: boolean };
   'POST sys/plugins/reload/{type}/{name}': { type: string; name: string; scope?: string };
   'POST sys/policies/acl/{name}': {
     name: string;

@@ -46,6 +46,8 @@ export interface CatalogEntry {
   /** Oldest first; the one without a version before all. */
   readonly versions: readonly Registration[];
   readonly pinned?: string | undefined;
+  /** Versions that were deregistered while in use. Their mounts still start them, but nothing can select them. */
+  readonly deregistered?: readonly Registration[] | undefined;
 }
 
 /** The call by which the active node has another node check a plugin. */
@@ -65,7 +67,8 @@ export const readEntry = async (view: ReadableView, kind: PluginKind, name: stri
 
 export function writeEntry(view: StorageView, kind: PluginKind, name: string, entry: CatalogEntry): void {
   const versions = entry.versions.toSorted((a, b) => compareVersions(a.version, b.version));
-  if (versions.length === 0) records.delete(view, `${kind}/${name}`);
+  const isEmpty = versions.length === 0 && !entry.deregistered?.length;
+  if (isEmpty) records.delete(view, `${kind}/${name}`);
   else records.put(view, `${kind}/${name}`, { ...entry, versions });
 }
 
@@ -77,8 +80,8 @@ export async function putRegistration(
   registration: Registration,
 ): Promise<void> {
   const entry = await readEntry(view, kind, name);
-  const others = entry.versions.filter(({ version }) => version !== registration.version);
-  writeEntry(view, kind, name, { ...entry, versions: [...others, registration] });
+  const others = withoutVersion(entry, registration.version);
+  writeEntry(view, kind, name, { ...others, versions: [...others.versions, registration] });
 }
 
 /** By name, sorted. */
@@ -95,6 +98,16 @@ export async function readEntries(view: ReadableView, kind: PluginKind): Promise
 
 export const findVersion = ({ versions }: CatalogEntry, version: string): Registration | undefined =>
   versions.find((each) => each.version === version);
+
+/** Finds a version that existing mounts may start: a registered one, or one that was deregistered while in use. */
+export const findRunnable = (entry: CatalogEntry, version: string): Registration | undefined =>
+  findVersion(entry, version) ?? entry.deregistered?.find((each) => each.version === version);
+
+/** Returns the entry without any trace of this version. */
+export function withoutVersion(entry: CatalogEntry, version: string): CatalogEntry {
+  const isOther = (each: Registration): boolean => each.version !== version;
+  return { ...entry, versions: entry.versions.filter(isOther), deregistered: entry.deregistered?.filter(isOther) };
+}
 
 /** The server's outbound rules do not apply to a plugin, so a namespace must be allowed to use it. */
 export const isAllowedIn = ({ allowedNamespaces }: Registration, { id, path }: NamespaceRef): boolean =>
@@ -142,29 +155,29 @@ export class Catalog {
         `cannot specify plugin_version for ${kind} plugin "${name}", as it is pinned to version ${pinned}`,
       );
     if (isBuiltInVersion(wanted)) return undefined;
-    if (wanted !== '') return chosen(kind, name, entry, wanted, namespace).version;
+    if (wanted !== '') return chosen(kind, name, findVersion(entry, wanted), wanted, namespace).version;
     const hasBuiltIn = this.builtInNames(kind).includes(name);
     const usual =
       findVersion(entry, pinned ?? '') ?? (hasBuiltIn && !wasExternalType(kind, name) ? undefined : versions.at(-1));
     if (!usual || (hasBuiltIn && !isAllowedIn(usual, namespace))) return undefined;
-    return chosen(kind, name, entry, usual.version, namespace).version;
+    return chosen(kind, name, usual, usual.version, namespace).version;
   }
 
   /** What to run for a mount or connection with this version. @throws RequestError `bad-request` */
   async resolve(kind: PluginKind, name: string, version: string, namespace: NamespaceRef): Promise<ChosenPlugin> {
     const entry = await readEntry(this.#view, kind, name);
-    return chosen(kind, name, entry, entry.pinned ?? version, namespace);
+    const toRun = entry.pinned ?? version;
+    return chosen(kind, name, findRunnable(entry, toRun), toRun, namespace);
   }
 }
 
 function chosen(
   kind: PluginKind,
   name: string,
-  entry: CatalogEntry,
+  found: Registration | undefined,
   version: string,
   namespace: NamespaceRef,
 ): ChosenPlugin {
-  const found = findVersion(entry, version);
   if (!found) throw badRequest(`plugin not found in the catalog: ${name}${version && `, version=${version}`}`);
   if (!isAllowedIn(found, namespace))
     throw badRequest(

@@ -1,10 +1,11 @@
 import { isBuiltInVersion, runningVersion } from '@coffer/core-engine-host';
+import { shortList } from '@coffer/kernel';
 import { ROOT_NAMESPACE, RequestError, badRequest, definePath, failedWith, field, returns } from '@coffer/sdk';
 import type { DataOf, FieldValues, Infer, RequestContext, Response, ResponseWith } from '@coffer/sdk';
-import { deregistrationWarnings, withdrawalWarnings } from './catalog-warnings.ts';
-import { PLUGIN_KINDS, catalogView, findVersion, isAllowedIn, isPluginKind } from './catalog.ts';
-import { putRegistration, readEntries, readEntry, writeEntry } from './catalog.ts';
-import type { PluginKind } from './catalog.ts';
+import { PLUGIN_KINDS, catalogView, findRunnable, findVersion, isAllowedIn, isPluginKind } from './catalog.ts';
+import { putRegistration, readEntries, readEntry, withoutVersion, writeEntry } from './catalog.ts';
+import type { PluginKind, Registration } from './catalog.ts';
+import { mountsOf, pathsOf, usersOf } from './plugin-mounts.ts';
 import type { PluginService } from './plugin-service.ts';
 import { canonicalVersion } from './plugin-version.ts';
 import { checkRegistration, registrationFields } from './registration.ts';
@@ -15,6 +16,13 @@ export const pluginFields = {
   type: field.name('"secret", "auth" or "database".'),
   name: field.name('The name of the plugin.'),
 };
+
+const NAMED_MAX = 10;
+
+const forceField = field.bool('Forget the version even if mounts use it. They cannot start again.', {
+  default: false,
+  usedBy: ['delete'],
+});
 
 /** @throws RequestError `unsupported-path` for a type of plugin that there is not */
 export function kindOf(type: string): PluginKind {
@@ -48,6 +56,17 @@ async function listed(service: PluginService, type: PluginKind, context: Request
 const namesOf = (plugins: readonly Listed[]): readonly string[] =>
   plugins.filter(({ builtin, version }) => builtin || version === '').map(({ name }) => name);
 
+/** Names the namespaces that a registration no longer allows. */
+function withdrawalWarnings(before: readonly string[], after: Registration): readonly string[] {
+  const withdrawn = before.filter(
+    (path) => !after.allowedNamespaces.some((allowed) => allowed === '*' || path.startsWith(allowed)),
+  );
+  if (withdrawn.length === 0) return [];
+  return [
+    `allowed_namespaces no longer includes ${shortList(withdrawn, NAMED_MAX)}: mounts and connections of this version are stopped where it is not allowed, and their leases cannot be revoked`,
+  ];
+}
+
 async function register(
   service: PluginService,
   wantedKind: PluginKind | undefined,
@@ -58,7 +77,7 @@ async function register(
   requireRootNamespace(context);
   const { kind, registration: sent } = await checkRegistration(service, wantedKind, name, fields);
   const view = catalogView(context);
-  const before = findVersion(await readEntry(view, kind, name), sent.version);
+  const before = findRunnable(await readEntry(view, kind, name), sent.version);
   // Vault's clients cannot send the namespaces.
   const keepsNamespaces = before !== undefined && fields.allowed_namespaces === undefined;
   const registration = keepsNamespaces ? { ...sent, allowedNamespaces: before.allowedNamespaces } : sent;
@@ -74,21 +93,30 @@ async function register(
   };
 }
 
+/** A version that is in use stays in the entry, unlisted, so that its mounts survive a restart. */
 async function deregister(
   service: PluginService,
   kinds: readonly PluginKind[],
-  { name, version }: { readonly name: string; readonly version: string },
+  { name, version, force }: { readonly name: string; readonly version: string; readonly force: boolean },
   context: RequestContext,
 ): Promise<undefined> {
   requireRootNamespace(context);
   const view = catalogView(context);
   for (const kind of kinds) {
     const entry = await readEntry(view, kind, name);
-    const found = findVersion(entry, canonicalVersion(version));
+    const found = findRunnable(entry, canonicalVersion(version));
     if (!found) continue;
     if (found.version === entry.pinned) throw failedWith('cannot delete a pinned version');
-    writeEntry(view, kind, name, { ...entry, versions: entry.versions.filter((each) => each !== found) });
-    for (const warning of deregistrationWarnings(service, { kind, name, entry }, found.version)) context.warn(warning);
+    const mounts = await mountsOf(service, kind, name);
+    const isInUse = (registration: Registration): boolean => usersOf(mounts, kind, registration).length > 0;
+    const others = withoutVersion(entry, found.version);
+    const candidates = [...(others.deregistered ?? []), ...(force ? [] : [found])];
+    const deregistered = candidates.filter(isInUse);
+    writeEntry(view, kind, name, { ...others, deregistered });
+    if (deregistered.includes(found))
+      context.warn(
+        `this version of "${name}" stays available to ${pathsOf(usersOf(mounts, kind, found))}: keep its file while it is in use there`,
+      );
   }
 }
 
@@ -115,6 +143,7 @@ const typePath = definePath('plugins/catalog/:type', {
     type: pluginFields.type,
     ...registrationFields,
     version: { ...registrationFields.version, usedBy: ['update', 'delete'] },
+    force: forceField,
   },
   help: { synopsis: 'The plugins of one type.' },
   sudo: true,
@@ -134,8 +163,8 @@ const typePath = definePath('plugins/catalog/:type', {
   delete: {
     summary: 'Deregister the plugins of this name, of any type',
     response: returns.empty,
-    handler: (service: PluginService, { type: name, version }, context) =>
-      deregister(service, PLUGIN_KINDS, { name, version }, context),
+    handler: (service: PluginService, { type: name, version, force }, context) =>
+      deregister(service, PLUGIN_KINDS, { name, version, force }, context),
   },
   list: {
     summary: 'List plugins of a type',
@@ -178,7 +207,7 @@ async function describe(
 }
 
 const pluginPath = definePath('plugins/catalog/:type/:name+', {
-  fields: { ...pluginFields, ...registrationFields },
+  fields: { ...pluginFields, ...registrationFields, force: forceField },
   help: { synopsis: 'Registers, reads or deregisters a plugin in the catalog.' },
   sudo: true,
   rootNamespaceOnly: false,
@@ -197,7 +226,7 @@ const pluginPath = definePath('plugins/catalog/:type/:name+', {
       register(service, fields.type === 'unknown' ? undefined : kindOf(fields.type), fields.name, fields, context),
   },
   delete: {
-    summary: 'Deregister a plugin; its mounts run until they are restarted',
+    summary: 'Deregister a plugin; its existing mounts keep it',
     response: returns.empty,
     handler: (service: PluginService, fields, context) =>
       isPluginKind(fields.type) ? deregister(service, [fields.type], fields, context) : undefined,

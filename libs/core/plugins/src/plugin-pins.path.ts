@@ -1,10 +1,10 @@
 import { isBuiltInVersion } from '@coffer/core-engine-host';
 import { RequestError, badRequest, definePath, field, returns } from '@coffer/sdk';
 import type { RequestContext } from '@coffer/sdk';
-import { unpinWarnings } from './catalog-warnings.ts';
 import { PLUGIN_KINDS, catalogView, findVersion, isAllowedIn, readEntries, readEntry, writeEntry } from './catalog.ts';
 import type { CatalogEntry } from './catalog.ts';
 import { kindOf, pluginFields, requireRootNamespace } from './plugin-catalog.path.ts';
+import { keepPinnedVersion, pathsOf } from './plugin-mounts.ts';
 import type { PluginService } from './plugin-service.ts';
 import { canonicalVersion } from './plugin-version.ts';
 import { pinShape, pinsResponse } from './responses.ts';
@@ -37,7 +37,14 @@ const pinsPath = definePath('plugins/pins', {
 });
 
 const pinPath = definePath('plugins/pins/:type/:name', {
-  fields: { ...pluginFields, version: field.string('The semantic version to pin.', { default: '' }) },
+  fields: {
+    ...pluginFields,
+    version: field.string('The semantic version to pin.', { default: '' }),
+    force: field.bool('Return each mount to its own plugin_version, even if that is a downgrade.', {
+      default: false,
+      usedBy: ['delete'],
+    }),
+  },
   help: {
     synopsis: 'The pinned version of an external plugin. Built-in plugins cannot be pinned.',
     description: 'Every mount of the plugin runs this version from its next start or reload.',
@@ -72,14 +79,17 @@ const pinPath = definePath('plugins/pins/:type/:name', {
   delete: {
     summary: 'Remove the pin, if there is one',
     response: returns.empty,
-    handler: async (service: PluginService, { type, name }, context) => {
+    handler: async (service: PluginService, { type, name, force }, context) => {
       const kind = kindOf(type);
       requireRootNamespace(context);
       const view = catalogView(context);
       const entry = await readEntry(view, kind, name);
-      if (entry.pinned === undefined) return { status: 200 };
-      writeEntry(view, kind, name, { versions: entry.versions });
-      for (const warning of unpinWarnings(service, { kind, name, entry })) context.warn(warning);
+      const { pinned } = entry;
+      if (pinned === undefined) return { status: 200 };
+      const tuned = force ? [] : await keepPinnedVersion(service, kind, name, { ...entry, pinned });
+      if (tuned.length > 0)
+        context.warn(`plugin_version is now ${pinned} for ${pathsOf(tuned)}, which the pin had upgraded`);
+      writeEntry(view, kind, name, { ...entry, pinned: undefined });
       return { status: 200 };
     },
   },

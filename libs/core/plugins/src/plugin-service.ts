@@ -1,5 +1,5 @@
 import type { ExternalPlugins, MountEntry, MountType, PartContext, PluginProcessCount } from '@coffer/core-api';
-import type { PluginCheckResult } from '@coffer/core-api';
+import type { NamespaceTree, PluginCheckResult } from '@coffer/core-api';
 import { encodeJson, parseFrozen } from '@coffer/core-records';
 import type { DatabasePlugins, NamespaceRef, SystemView } from '@coffer/sdk';
 import { CHECK_CALL, Catalog, DATABASE_KIND } from './catalog.ts';
@@ -13,6 +13,7 @@ export interface PluginServiceDeps
   extends Omit<HostDeps, 'catalog'>, Pick<PartContext, 'barrier' | 'plugins' | 'transactor'> {
   /** Of this program. */
   readonly version: string;
+  readonly namespaces: () => NamespaceTree;
 }
 
 /** See `ExternalPlugins`. */

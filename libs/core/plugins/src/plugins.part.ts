@@ -10,7 +10,7 @@ import { PluginService } from './plugin-service.ts';
 export const externalPlugins = definePart({
   name: 'externalPlugins',
   needs: ['router'],
-  uses: ['identity', 'mounts', 'tenantQuotas', 'wrapping'],
+  uses: ['identity', 'mounts', 'namespaces', 'tenantQuotas', 'wrapping'],
   create: ({ settings, log, ...deps }) =>
     new PluginService({
       ...deps,

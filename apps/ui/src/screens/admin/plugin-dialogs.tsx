@@ -135,7 +135,9 @@ export function DeregisterPlugin({ plugin, close }: DialogProps): ReactElement {
   };
   return (
     <Question title={`Deregister ${labelOf(plugin)}?`} action="Deregister" takesAway act={remove} close={close}>
-      <p>Mounts that run this version keep running, but cannot start again. The file stays in the plugin directory.</p>
+      <p>
+        Mounts that run this version keep it, but no new mount can choose it. The file stays in the plugin directory.
+      </p>
     </Question>
   );
 }
