@@ -2,13 +2,15 @@ import type { CommandContext } from '../../command.ts';
 import { Printer } from '../../output/printer.ts';
 import { upgradeCheck } from './operator-upgrade.ts';
 
-const EMPTY = { 'sys/mounts': {}, 'sys/auth': {} };
-const LISTED = { ...EMPTY, 'sys/policies/acl/': { keys: ['ops'] } };
 const runs = (version: string, format: unknown = 7) => ({
-  ...EMPTY,
+  'sys/mounts': {},
+  'sys/auth': {},
   'sys/seal-status': { version: `1.21.0+coffer.${version}` },
   'sys/upgrade/status': { data: { data_format: format } },
 });
+const EMPTY = runs('0.6.0');
+const LISTED = { ...EMPTY, 'sys/policies/acl/': { keys: ['ops'] } };
+const NO_VERSION = { ...EMPTY, 'sys/seal-status': {} };
 const OVERDUE_CRL = {
   ...EMPTY,
   'sys/auth': { 'cert/': { type: 'cert' } },
@@ -17,7 +19,7 @@ const OVERDUE_CRL = {
 };
 const LOW_ON_SPACE = {
   ...EMPTY,
-  'sys/seal-status': { storage_type: 'raft' },
+  'sys/seal-status': { ...EMPTY['sys/seal-status'], storage_type: 'raft' },
   'sys/storage/raft/configuration': { data: { config: { servers: [{ node_id: 'a', voter: true }] } } },
   'sys/storage/raft/status': { data: { node_id: 'a', disk_free_bytes: 48 << 20 } },
   'sys/metrics': { Gauges: [{ Name: 'vault.raft_storage.disk.reserve_bytes', Value: 50 << 20 }] },
@@ -43,7 +45,7 @@ async function check(responses: Record<string, object>, format: 'table' | 'json'
 describe('operator upgrade check', () => {
   it.each([
     [0, runs('0.6.0'), /No stored object.*Clients were not checked/s],
-    [0, EMPTY, /The release was not checked/],
+    [1, NO_VERSION, /The release was not checked/],
     [2, runs('0.6.0', 6), /not finalized.*upgrade finalize/],
     [1, runs('0.6.0', null), /reports no data format/],
     [2, runs('0.5.0'), /rolling upgrade is not possible.*stop all nodes/],
@@ -59,6 +61,10 @@ describe('operator upgrade check', () => {
 
   it('does not say that nothing changes if something could not be read', async () => {
     expect((await check(LISTED)).out).not.toContain('No stored');
+  });
+
+  it('is incomplete in JSON too if the release is unknown', async () => {
+    expect(JSON.parse((await check(NO_VERSION, 'json')).out)).toMatchObject({ complete: false });
   });
 
   it('prints JSON', async () => {

@@ -1,6 +1,6 @@
 import { ApiClient, ApiError, ConnectionError } from '@coffer/api-client';
 import type { Data } from '@coffer/api-types';
-import { COFFER_VERSION, jsonObjectIn, messageOf } from '@coffer/kernel';
+import { COFFER_VERSION, compareVersions, jsonObjectIn, messageOf } from '@coffer/kernel';
 import type { ReadCluster, UpgradeReport } from '@coffer/server/upgrade-check';
 import { CommandError, failure } from '../../command-error.ts';
 import type { Command } from '../../command.ts';
@@ -74,13 +74,14 @@ export const upgradeCheck: Command = {
     const report = await checkUpgrade(requestsOf(probe), probe.settings.namespace ?? '');
     const release = await readRelease(nodeClient(probe));
     const disks = await checkDiskReserve((address) => nodeClient(probe, address));
-    if (!print.value({ ...report, needs_full_stop: release.isTooOld, disk_reserve: disks })) {
+    const complete = report.complete && !release.isUnknown;
+    if (!print.value({ ...report, complete, needs_full_stop: release.isTooOld, disk_reserve: disks })) {
       printChangedObjects(report, release, print);
       printUnknown(report, print);
       print.line(release.advice ?? 'Clients were not checked: see the upgrade steps in the changelog.');
       printDiskReserve(disks, print);
     }
-    if (!report.complete || release.isFormatUnknown) return 1;
+    if (!complete) return 1;
     const needsAction = !release.isUpgraded && report.changed_objects.some((object) => object.needs_action);
     return needsAction || release.isTooOld || disks.nodes.some(lacksSpace) ? 2 : 0;
   },
@@ -120,7 +121,7 @@ async function checkActiveRelease(probe: ApiClient, print: Printer): Promise<voi
     });
   const nodes = (response?.data?.nodes ?? []) as Data<'GET sys/ha-status'>['nodes'];
   const active = nodes.find((node) => node.active_node)?.version;
-  if (active && nodes.some(({ version }) => version.localeCompare(active, 'en', { numeric: true }) > 0))
+  if (active && nodes.some(({ version }) => compareVersions(version, active) > 0))
     throw new CommandError(
       `The upgrade is not finalized: the active node runs ${active}. Repeat this once the new release runs on all nodes.`,
     );

@@ -1,7 +1,7 @@
 /* The part of `operator upgrade check` that depends on the release which the server runs. */
 import { ApiError, ConnectionError } from '@coffer/api-client';
 import type { ApiClient } from '@coffer/api-client';
-import { COFFER_VERSION, PREVIOUS_VERSION } from '@coffer/kernel';
+import { COFFER_VERSION, PREVIOUS_VERSION, compareVersions } from '@coffer/kernel';
 
 const NEEDS_FULL_STOP =
   `This node runs a release before ${PREVIOUS_VERSION}, so a rolling upgrade is not possible. Upgrade to ` +
@@ -18,31 +18,29 @@ export interface ServerRelease {
   readonly isUpgraded: boolean;
   /** Whether it, or the format of its data, is too old for a rolling upgrade. */
   readonly isTooOld: boolean;
-  /** The node runs the previous release, but its data format could not be read. */
-  readonly isFormatUnknown?: boolean;
+  /** Set if the release or its data format could not be read. */
+  readonly isUnknown?: true;
   /** Undefined if there is nothing to say. */
   readonly advice: string | undefined;
 }
 
-const isAtLeast = (version: string, wanted: string): boolean =>
-  version.localeCompare(wanted, 'en', { numeric: true }) >= 0;
+const isAtLeast = (version: string, wanted: string): boolean => compareVersions(version, wanted) >= 0;
+
+const unknown = (reason: string): ServerRelease => ({
+  isUpgraded: false,
+  isTooOld: false,
+  isUnknown: true,
+  advice: `The release was not checked: ${reason}. A rolling upgrade needs a finalized ${PREVIOUS_VERSION}.`,
+});
 
 /** Asks the node for its version. A failure becomes the advice. */
 export async function readRelease(client: Pick<ApiClient, 'send'>): Promise<ServerRelease> {
-  let isPrevious = false;
-  const unknown = (reason: string): ServerRelease => ({
-    isUpgraded: false,
-    isTooOld: false,
-    isFormatUnknown: isPrevious,
-    advice: `The release was not checked: ${reason}. A rolling upgrade needs a finalized ${PREVIOUS_VERSION}.`,
-  });
   try {
     const status = await client.send({ method: 'GET', path: 'sys/seal-status' });
     const version = /\+coffer\.(\d+\.\d+\.\d+)/.exec(String(status?.version))?.[1];
     if (version === undefined) return unknown('the node reports no version of Coffer');
     if (isAtLeast(version, COFFER_VERSION)) return { isUpgraded: true, isTooOld: false, advice: undefined };
     if (!isAtLeast(version, PREVIOUS_VERSION)) return { isUpgraded: false, isTooOld: true, advice: NEEDS_FULL_STOP };
-    isPrevious = true;
     const upgrade = await client.send({ method: 'GET', path: 'sys/upgrade/status' });
     const { MIN_FORMAT } = await import('@coffer/server/upgrade-check');
     const format = upgrade?.data?.data_format;
