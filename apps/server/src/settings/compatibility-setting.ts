@@ -10,12 +10,18 @@ export function compatibilityFrom(env: Readonly<Record<string, string | undefine
   throw new ConfigError('COFFER_COMPATIBILITY', undefined, `expected one of ${COMPATIBILITY_VALUES.join(', ')}`);
 }
 
+/** Returns the setting that is in effect. @throws ConfigError */
+export const effectiveCompatibility = (
+  config: Pick<ServerSettings, 'compatibility'>,
+  env: Readonly<Record<string, string | undefined>>,
+): ServerSettings['compatibility'] => compatibilityFrom(env) ?? config.compatibility;
+
 /** @throws ConfigError for a setting with which the node would stay sealed */
 export function checkCompatibility(
   config: Pick<ServerSettings, 'compatibility'>,
   env: Readonly<Record<string, string | undefined>>,
 ): void {
-  if ((compatibilityFrom(env) ?? config.compatibility) !== '0.3') return;
+  if (effectiveCompatibility(config, env) !== '0.3') return;
   throw new ConfigError(
     'compatibility',
     undefined,

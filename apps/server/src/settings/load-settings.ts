@@ -30,7 +30,7 @@ import { DEFAULT_CACHE_BYTES, DEFAULT_LEASE_TTL_SECONDS } from './settings.ts';
 import type { RaftSettings, ServerSettings, StorageSettings } from './settings.ts';
 import { advertisedAddresses, joinAddress } from './advertised-addresses.ts';
 import { auditPlaces } from './audit-places.ts';
-import { compatibilityFrom } from './compatibility-setting.ts';
+import { effectiveCompatibility } from './compatibility-setting.ts';
 import { checkFilePermissions } from './file-permissions.ts';
 import { listenerSettings } from './listener-settings.ts';
 
@@ -92,7 +92,7 @@ export function loadSettings(flags: LoadFlags, env: Environment = process.env): 
     maxLeaseTtlSeconds: config.maxLeaseTtlSeconds || DEFAULT_LEASE_TTL_SECONDS,
     cacheBytesMax: config.cacheDisabled ? 1 : DEFAULT_CACHE_BYTES,
     rawStorageEndpoint: config.rawStorageEndpoint,
-    compatibility: compatibilityFrom(env) ?? config.compatibility,
+    compatibility: effectiveCompatibility(config, env),
     holdsFormat: switchOf(env, 'HOLD_DATA_FORMAT') ?? config.holdsFormat,
     ...auditPlaces({ ...config, storage, configPaths: flags.configPaths }),
     namespacesUseNodeIdentity: config.namespacesUseNodeIdentity ?? false,

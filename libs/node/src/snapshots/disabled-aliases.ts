@@ -1,6 +1,5 @@
 /* A disabled entity blocks only the logins of its aliases, so a restore gives it those that it has got since. */
-import type { MountEntry } from '@coffer/core-api';
-import { mountOfRecord, mountRecordKey } from '@coffer/core-mounts';
+import { mountRecordKey } from '@coffer/core-mounts';
 import { entitiesByAlias, entityAliases, entityOfToken } from '@coffer/core-parts';
 import { isRecordOf, namespaceIdOf } from '@coffer/core-records';
 import type { LostObject } from '@coffer/sdk';
@@ -29,27 +28,17 @@ const disabledAlias = ({ name, mountAccessor }: Alias, entityId: string): LostOb
   };
 };
 
-/** Whether the snapshot has this auth method in another namespace, or another one at its path. */
-async function hasPredecessor(states: ComparedStates, { uuid, namespace, table, path }: MountEntry): Promise<boolean> {
-  for await (const [key, { current }] of inTurns(states.differences)) {
-    const saved = current && mountOfRecord(key) && (await states.views('').current.getJson<MountEntry>(key));
-    if (!saved) continue;
-    const isAtPath = saved.namespace.path === namespace.path && saved.table === table && saved.path === path;
-    if (saved.uuid === uuid || isAtPath) return true;
-  }
-  return false;
-}
-
 /** Whether the snapshot would accept a login with this alias, even after its entities have been disabled again. */
 async function isUnblocked(
   present: PresentState,
   states: ComparedStates,
+  describer: RecordDescriber,
   namespaceId: string,
   { name, mountAccessor }: Alias,
 ): Promise<boolean> {
   const { former, current: restored } = states.views('');
   const mount = present.mounts.values().find(({ accessor }) => accessor === mountAccessor);
-  if (mount && !(await restored.getJson(mountRecordKey(mount)))) return hasPredecessor(states, mount);
+  if (mount && !(await restored.getJson(mountRecordKey(mount)))) return describer.hasPredecessor(mount);
   for (const holder of await entitiesByAlias(restored, namespaceId, mountAccessor, name)) {
     const hasAlias = holder.aliases.some((alias) => alias.mountAccessor === mountAccessor && alias.name === name);
     if (hasAlias && (holder.disabled || (await wasDisabled(former, holder.id)))) return false;
@@ -70,7 +59,7 @@ export async function* aliasesOfDisabledEntities(
     if (!entity?.disabled) continue;
     const namespaceId = namespaceIdOf(id);
     for (const alias of entity.aliases) {
-      if (!(await isUnblocked(present, states, namespaceId, alias))) continue;
+      if (!(await isUnblocked(present, states, describer, namespaceId, alias))) continue;
       // A request is sent only while its record is unchanged, and the entity's record changes when it is disabled.
       const key = entityAliases.idKey(namespaceId, alias.id);
       const difference = states.differences.get(key) ?? ofEntity;

@@ -48,6 +48,7 @@ export async function keepExpiries(states: ComparedStates, isAncestor: boolean, 
       if (!known || known.expiresMs < renewal.expiresMs) lost.set(renewal.leaseKey, renewal);
     }
   });
+  if (lost.size === 0) return arePresentKept;
   const areLostKept = await visitSavedRecords(states, async (key) => {
     const renewal = lost.get(key);
     if (renewal) await applyRenewal(restored, renewal, false, added);

@@ -37,6 +37,8 @@ export class RecordDescriber {
   readonly #states: ComparedStates;
   /** Of both states, by uuid. */
   readonly #mounts: Map<string, MountEntry>;
+  /** The current state's entries of the mounts that differ. */
+  readonly #differingMounts: MountEntry[] = [];
   readonly #byAccessor = new Map<string, MountEntry>();
   readonly #core: LostRecordDescribers;
 
@@ -65,7 +67,9 @@ export class RecordDescriber {
     const { current } = this.#states.views('');
     for await (const key of inTurns(this.#states.differences.keys())) {
       const entry = mountOfRecord(key) && (await current.getJson<MountEntry>(key));
-      if (entry && !this.#mounts.has(entry.uuid)) this.#mounts.set(entry.uuid, entry);
+      if (!entry) continue;
+      this.#differingMounts.push(entry);
+      if (!this.#mounts.has(entry.uuid)) this.#mounts.set(entry.uuid, entry);
     }
     for (const entry of this.#mounts.values()) this.#byAccessor.set(entry.accessor, entry);
   }
@@ -73,6 +77,14 @@ export class RecordDescriber {
   /** In either state. */
   hasMount(uuid: string): boolean {
     return this.#mounts.has(uuid);
+  }
+
+  /** Whether the current state has this mount of the former one in another namespace, or another one at its path. */
+  hasPredecessor({ uuid, namespace, table, path }: MountEntry): boolean {
+    return this.#differingMounts.some((other) => {
+      const isAtPath = other.namespace.path === namespace.path && other.table === table && other.path === path;
+      return other.uuid === uuid || isAtPath;
+    });
   }
 
   /** Whether an object is a credential of a staged import's mount, which the import's source still manages. */
