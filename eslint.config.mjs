@@ -119,7 +119,11 @@ const boundaries = [
 ];
 
 /** These files of the kernel use nothing of Node, so every package may import them. */
-const browserSafeEntryPoints = ['@coffer/kernel/decode-text', '@coffer/kernel/exact-json'];
+const browserSafeEntryPoints = [
+  '@coffer/kernel/decode-text',
+  '@coffer/kernel/exact-json',
+  '@coffer/kernel/printed-name',
+];
 
 const restrictedSyntax = [
   {
@@ -261,7 +265,7 @@ export default tseslint.config(
   {
     files: [
       'libs/{base/hcl,clients/projects,formats/secret-files}/src/**/*.ts',
-      'libs/base/kernel/src/text/{decode-text,exact-json}.ts',
+      'libs/base/kernel/src/text/{decode-text,exact-json,printed-name}.ts',
     ],
     ignores: ['**/*.{spec,fixture}.ts'],
     rules: {

@@ -1,10 +1,10 @@
-const GENERATED = /^entity_[\da-f]{8}/;
+import { isGeneratedEntityName } from '@coffer/kernel/printed-name';
 
 /** An entity's name with its alias names. These come first if a login generated the name, which tells nothing. */
 export function entityLabel(name: string, aliases: readonly string[] = []): string {
   const others = [...new Set(aliases)].filter((alias) => alias !== name).join(', ');
   if (others === '') return name;
-  return GENERATED.test(name) ? `${others} (${name})` : `${name} (${others})`;
+  return isGeneratedEntityName(name) ? `${others} (${name})` : `${name} (${others})`;
 }
 
 /** For places that show the aliases anyway: the name alone, unless a login generated it. */
@@ -15,7 +15,7 @@ export const entityTitle = ({
   readonly name: string;
   readonly aliases?: readonly { readonly name: string }[] | null;
 }): string =>
-  GENERATED.test(name)
+  isGeneratedEntityName(name)
     ? entityLabel(
         name,
         aliases?.map((alias) => alias.name),

@@ -81,6 +81,7 @@ export * from './scheduling/wait-queue.ts';
 export * from './crypto/uuid.ts';
 export * from './text/versions.ts';
 export * from './text/client-name.ts';
+export * from './text/printed-name.ts';
 export * from './text/shell-word.ts';
 export * from './text/visible-text.ts';
 export * from './text/warning-header.ts';

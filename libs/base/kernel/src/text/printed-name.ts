@@ -1,0 +1,67 @@
+/* Reads the names of clients as screens and commands print them. It also runs in browsers. */
+
+/** `ann (userpass)`, with an optional namespace. A subject that could pass for another part is in JSON quotes. */
+const SUBJECT_AND_METHOD = /^("(?:[^"\\]|\\["\\])*"|[^()"]+) \(([^()]+)\)(?: in (\S+\/|the root namespace))?$/;
+/** What `clientName` puts before the login of a token's creator. */
+const CREATED_TOKEN = /^token\S* from /;
+
+/** Whether a login generated this name of an entity. Such a name says nothing to people. */
+export const isGeneratedEntityName = (name: string): boolean => /^entity_[\da-f]{8}[\da-f.-]*$/.test(name);
+
+interface Login {
+  /** Empty, or with a trailing slash. */
+  readonly namespace: string;
+  /** Without `auth/`, and with a trailing slash. */
+  readonly mount: string;
+  readonly subject: string;
+}
+
+/** Reads `userpass`, `LDAP at partners/` and `auth/partners/`. */
+function mountOf(method: string): string | undefined {
+  const path = /^(?:\S+ at |auth\/)(\S+\/)$/.exec(method)?.[1];
+  if (path !== undefined) return path;
+  return /^[\w-]+$/.test(method) ? `${method.toLowerCase()}/` : undefined;
+}
+
+function loginOf(printed: string): Login | undefined {
+  const [, quotable, method = '', place = ''] = SUBJECT_AND_METHOD.exec(printed) ?? [];
+  if (quotable === undefined || CREATED_TOKEN.test(printed)) return undefined;
+  const namespace = place.endsWith('/') ? place : '';
+  if (isGeneratedEntityName(method)) return { namespace, mount: 'entity/', subject: method };
+  const mount = mountOf(method);
+  const subject = quotable.startsWith('"') ? quotable.slice(1, -1).replaceAll(/\\(.)/g, '$1') : quotable;
+  return mount === undefined ? undefined : { namespace, mount, subject };
+}
+
+/**
+ * Returns a name in the form `MOUNT/NAME` or `entity/NAME`: `userpass/ann` for `ann (userpass)`. Any other text is only
+ * trimmed.
+ */
+export function qualifiedName(typed: string): string {
+  const text = typed.trim();
+  const login = loginOf(text);
+  return login ? login.namespace + login.mount + login.subject : text;
+}
+
+/**
+ * Returns all names that stand for a client with this printed name, each as `qualifiedName` would return it. A token
+ * also has the names of the login that created it.
+ */
+export function spellingsOf(printed: string): readonly string[] {
+  const login = loginOf(printed.replace(CREATED_TOKEN, ''));
+  if (!login) return [printed, `token/${printed}`];
+  const { namespace, mount, subject } = login;
+  const displayName = mount.replaceAll('/', '-') + subject;
+  const qualified = mount + subject;
+  return [printed, subject, qualified, `auth/${qualified}`, namespace + qualified, displayName, `token/${displayName}`];
+}
+
+/**
+ * Whether a filter finds a client: it is a part of the printed name, or the whole of another spelling. So
+ * `userpass/ann` finds `ann (userpass)`, but not `anna (userpass)`. Case is ignored.
+ */
+export function matchesName(printed: string, filter: string): boolean {
+  if (printed.toLowerCase().includes(filter.trim().toLowerCase())) return true;
+  const wanted = qualifiedName(filter).toLowerCase();
+  return [qualifiedName(printed), ...spellingsOf(printed)].some((name) => name.toLowerCase() === wanted);
+}
