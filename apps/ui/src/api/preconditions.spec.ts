@@ -9,7 +9,7 @@ const found = (etag: string) => () => Promise.resolve(new Response('', { headers
 const missing = () => Promise.reject(Object.assign(new ApiError(404, ''), { etag: 'none' }));
 
 it.each([
-  ['repeats a plain read', 'role', found('e'), 'read, write, read, write'],
+  ['repeats a plain read, and sends its ETag', 'role', found('e'), 'read, write e, read, write e'],
   ['sends the ETag of a read that took a dialog', 'role', () => dialog().then(found('e')), 'read, write e, write e'],
   ['sends the ETag of a missing object', 'role', () => dialog().then(missing), 'read, write none, write none'],
   ['repeats a read without an ETag', 'role', () => dialog().then(found('')), 'read, write, read, write'],
@@ -28,4 +28,33 @@ it.each([
     },
   );
   expect(sent.join(', ')).toBe(expected);
+});
+
+describe('after a change between the check and the write', () => {
+  async function save(check: (reads: number) => void): Promise<readonly string[]> {
+    const sent: string[] = [];
+    let reads = 0;
+    const send = (headers: Readonly<Record<string, string>>): Promise<void> => {
+      const etag = headers['x-coffer-if-match'];
+      sent.push(etag ?? 'unconditional');
+      return etag ? Promise.reject(new ApiError(400, '', [{ type: 'cas-mismatch' }])) : Promise.resolve();
+    };
+    await checkedWrite(
+      () => notingEtag('role', found(`e${String(++reads)}`)).then(() => check(reads)),
+      () => withPrecondition('role', '', send)({}),
+    );
+    return sent;
+  }
+
+  it('reports what the next check finds', async () => {
+    const conflict = new ApiError(409, 'changed');
+    const check = (reads: number): void => {
+      if (reads > 1) throw conflict;
+    };
+    await expect(save(check)).rejects.toBe(conflict);
+  });
+
+  it('still writes an object of which only a counter keeps changing', async () => {
+    expect(await save(() => undefined)).toEqual(['e1', 'e2', 'unconditional']);
+  });
 });

@@ -1,4 +1,4 @@
-/* A write rests on a read, which grows old while a dialog is open. It carries that read's ETag, or reads again. */
+/* A write rests on a read, which grows old while a dialog is open. It carries that read's ETag, and reads again. */
 import { ApiError, Cancelled, detailOf } from './api-error.ts';
 import { promptCount, promptUser } from './prompts.ts';
 import { MFA_HEADER } from './step-up.ts';
@@ -20,8 +20,11 @@ const UNCHECKED = {
   text: 'If somebody changed this object while you entered the MFA code, this may overwrite their change.',
 } as const;
 
+/** A response with a counter, such as a lease quota's, may differ at every read. */
+const ETAG_ATTEMPTS = 2;
+
 let current: Precondition | undefined;
-/** Of the last check's reads that took an approval or an MFA code, by resource. */
+/** Of the last check's reads, by resource. */
 const etags = new Map<string, string>();
 
 /** Also a 404 may have one. An external plugin's response has none. */
@@ -45,12 +48,12 @@ export async function checkedWrite<T>(check: Precondition['check'], write: () =>
   }
 }
 
-/** Runs a read. If it opens a dialog, its ETag saves `checkedWrite` from repeating it. @throws ApiError */
+/** Runs a read, and keeps its ETag for the write of `checkedWrite`. @throws ApiError */
 export async function notingEtag(resource: string, read: () => Promise<Response>): Promise<Response> {
-  const before = promptCount();
   const response = read();
   const etag = await response.then(etagOf, etagOf);
-  if (etag !== undefined && promptCount() > before) etags.set(resource, etag);
+  if (etag === undefined) etags.delete(resource);
+  else etags.set(resource, etag);
   return response;
 }
 
@@ -59,25 +62,29 @@ export function withPrecondition<T>(resource: string, subject: string, send: Sen
   const precondition = current;
   current = undefined;
   if (!precondition) return send;
-  let etag = etags.get(resource);
-  const sendChecked: Send<T> = async (headers) => {
+  // Each attempt after a check that prompts would cost the user further dialogs.
+  let attempts = precondition.prompts ? 1 : ETAG_ATTEMPTS;
+  const etag = (): string | undefined => (attempts > 0 ? etags.get(resource) : undefined);
+  const checkAgain = async (hasMfaCode: boolean): Promise<void> => {
     // The write's code would expire during an approval, and a later code for the read would invalidate it.
-    if (precondition.prompts && MFA_HEADER in headers) {
+    if (precondition.prompts && hasMfaCode) {
       if ((await promptUser({ ...UNCHECKED, subject })) === undefined) throw new Cancelled();
     } else if (promptCount() > precondition.checkedAt) await precondition.check();
     precondition.checkedAt = promptCount();
-    return send(headers);
   };
-  return async (headers) => {
-    if (etag === undefined) return sendChecked(headers);
+  const sendChecked: Send<T> = async (headers) => {
+    if (!precondition.prompts || etag() === undefined) await checkAgain(MFA_HEADER in headers);
+    const expected = etag();
+    if (expected === undefined) return send(headers);
     try {
-      return await send({ ...headers, ...ifMatch(etag) });
+      return await send({ ...headers, ...ifMatch(expected) });
     } catch (error) {
       if (!detailOf(error, 'cas-mismatch')) throw error;
     }
     // Only the check can tell a conflict from a changed counter. The rejected write has spent its MFA code.
-    etag = undefined;
+    attempts--;
     precondition.checkedAt = -1;
     return sendChecked(Object.fromEntries(Object.entries(headers).filter(([name]) => name !== MFA_HEADER)));
   };
+  return sendChecked;
 }

@@ -33,7 +33,7 @@ function Forms({ forms, title }: CopyAsProps & { readonly title?: ReactElement }
     <>
       <div className="row">
         {title}
-        <ChoiceBar label="Copy as" choices={names} chosen={chosen} choose={setChosen} />
+        <ChoiceBar label="Copy as" choices={names} chosen={chosen} choose={setChosen} keepsDrafts />
         <button
           type="button"
           className="button small"

@@ -1,8 +1,10 @@
-import { Suspense, useEffect, useRef, useState } from 'react';
+import { Suspense, useCallback, useEffect, useRef, useState } from 'react';
 import type { ReactElement } from 'react';
 import { flushSync } from 'react-dom';
 import { Outlet, useLocation, useRouter } from '@tanstack/react-router';
 import { isPageWithinSignIn, namespace, namespaceRewrite, pageUrl, signInNamespace } from '../api/namespace.ts';
+import { DraftGuard } from '../editor/draft-guard.tsx';
+import { leaveDrafts } from '../editor/drafts.ts';
 import { Breadcrumb } from '../parts/breadcrumb.tsx';
 import { Said } from '../parts/said.tsx';
 import { Wait } from '../parts/wait.tsx';
@@ -35,6 +37,8 @@ function useNamespaceInUrl(): void {
 export function Shell({ session, lock, isAway }: ShellProps): ReactElement {
   useAutoLock(lock);
   useNamespaceInUrl();
+  // Only the idle lock drops a draft without a question.
+  const askToLock = useCallback(() => leaveDrafts(lock), [lock]);
   const main = useRef<HTMLElement>(null);
   const [isFinding, setFinding] = useState(false);
   const { pathname } = useLocation();
@@ -59,7 +63,7 @@ export function Shell({ session, lock, isAway }: ShellProps): ReactElement {
       <a className="skip" href="#main">
         Skip to content
       </a>
-      <Side session={session} lock={lock} find={() => setFinding(true)} />
+      <Side session={session} lock={askToLock} find={() => setFinding(true)} />
       <main id="main" ref={main} className="page" tabIndex={-1}>
         {isAway && (
           <p className="trouble" role="alert">
@@ -83,8 +87,9 @@ export function Shell({ session, lock, isAway }: ShellProps): ReactElement {
           </LockContext>
         </Suspense>
       </main>
-      {isFinding && <Palette lock={lock} close={() => setFinding(false)} />}
+      {isFinding && <Palette lock={askToLock} close={() => setFinding(false)} />}
       <Prompts />
+      <DraftGuard page={main} />
       <Said />
     </div>
   );

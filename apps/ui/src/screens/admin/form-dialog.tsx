@@ -1,14 +1,11 @@
-import { useState } from 'react';
 import type { ReactElement, ReactNode } from 'react';
 import { useQueryClient } from '@tanstack/react-query';
-import { ApiError } from '../../api/api-error.ts';
 import { isGranted } from '../../api/capabilities.ts';
-import { assertUnchanged } from '../../api/conflict.ts';
 import { checkedWrite } from '../../api/preconditions.ts';
+import { useFormDraft } from '../../editor/use-form-draft.ts';
 import { Question } from '../../parts/question.tsx';
 import { FormField, trimmed } from './form-field.tsx';
 import type { Field } from './form-field.tsx';
-import { rebased } from './form-values.ts';
 import type { Values } from './form-values.ts';
 import './admin.css';
 
@@ -38,25 +35,13 @@ interface FormDialogProps<V extends Values> {
 export function FormDialog<V extends Values>(props: FormDialogProps<V>): ReactElement {
   const { title, action, fields, initial, isEdit = false, stored, save, close, children } = props;
   const queries = useQueryClient();
-  const [values, setValues] = useState(initial);
-  const [original, setOriginal] = useState(isEdit ? initial : undefined);
-  const byLabel = (some?: V): object | undefined =>
-    some && Object.fromEntries(fields.map(({ name, label }) => [`"${label}"`, some[name]]));
+  const labelOf = (name: string): string => `"${fields.find((field) => field.name === name)?.label ?? name}"`;
+  const draft = useFormDraft<Values>(initial, { isNew: !isEdit, canRecreate: true, labelOf });
+  const values = draft.values as V;
   const checkConflict = async ({ path, read, needsSudo }: Stored<V>): Promise<void> => {
     if (!(await isGranted(queries, 'read', path(values)))) return;
     if (needsSudo && !(await isGranted(queries, 'sudo', path(values)))) return;
-    const current = await read(values);
-    try {
-      assertUnchanged(byLabel(original), byLabel(current));
-    } catch (error) {
-      if (!isEdit || !(error instanceof ApiError)) throw error;
-      setOriginal(current);
-      if (original && current) setValues((typed) => rebased(typed, original, current));
-      const next = current
-        ? 'Fields that you did not edit now show the stored values. Save again to apply your edits'
-        : 'Save again to recreate it';
-      throw new ApiError(error.status, `${error.message}. ${next}`, error.details);
-    }
+    draft.check(await read(values));
   };
   const act = async (): Promise<void> => {
     await checkedWrite(
@@ -75,7 +60,7 @@ export function FormDialog<V extends Values>(props: FormDialogProps<V>): ReactEl
               key={field.name}
               field={field}
               value={values[field.name] ?? ''}
-              change={(value) => setValues({ ...values, [field.name]: value })}
+              change={draft.bind(field.name).set}
             />
           ))}
       </div>

@@ -1,4 +1,4 @@
-import { itemsOf, pairsOf, pathOf, positiveNumber, rebased, segmentOf } from './form-values.ts';
+import { itemsOf, pairsOf, pathOf, positiveNumber, segmentOf } from './form-values.ts';
 
 it('reads lists and pairs', () => {
   expect(itemsOf(' a, b,,')).toEqual(['a', 'b']);
@@ -15,13 +15,4 @@ it('names the field of bad input', () => {
   for (const text of ['a', '=b', 'a=1\na=2']) expect(() => pairsOf('Metadata', text)).toThrow(/^Metadata: /);
   for (const text of ['', '0', 'many', 'Infinity']) expect(() => positiveNumber('Rate', text)).toThrow(/^Rate: /);
   for (const text of [' ', '..', 'a/test']) expect(() => segmentOf('Name', text)).toThrow(/^Name: /);
-});
-
-it('keeps the edits of both sides after a conflict', () => {
-  const original = { a: '1', b: '1', c: '1' };
-  expect(rebased({ a: 'mine', b: '1', c: 'mine' }, original, { a: '1', b: 'theirs', c: 'theirs' })).toEqual({
-    a: 'mine',
-    b: 'theirs',
-    c: 'mine',
-  });
 });

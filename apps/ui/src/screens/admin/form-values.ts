@@ -57,12 +57,6 @@ export function pathOf(label: string, text: string): string {
   return path;
 }
 
-/** After a conflict: what the user edited stays, and all other fields take the stored values. */
-export function rebased<V extends Values>(typed: V, original: V, current: V): V {
-  const edited = Object.entries(typed).filter(([name, value]) => value !== original[name]);
-  return { ...current, ...Object.fromEntries(edited) };
-}
-
 /** @returns undefined where the server responds with 404 */
 export async function unlessMissing<T>(read: Promise<T>): Promise<T | undefined> {
   try {

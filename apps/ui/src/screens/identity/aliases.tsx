@@ -3,6 +3,8 @@ import { ApiError } from '../../api/api-error.ts';
 import { ask } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
 import { checkedWrite } from '../../api/preconditions.ts';
+import { useFormDraft } from '../../editor/use-form-draft.ts';
+import type { Bound } from '../../editor/use-form-draft.ts';
 import { useAuthMounts } from './auth-mounts.ts';
 import { Dialog, Open } from './dialogs.tsx';
 import { PairsField, SelectField, TextField, metadataOf, pairsOf } from './fields.tsx';
@@ -11,8 +13,6 @@ import { groupAliases, readEntity, readGroup } from './identity-api.ts';
 import type { Alias, Kind, Named } from './identity-api.ts';
 import { Section, Table } from './layout.tsx';
 import { aliasText, mountOf } from './record-list.tsx';
-import { useDraft } from './use-draft.ts';
-import type { Bound } from './use-draft.ts';
 
 interface OwnerProps {
   readonly kind: Kind;
@@ -80,7 +80,7 @@ const valuesOf = (alias?: Alias) => ({
 });
 
 function AliasDialog({ kind, owner, alias }: OwnerProps & { readonly alias?: Alias }): ReactElement {
-  const draft = useDraft(valuesOf(alias));
+  const draft = useFormDraft(valuesOf(alias));
   const save = async (): Promise<unknown> => {
     const { custom_metadata: pairs, ...names } = draft.values;
     const metadata = draft.edits.custom_metadata ? { custom_metadata: metadataOf(pairs) } : {};

@@ -3,13 +3,13 @@ import { ApiError } from '../../api/api-error.ts';
 import { ask } from '../../api/ask.ts';
 import { assertUnchanged } from '../../api/conflict.ts';
 import { checkedWrite } from '../../api/preconditions.ts';
+import { useFormDraft } from '../../editor/use-form-draft.ts';
 import { useAuthMounts } from './auth-mounts.ts';
 import { Dialog } from './dialogs.tsx';
 import { CheckList, TextField } from './fields.tsx';
 import { listEnforcements, methodName, useMethods } from './mfa-api.ts';
 import type { Enforcement } from './mfa-api.ts';
 import { Picker } from './picker.tsx';
-import { useDraft } from './use-draft.ts';
 
 /** The name is a segment of the request's path. */
 const NAME = /^\w([\w.-]*\w)?$/;
@@ -25,7 +25,7 @@ const valuesOf = (enforcement?: Enforcement): Enforcement => ({
 
 /** Creates a login enforcement, or edits `enforcement`. */
 export function EnforcementDialog({ enforcement }: { readonly enforcement?: Enforcement }): ReactElement {
-  const draft = useDraft(valuesOf(enforcement));
+  const draft = useFormDraft(valuesOf(enforcement));
   const { name, mfa_method_ids: methodIds, ...targets } = draft.values;
   const methods = useMethods().query.data ?? [];
   const mounts = (useAuthMounts() ?? []).filter(({ type }) => type !== 'token' && type !== 'ns_token');

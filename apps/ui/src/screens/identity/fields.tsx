@@ -1,8 +1,8 @@
 import { useId } from 'react';
 import type { ComponentProps, ReactElement } from 'react';
 import { ApiError } from '../../api/api-error.ts';
+import type { Bound } from '../../editor/use-form-draft.ts';
 import type { Metadata } from './identity-api.ts';
-import type { Bound } from './use-draft.ts';
 
 interface TextProps extends Bound<string>, Pick<ComponentProps<'input'>, 'type' | 'required' | 'readOnly' | 'min'> {
   readonly label: string;

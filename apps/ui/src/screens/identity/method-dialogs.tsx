@@ -2,6 +2,8 @@ import type { ReactElement } from 'react';
 import { assertUnchanged } from '../../api/conflict.ts';
 import { callText } from '../../api/call.ts';
 import { checkedWrite } from '../../api/preconditions.ts';
+import { useFormDraft } from '../../editor/use-form-draft.ts';
+import type { Bound } from '../../editor/use-form-draft.ts';
 import { listed } from '../../words/time.ts';
 import { Dialog } from './dialogs.tsx';
 import { CheckField, SelectField, TextField } from './fields.tsx';
@@ -9,14 +11,12 @@ import { METHOD_FIELDS, bodyOf, unreadFields, valuesOf } from './method-fields.t
 import type { MethodField } from './method-fields.ts';
 import { METHODS, TYPE_NAMES, listMethods, methodName } from './mfa-api.ts';
 import type { Method, MethodType } from './mfa-api.ts';
-import { useDraft } from './use-draft.ts';
-import type { Bound } from './use-draft.ts';
 
 export const methodPath = ({ type, id }: Method): string => `${METHODS}${type}/${id}`;
 
 /** Creates an MFA method, or edits `method`. */
 export function MethodDialog({ type, method }: { readonly type: MethodType; readonly method?: Method }): ReactElement {
-  const draft = useDraft(valuesOf(type, method));
+  const draft = useFormDraft(valuesOf(type, method));
   const name = String(draft.values.method_name);
   const save = async (): Promise<void> => {
     const body = bodyOf(type, draft.values, draft.edits);

@@ -2,13 +2,13 @@ import { useState } from 'react';
 import type { ReactElement } from 'react';
 import { sentenceOf } from '../../api/api-error.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
+import type { Bound } from '../../editor/use-form-draft.ts';
 import { useSettled } from '../../parts/use-settled.ts';
 import { CheckField, TextField, toggled } from './fields.tsx';
 import type { Kind } from './identity-api.ts';
 import { NewUsers } from './new-users.tsx';
 import { NAMES_MAX, PLURAL, labelOf, listPath, useNames, useRows } from './search-api.ts';
 import type { Row } from './search-api.ts';
-import type { Bound } from './use-draft.ts';
 
 const MATCHES_MAX = 6;
 

@@ -3,6 +3,8 @@ import type { ReactElement } from 'react';
 import { useNavigate } from '@tanstack/react-router';
 import { ask, askData } from '../../api/ask.ts';
 import { checkedWrite } from '../../api/preconditions.ts';
+import { useFormDraft } from '../../editor/use-form-draft.ts';
+import type { FormDraft } from '../../editor/use-form-draft.ts';
 import { POLICY_REFERENCE } from '../../engines/references.ts';
 import { Dependents } from '../../parts/dependents.tsx';
 import { NamePicker } from '../../parts/name-picker.tsx';
@@ -12,8 +14,6 @@ import type { Pairs } from './fields.tsx';
 import { readEntity, readGroup } from './identity-api.ts';
 import type { Entity, IdentityRecord, Kind } from './identity-api.ts';
 import { PLURAL } from './search-api.ts';
-import { useDraft } from './use-draft.ts';
-import type { Draft } from './use-draft.ts';
 
 interface Values {
   readonly name: string;
@@ -40,7 +40,13 @@ const bodyOf = ({ name, policies, metadata }: Partial<Values>) => ({
   ...(metadata === undefined ? {} : { metadata: metadataOf(metadata) }),
 });
 
-function Fields({ draft, isManaged }: { readonly draft: Draft<Values>; readonly isManaged: boolean }): ReactElement {
+function Fields({
+  draft,
+  isManaged,
+}: {
+  readonly draft: FormDraft<Values>;
+  readonly isManaged: boolean;
+}): ReactElement {
   const policies = draft.bind('policies');
   return (
     <>
@@ -62,7 +68,7 @@ function Fields({ draft, isManaged }: { readonly draft: Draft<Values>; readonly 
 
 export function CreateRecord({ kind }: { readonly kind: Kind }): ReactElement {
   const navigate = useNavigate();
-  const draft = useDraft(valuesOf());
+  const draft = useFormDraft(valuesOf());
   const [type, setType] = useState('internal');
   const create = async (): Promise<void> => {
     const body = { ...bodyOf(draft.edits), create_only: true };
@@ -86,7 +92,7 @@ interface RecordProps {
 
 export function EditRecord({ kind, record }: RecordProps): ReactElement {
   const { id, name } = record;
-  const draft = useDraft(valuesOf(record));
+  const draft = useFormDraft(valuesOf(record));
   const save = async (): Promise<void> => {
     const check = async (): Promise<void> => {
       const current = await (kind === 'entity' ? readEntity(id) : readGroup(id));

@@ -59,6 +59,7 @@ export function EditForm({ place, secret, names, version, isDeleted, close }: Ed
     <>
       <ChoiceBar
         label="Edit as"
+        keepsDrafts
         choices={secret.mayRead && !isDeleted ? ['Form', 'JSON (shows values)'] : ['Form']}
         chosen={isJson ? 'JSON (shows values)' : 'Form'}
         choose={(form) =>

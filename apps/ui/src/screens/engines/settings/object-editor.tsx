@@ -3,7 +3,9 @@ import type { ReactElement, ReactNode } from 'react';
 import { useQueryClient } from '@tanstack/react-query';
 import { sentenceOf } from '../../../api/api-error.ts';
 import { useCapabilities } from '../../../api/capabilities.ts';
+import { useDraftGuard } from '../../../editor/drafts.ts';
 import type { FormField } from '../../../engines/api-document.ts';
+import type { Draft } from '../../../engines/draft.ts';
 import { isList, nameProblem } from '../../../engines/layouts/object-kind.ts';
 import type { ObjectKind, Values } from '../../../engines/layouts/object-kind.ts';
 import { declaredFields, settingOf } from '../../../engines/setting.ts';
@@ -70,7 +72,14 @@ function ObjectForm({
   const first = { stored, edits: new Map(Object.entries((!stored && suggested) || {})) };
   const { groups, draft, setDraft, changes, body, save } = useDraft(kind, fields, first);
   const statementProblem = useStatementTemplate(mount, kind, draft, setDraft);
+  const [isEdited, setEdited] = useState(false);
+  const edit = (next: Draft): void => {
+    setDraft(next);
+    setEdited(true);
+  };
   const [typedName, setName] = useState(suggested?.name ?? '');
+  // Suggested texts are not the user's work.
+  const release = useDraftGuard(isEdited && changes.length > 0);
   const [isReviewing, setReviewing] = useState(false);
   const [problem, setProblem] = useState('');
   const name = isList(kind) ? (given ?? typedName.trim()) : '';
@@ -87,6 +96,8 @@ function ObjectForm({
   };
   const commit = async (): Promise<void> => {
     const warnings = await save(mount + kind.path + name);
+    release();
+    setEdited(false);
     say(`Saved ${subject}.`);
     for (const key of ['names-in', 'thing']) await queries.invalidateQueries({ queryKey: [key], refetchType: 'none' });
     saved(name, warnings);
@@ -105,7 +116,7 @@ function ObjectForm({
         }}
       >
         {isList(kind) && given === undefined && <SettingInput setting={NAME} text={typedName} type={setName} />}
-        <DraftFields mount={mount} groups={groups} draft={draft} change={setDraft} canRemoveSecrets={!isList(kind)} />
+        <DraftFields mount={mount} groups={groups} draft={draft} change={edit} canRemoveSecrets={!isList(kind)} />
         {kind.check && <ConnectionTest path={mount + kind.check} body={body} tested={draft} />}
         <p className="refused" role="alert">
           {problem}
