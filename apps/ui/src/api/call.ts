@@ -1,7 +1,7 @@
 import type { ErrorDetail } from '@coffer/api-types';
 import { isActive } from './activity.ts';
 import { ApiError } from './api-error.ts';
-import { confirmConsequence } from './consequences.ts';
+import { confirmConsequence, objectOf } from './consequences.ts';
 import { headerWarnings } from './header-warnings.ts';
 import { sendAuthorized } from './held-requests.ts';
 import { namespace, signInNamespace } from './namespace.ts';
@@ -9,10 +9,12 @@ import { Observable } from './observable.ts';
 import { forgetRequest } from './own-requests.ts';
 import type { OwnRequest } from './own-requests.ts';
 import { etagOf } from './preconditions.ts';
+import { noteStart } from './repeated-input.ts';
 import { keepHalf, sessionHalf } from './session-half.ts';
 import { fetchApi } from './sessionless.ts';
 import { noteSiteWarnings, showWarnings } from './site-warnings.ts';
 import { utf8Bytes, withStepUp } from './step-up.ts';
+import { hasLease, isDryRun, isWrite, noteWrite, trackWrite } from './writes.ts';
 
 export interface CallOptions {
   readonly body?: unknown;
@@ -66,21 +68,26 @@ export async function callText(method: Method, path: string, options: CallOption
   const response = await call(method, path, options);
   const text = await overNetwork(response.text(), options.signal);
   options.onEtag?.(etagOf(response));
-  if (method !== 'GET') noteSiteWarnings(text);
-  // The dialogs of entities, groups and aliases close on success, so they cannot show warnings themselves.
-  if (method !== 'GET' && /^identity\/(entity|group)/.test(path) && text !== '')
-    showWarnings((JSON.parse(text) as { readonly warnings?: readonly string[] | null }).warnings ?? []);
+  if (!isBackgroundCall(options) && !options.session) {
+    const isGenerated = method === 'GET' && hasLease(text);
+    if (isGenerated) noteWrite(path);
+    if (isGenerated || method !== 'GET') noteSiteWarnings(text);
+  }
   // A response that is wrapped unasked has no data, and must not pass for a success.
   if (options.isWrapped !== true && hasWrapInfo(text))
     throw new ApiError(202, 'The request requires approval. Send it with the CLI, which returns the token to unwrap');
   return text;
 }
 
+const isBackgroundCall = ({ signal, isBackground }: CallOptions): boolean => isBackground ?? signal !== undefined;
+
 const OPERATIONS = { GET: 'read', POST: 'update', PATCH: 'patch', DELETE: 'delete' } as const;
 
 /** Sends a request, with the confirmation, approval and MFA that it needs. @throws ApiError unless it succeeds */
 export async function call(method: Method, path: string, options: CallOptions): Promise<Response> {
-  const { body, text, file, query, session, signal, template = path, isBackground = signal !== undefined } = options;
+  const { body, text, file, query, session, template = path } = options;
+  const isBackground = isBackgroundCall(options);
+  if (!isBackground) noteStart();
   const parameters = query
     ? `?${new URLSearchParams(Object.entries(query).map(([name, value]) => [name, String(value)])).toString()}`
     : '';
@@ -91,11 +98,9 @@ export async function call(method: Method, path: string, options: CallOptions): 
   if (session) return sendOnce(method, url, content, options);
   const target = options.namespace ?? namespace();
   const subject = `${query?.list ? 'list' : OPERATIONS[method]} ${target && `${target}/`}${path}`;
-  const isDryRun =
-    (body as { readonly dry_run?: unknown } | undefined)?.dry_run === true &&
-    ['sys/secrets/move', 'sys/access/remove'].includes(path);
-  if (!isDryRun) await confirmConsequence(`${method} ${template}`, subject);
-  return sendAuthorized({
+  const isPreview = isDryRun(path, body);
+  if (!isPreview) await confirmConsequence(`${method} ${template}`, subject, objectOf(path, body));
+  const response = sendAuthorized({
     key: JSON.stringify([method, target, url, content, options.headers]),
     resource: JSON.stringify([target, url]),
     subject,
@@ -107,6 +112,7 @@ export async function call(method: Method, path: string, options: CallOptions): 
       sendOnce(method, url, content, { ...options, namespace: target, headers: { ...options.headers, ...headers } }),
     runApproved,
   });
+  return !isBackground && !isPreview && isWrite(method, template) ? trackWrite(path, response) : response;
 }
 
 /** @returns the response of the request that was held @throws ApiError */

@@ -2,6 +2,7 @@ import { queryOptions, useQuery } from '@tanstack/react-query';
 import type { QueryClient } from '@tanstack/react-query';
 import { ApiError } from './api-error.ts';
 import { askData } from './ask.ts';
+import { changedOnlyBy } from './freshness.ts';
 import { namespace, signInNamespace } from './namespace.ts';
 
 export type Capability = 'create' | 'read' | 'update' | 'patch' | 'delete' | 'list' | 'scan' | 'sudo' | 'deny' | 'root';
@@ -43,6 +44,8 @@ const capabilitiesQuery = (paths: readonly string[]) =>
       );
     },
     staleTime: 30_000,
+    // A page may have such a query for each of its rows, and no write to a secrets engine changes access.
+    ...changedOnlyBy(/^(?:sys\/(?!leases\/)|identity\/|auth\/)/),
   });
 
 /** As `useCapabilities`, within a query. @param paths 1,000 at most @throws ApiError */

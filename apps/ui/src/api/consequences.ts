@@ -2,7 +2,12 @@ import { Cancelled } from './api-error.ts';
 import { promptUser, prompts } from './prompts.ts';
 import type { Confirmation } from './prompts.ts';
 
-const harmful = (action: string, text: string, offersSnapshot = false): Confirmation => ({
+interface Consequence extends Confirmation {
+  /** The question's title is the action and the request's object. */
+  readonly namesObject?: boolean;
+}
+
+const harmful = (action: string, text: string, offersSnapshot = false): Consequence => ({
   title: `${action}?`,
   action,
   text,
@@ -10,9 +15,14 @@ const harmful = (action: string, text: string, offersSnapshot = false): Confirma
   offersSnapshot,
 });
 
+const harmfulToObject = (action: string, text: string): Consequence => ({
+  ...harmful(action, text),
+  namesObject: true,
+});
+
 /** Requests that cannot be undone or that interrupt clients, as `METHOD path`. The first match counts. */
-const CONSEQUENCES: readonly (readonly [RegExp, Confirmation])[] = [
-  [/^DELETE (?!sys\/import-job$)/, harmful('Delete', 'This takes effect immediately, and may be permanent.')],
+const CONSEQUENCES: readonly (readonly [RegExp, Consequence])[] = [
+  [/^DELETE (?!sys\/import-job$)/, harmfulToObject('Delete', 'This takes effect immediately, and may be permanent.')],
   [
     /^POST sys\/replication\/[^/]+\/primary\/enable$/,
     {
@@ -46,7 +56,7 @@ const CONSEQUENCES: readonly (readonly [RegExp, Confirmation])[] = [
   [/^POST sys\/namespaces\/api-lock\/lock(?:\/|$)/, harmful('Lock', 'The namespace serves no client until unlocked.')],
   [
     /^POST sys\/(?:remount|secrets\/move)$/,
-    harmful('Move', 'Clients and policies that use the old path stop working.'),
+    harmfulToObject('Move', 'Clients and policies that use the old path stop working.'),
   ],
   [
     /^POST sys\/import-cut-over$/,
@@ -55,23 +65,44 @@ const CONSEQUENCES: readonly (readonly [RegExp, Confirmation])[] = [
   [/^POST identity\/entity\/merge$/, harmful('Merge', 'Merged entities cannot be separated again.')],
   [
     /^POST (?:sys\/incidents\/respond$|sys\/access\/remove$|.+\/(?:revoke(?:-[a-z-]+)?|retire)(?:\/|$))/,
-    harmful('Revoke', 'Clients that use the credentials lose access. This cannot be undone.'),
+    harmfulToObject('Revoke', 'Clients that use the credentials lose access. This cannot be undone.'),
   ],
-  [/^POST .+\/(?:(?:admin-)?destroy|batch-delete|trim)(?:\/|$)/, harmful('Destroy', 'The data cannot be recovered.')],
+  [
+    /^POST .+\/(?:(?:admin-)?destroy|batch-delete|trim)(?:\/|$)/,
+    harmfulToObject('Destroy', 'The data cannot be recovered.'),
+  ],
   [
     /^POST .+(?<!\/crl)\/rotate(?:-root|-role)?(?:\/(?!(?:.+\/)?config$)|$)/,
-    harmful('Rotate', 'A new key or password replaces the current one. This cannot be undone.'),
+    harmfulToObject('Rotate', 'A new key or password replaces the current one. This cannot be undone.'),
   ],
 ];
 
 /** @param request `METHOD path`; with the path's template if it has one, so that no object's name matches */
-export const consequenceOf = (request: string): Confirmation | undefined =>
+export const consequenceOf = (request: string): Consequence | undefined =>
   CONSEQUENCES.find(([pattern]) => pattern.test(request))?.[1];
+
+/** Fields of a request's body that name its object, where the path does not. */
+const OBJECT_FIELDS = {
+  lease_id: 'the lease',
+  serial_number: 'the certificate',
+  accessor: 'the token',
+  from: 'the path',
+};
+
+/** Names what a request acts on, for a question. */
+export function objectOf(path: string, body: unknown): string {
+  const fields = new Map(Object.entries(body ?? {}));
+  for (const [field, noun] of Object.entries(OBJECT_FIELDS)) {
+    const name: unknown = fields.get(field);
+    if (typeof name === 'string') return `${noun} ${name}`;
+  }
+  return path;
+}
 
 let confirmedActions = 0;
 
 /** Runs the action of a modal dialog, which has described the consequence in its own words. */
-export async function asConfirmed<T>(action: () => Promise<T>): Promise<T> {
+export async function asConfirmed<T>(action: () => T | Promise<T>): Promise<T> {
   confirmedActions++;
   try {
     return await action();
@@ -81,8 +112,9 @@ export async function asConfirmed<T>(action: () => Promise<T>): Promise<T> {
 }
 
 /** Asks before a request with a consequence, whichever screen of the shell sends it. @throws Cancelled */
-export async function confirmConsequence(request: string, subject: string): Promise<void> {
+export async function confirmConsequence(request: string, subject: string, object: string): Promise<void> {
   const consequence = consequenceOf(request);
   if (!consequence || confirmedActions > 0 || !prompts.isObserved) return;
-  if ((await promptUser({ kind: 'confirm', subject, ...consequence })) === undefined) throw new Cancelled();
+  const title = consequence.namesObject ? `${consequence.action} ${object}?` : consequence.title;
+  if ((await promptUser({ kind: 'confirm', subject, ...consequence, title })) === undefined) throw new Cancelled();
 }

@@ -1,6 +1,7 @@
 import type { UseQueryResult } from '@tanstack/react-query';
 import { queryOptions, useQuery } from '@tanstack/react-query';
 import { askData } from './ask.ts';
+import { changedOnlyBy } from './freshness.ts';
 import type { Data } from '@coffer/api-types';
 
 /** A secrets engine that the session may go to. */
@@ -20,6 +21,9 @@ type MountInfo = Mounted['secret'][string];
 /** The type that serves a mount, under whichever name it was enabled. */
 export const servingType = (mount: MountInfo): string => mount.canonical_type ?? mount.type;
 
+/** Options for a query of the mounts that the session sees, or of what they declare. */
+export const CHANGED_WITH_MOUNTS = changedOnlyBy(/^(?:sys\/(?:mounts|auth|remount|plugins|polic|import)|identity\/)/);
+
 export const mountsQuery = queryOptions({
   queryKey: ['mounts'],
   queryFn: async ({ signal }): Promise<readonly Mount[]> => {
@@ -27,6 +31,7 @@ export const mountsQuery = queryOptions({
     return Object.entries(secret).map(([path, mount]) => ({ ...mount, path, type: servingType(mount) }));
   },
   staleTime: 30_000,
+  ...CHANGED_WITH_MOUNTS,
 });
 
 export const useMounts = (): UseQueryResult<readonly Mount[]> => useQuery(mountsQuery);

@@ -32,8 +32,11 @@ function suggestedSignIn(): string {
   return last !== null && isWithin(ofPage ?? last, last) ? last : (ofPage ?? '');
 }
 
+/** The namespace of the screens, also while the sign-in page hides them. */
+export const pageNamespace = (): string => ofPage ?? signInNamespace();
+
 /** The namespace that requests go to. */
-export const namespace = (): string => (isSigningIn ? (entered ?? suggestedSignIn()) : (ofPage ?? signInNamespace()));
+export const namespace = (): string => (isSigningIn ? (entered ?? suggestedSignIn()) : pageNamespace());
 
 /** Sets the namespace to sign in to. */
 export function setNamespace(name: string): void {

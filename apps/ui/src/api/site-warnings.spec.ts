@@ -1,13 +1,15 @@
-import { noteSiteWarnings, siteWarnings } from './site-warnings.ts';
+import { dismissWarnings, noteSiteWarnings, siteWarnings } from './site-warnings.ts';
 
 afterEach(() => siteWarnings.set([]));
 
-it('shows that a revoked credential may still be valid', () => {
-  const warning = 'any wording';
-  const details = [
-    { type: 'path-length-zero', warning: 'other' },
-    { type: 'access-may-remain', warning },
-  ];
-  noteSiteWarnings(JSON.stringify({ warnings: ['other', warning], details }));
-  expect(siteWarnings.get()).toEqual([warning]);
+it('shows each warning of a response once, until it is dismissed', () => {
+  noteSiteWarnings(JSON.stringify({ warnings: ['first', 'second'] }));
+  noteSiteWarnings(JSON.stringify({ warnings: ['second', 'third'] }));
+  dismissWarnings(['first']);
+  expect(siteWarnings.get()).toEqual(['second', 'third']);
+});
+
+it.each(['', 'path,"warnings":[', '{"data":{"warnings":["a value"]},"warnings":null}'])('finds none in %j', (text) => {
+  noteSiteWarnings(text);
+  expect(siteWarnings.get()).toEqual([]);
 });

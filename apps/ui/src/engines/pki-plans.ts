@@ -1,3 +1,4 @@
+import { dismissWarnings } from '../api/site-warnings.ts';
 import type { Data } from '@coffer/api-types';
 import { ApiError } from '../api/api-error.ts';
 import { encodePath } from '../api/call.ts';
@@ -40,6 +41,7 @@ const write = async (path: string, body: Values): Promise<readonly string[]> =>
 /** Omits the warnings of what a plan intends: an issuing CA signs no CAs, and a root needs no issuer or CRL URLs. */
 function unexpected({ warnings, details = [] }: Reply<unknown>): readonly string[] {
   const intended = details.filter(({ type }) => type === 'path-length-zero' || type === 'root-omits-urls');
+  dismissWarnings(intended.map(({ warning }) => warning));
   return (warnings ?? []).filter((text) => !intended.some(({ warning }) => warning === text));
 }
 

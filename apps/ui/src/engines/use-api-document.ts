@@ -1,7 +1,7 @@
 import type { UseQueryResult } from '@tanstack/react-query';
 import { queryOptions, useQuery } from '@tanstack/react-query';
 import { askData, askText } from '../api/ask.ts';
-import { servingType } from '../api/mounts.ts';
+import { CHANGED_WITH_MOUNTS, servingType } from '../api/mounts.ts';
 import type { ApiDocument } from './api-document.ts';
 
 /** The API of one mount. @param mount `database/`, `auth/userpass/` or `sys/` */
@@ -11,6 +11,7 @@ export const apiDocumentQuery = (mount: string) =>
     queryFn: async ({ signal }) =>
       JSON.parse(await askText('GET sys/internal/specs/openapi', { mount }, { signal })) as ApiDocument,
     staleTime: 300_000,
+    ...CHANGED_WITH_MOUNTS,
   });
 
 export const useApiDocument = (mount: string): UseQueryResult<ApiDocument> => useQuery(apiDocumentQuery(mount));

@@ -1,6 +1,6 @@
-import { useState } from 'react';
 import type { ReactElement, ReactNode } from 'react';
 import { FormFailure } from './form-failure.tsx';
+import { useAction } from './use-action.ts';
 
 interface ActFormProps {
   readonly children?: ReactNode;
@@ -8,30 +8,20 @@ interface ActFormProps {
   readonly action: string;
   readonly isReady?: boolean;
   readonly act: () => Promise<unknown>;
+  /** Announced once `act` has succeeded, and the page shows the change. */
+  readonly done?: string;
 }
 
 /** Fields with the button that uses them. What failed is said below it. */
-export function ActForm({ children, action, isReady = true, act }: ActFormProps): ReactElement {
-  const [isBusy, setBusy] = useState(false);
-  const [failure, setFailure] = useState<unknown>();
-  const go = async (): Promise<void> => {
-    setBusy(true);
-    setFailure(undefined);
-    try {
-      await act();
-    } catch (error) {
-      setFailure(error);
-    } finally {
-      setBusy(false);
-    }
-  };
+export function ActForm({ children, action, isReady = true, act, done }: ActFormProps): ReactElement {
+  const { run, isBusy, failure } = useAction();
   return (
     <form
       className="form"
       aria-busy={isBusy}
       onSubmit={(event) => {
         event.preventDefault();
-        void go();
+        run({ act, done, failed: 'The request failed.' });
       }}
     >
       {children}
@@ -40,7 +30,7 @@ export function ActForm({ children, action, isReady = true, act }: ActFormProps)
           {action}
         </button>
       </p>
-      <FormFailure what="The request failed." error={failure} />
+      <FormFailure {...failure} />
     </form>
   );
 }

@@ -1,9 +1,12 @@
-import { useEffect, useId, useRef, useState } from 'react';
+import { useEffect, useId, useRef } from 'react';
 import type { ReactElement, ReactNode } from 'react';
 import { asConfirmed } from '../api/consequences.ts';
+import { UNCHANGED } from './action.ts';
 import { FormFailure } from './form-failure.tsx';
+import { useAction } from './use-action.ts';
+import type { ControlAction } from './use-action.ts';
 
-interface QuestionProps {
+interface QuestionProps<T> extends Pick<ControlAction<T>, 'done' | 'after'> {
   readonly title: string;
   /** What follows from it. */
   readonly children: ReactNode;
@@ -12,19 +15,19 @@ interface QuestionProps {
   readonly takesAway?: boolean;
   readonly isReady?: boolean;
   /** The dialog stays while it runs, and tells when it fails. */
-  readonly act: () => Promise<unknown>;
+  readonly act: () => T | Promise<T>;
   readonly close: () => void;
   readonly closeLabel?: string;
-  /** Starts the message of a failure, for an action that can stop halfway. */
+  /** Starts the message of a failure. */
   readonly failed?: string;
 }
 
 /** Asks before something is done. Focus goes in, Escape closes, focus returns. */
-export function Question(props: QuestionProps): ReactElement {
+export function Question<T>(props: QuestionProps<T>): ReactElement {
   const { title, children, action, takesAway = false, isReady = true, act, close } = props;
   const titleId = useId();
   const dialog = useRef<HTMLDialogElement>(null);
-  const [state, setState] = useState<{ isBusy: boolean; failure?: unknown }>({ isBusy: false });
+  const { run, isBusy, failure } = useAction();
   useEffect(() => {
     const before = document.activeElement;
     const shown = dialog.current;
@@ -34,29 +37,26 @@ export function Question(props: QuestionProps): ReactElement {
       if (before instanceof HTMLElement) before.focus();
     };
   }, []);
-  const go = async (): Promise<void> => {
-    setState({ isBusy: true });
-    try {
-      await asConfirmed(act);
-      close();
-    } catch (error) {
-      setState({ isBusy: false, failure: error });
-    }
+  const after = (result: T): void => {
+    close();
+    props.after?.(result);
   };
+  const go = (): void =>
+    run({ act: () => asConfirmed(act), done: props.done, failed: props.failed ?? UNCHANGED, after });
   return (
     <dialog ref={dialog} className="question" aria-labelledby={titleId} onCancel={close}>
       <form
         method="dialog"
         onSubmit={(event) => {
           event.preventDefault();
-          void go();
+          go();
         }}
       >
         <h2 id={titleId}>{title}</h2>
         {children}
-        <FormFailure what={props.failed ?? 'Nothing was changed.'} error={state.failure} />
+        <FormFailure {...failure} />
         <p className="row">
-          <button className={`button ${takesAway ? 'danger' : 'primary'}`} disabled={state.isBusy || !isReady}>
+          <button className={`button ${takesAway ? 'danger' : 'primary'}`} disabled={isBusy || !isReady}>
             {action}
           </button>
           <button className="button" type="button" onClick={close}>

@@ -1,10 +1,12 @@
 import { useEffect, useState } from 'react';
+import { outdated } from '../api/writes.ts';
 
 /** How long a secret is shown, in milliseconds. */
 export const OPEN_MS = 30_000;
 
 /**
- * Holds what somebody looks at: it is gone after half a minute, with the page, and when the page is hidden.
+ * Holds what somebody looks at: it is gone after half a minute, with the page, when the page is hidden, and after a
+ * write, which may have replaced it.
  *
  * @returns what is held, and what holds something else; undefined takes it away
  */
@@ -17,7 +19,9 @@ export function useBriefly<T>(): readonly [T | undefined, (value: T | undefined)
     const timer = setTimeout(shut, OPEN_MS);
     const hidden = (): void => void (document.hidden && shut());
     document.addEventListener('visibilitychange', hidden);
+    const unsubscribe = outdated.subscribe(shut);
     return () => {
+      unsubscribe();
       clearTimeout(timer);
       document.removeEventListener('visibilitychange', hidden);
     };

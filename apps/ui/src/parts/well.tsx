@@ -1,6 +1,7 @@
 import { useEffect, useEffectEvent, useRef, useState } from 'react';
 import type { ReactElement } from 'react';
 import { readFailure } from '../api/api-error.ts';
+import { outdated } from '../api/writes.ts';
 import { copy } from './copy.ts';
 import { say } from './said.tsx';
 import { useBriefly } from './use-briefly.ts';
@@ -8,7 +9,7 @@ import { useBriefly } from './use-briefly.ts';
 interface WellProps {
   /** What lies in it. */
   readonly label: string;
-  /** Asks the server for the value. */
+  /** Asks the server for the value. It must not be a write. */
   readonly read: () => Promise<string>;
   /** Of a value that changes with the time: where this is another one, an open well asks again. */
   readonly edition?: number;
@@ -16,7 +17,7 @@ interface WellProps {
 
 /**
  * Holds a secret while somebody looks at it: its value is asked for when somebody wants it, and gone after half a
- * minute, with the page, and when the page is hidden.
+ * minute, with the page, when the page is hidden, and after a write.
  */
 export function Well({ label, read, edition }: WellProps): ReactElement {
   const [value, hold] = useBriefly<string>();
@@ -34,10 +35,12 @@ export function Well({ label, read, edition }: WellProps): ReactElement {
 
   const ask = async (take: (text: string) => unknown): Promise<void> => {
     const turn = ++asked.current;
+    const before = outdated.get();
     setAsking(true);
     try {
       const text = await read();
-      if (turn === asked.current) await take(text);
+      // A read that overlapped a write may have returned the former value.
+      if (turn === asked.current && outdated.get() === before) await take(text);
     } catch (error) {
       say(readFailure(error));
     } finally {

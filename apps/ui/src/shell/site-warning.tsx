@@ -1,17 +1,22 @@
 import { useSyncExternalStore } from 'react';
 import type { ReactElement } from 'react';
-import { siteWarnings } from '../api/site-warnings.ts';
+import { dismissWarnings, siteWarnings } from '../api/site-warnings.ts';
+import './site-warning.css';
 
 /** Shows the warnings of writes until they are dismissed. */
 export function SiteWarning(): ReactElement | undefined {
   const warnings = useSyncExternalStore(siteWarnings.subscribe, siteWarnings.get);
   if (warnings.length === 0) return undefined;
   return (
-    <p className="read warn" role="alert">
-      Warning: {warnings.map((text) => text.replace(/\.$/, '')).join('; ')}.{' '}
-      <button type="button" className="link" onClick={() => siteWarnings.set([])}>
+    <div className="trouble site-warning" role="alert">
+      <div>
+        {warnings.map((text) => (
+          <p key={text}>Warning: {text.replace(/\.?$/, '.')}</p>
+        ))}
+      </div>
+      <button type="button" className="link" onClick={() => dismissWarnings(warnings)}>
         Dismiss
       </button>
-    </p>
+    </div>
   );
 }

@@ -1,8 +1,6 @@
 import { createContext, useContext, useState } from 'react';
 import type { ComponentProps, ReactElement, ReactNode } from 'react';
-import { useQueryClient } from '@tanstack/react-query';
 import { Question } from '../../parts/question.tsx';
-import { say } from '../../parts/said.tsx';
 
 const Show = createContext<(dialog?: ReactElement) => void>(() => {
   throw new Error('a dialog needs a DialogHost');
@@ -45,23 +43,11 @@ interface DialogProps extends Omit<ComponentProps<typeof Question>, 'close'> {
   readonly done: string;
 }
 
-/** A `Question` that refreshes the page after its action, also after a failed one: that may be a conflict. */
-export function Dialog({ done, act, children, ...rest }: DialogProps): ReactElement {
+/** A `Question` that closes in its `DialogHost`. */
+export function Dialog({ children, ...rest }: DialogProps): ReactElement {
   const show = useContext(Show);
-  const queries = useQueryClient();
-  const refresh = (): Promise<void> => queries.invalidateQueries({ queryKey: ['identity'] });
-  const run = async (): Promise<void> => {
-    try {
-      await act();
-    } catch (error) {
-      void refresh();
-      throw error;
-    }
-    await refresh();
-    say(done);
-  };
   return (
-    <Question {...rest} act={run} close={() => show(undefined)}>
+    <Question {...rest} close={() => show(undefined)}>
       <div className="form">{children}</div>
     </Question>
   );

@@ -1,13 +1,18 @@
+import { useLayoutEffect } from 'react';
 import type { ReactElement } from 'react';
+import { dismissWarnings } from '../../../api/site-warnings.ts';
 import './settings.css';
 
-/** The warnings of a response. */
-export const Warnings = ({ warnings }: { readonly warnings: readonly string[] }): ReactElement => (
-  <div role="status">
-    {[...new Set(warnings)].map((warning) => (
-      <p key={warning} className="warn settings-note">
-        Warning: {warning}
-      </p>
-    ))}
-  </div>
-);
+/** The warnings of a response, beside its result. The shell then does not show them as well. */
+export function Warnings({ warnings }: { readonly warnings: readonly string[] }): ReactElement {
+  useLayoutEffect(() => dismissWarnings(warnings), [warnings]);
+  return (
+    <div role="status">
+      {[...new Set(warnings)].map((warning) => (
+        <p key={warning} className="warn settings-note">
+          Warning: {warning}
+        </p>
+      ))}
+    </div>
+  );
+}
