@@ -238,7 +238,7 @@ describe('containment', () => {
     const newer = await entity('newer');
     const results: unknown[] = [];
     for (const [at = '', entity_id] of [
-      ['', 'newer'],
+      ['', 'nobody'],
       ['a/', newer],
       ['', older],
       ['', newer],

@@ -479,6 +479,7 @@ export interface Requests {
     path?: string;
     operation?: string;
     mount?: string;
+    name?: string;
     entity_id?: string;
     display_name?: string;
     client_name?: string;
@@ -507,6 +508,7 @@ export interface Requests {
     parameters?: object;
     wrap_ttl?: string | number;
     client_address?: string;
+    name?: string;
     accessor?: string;
     policies?: readonly string[];
     entity_id?: string;

@@ -3127,6 +3127,7 @@ type SysWriteInternalExplainResult = Envelope & {
   readonly data: {
     readonly path: string;
     readonly operation: string;
+    readonly subject: string;
     readonly allowed: boolean;
     readonly uncertain?: boolean;
     readonly decision: 'permit' | 'conditional' | 'deny' | 'not-applicable';
@@ -3146,6 +3147,14 @@ type SysWriteInternalExplainResult = Envelope & {
     readonly grant?: string;
     readonly advice?: string;
     readonly secret_path?: string;
+    readonly other_logins?: readonly {
+      readonly subject: string;
+      readonly allowed: boolean;
+      readonly uncertain?: boolean;
+      readonly decision: 'permit' | 'conditional' | 'deny' | 'not-applicable';
+      readonly reason: string;
+      readonly message: string;
+    }[];
   };
   readonly auth: null;
 };

@@ -50,10 +50,18 @@ export interface Clients {
    * A name may begin with a descendant namespace, if the caller may review or remove access there. The route must still
    * authorize its own operation in `NamedClient.namespace`.
    *
-   * @param name `MOUNT/NAME` of a user, role or alias; `entity/NAME`; an entity ID; or a bare name
+   * @param name `MOUNT/NAME` of a user, role or alias; `entity/NAME`; an entity ID; a bare name; or a name as screens
+   * print it, such as `ann (userpass)` or `userpass-ann`
    * @throws RequestError `bad-request` if nothing has the name, or with the candidates if several clients have it
    */
   find(caller: Principal, namespace: NamespaceRef, name: string): Promise<NamedClient>;
+  /** Whether `find` would find at least one client. */
+  has(caller: Principal, namespace: NamespaceRef, name: string): Promise<boolean>;
+  /**
+   * Returns the IDs of the entities that have a name, for a route whose callers need not be allowed to know them. An
+   * entity that the caller may not read is left out, as if it did not exist.
+   */
+  readableEntityIds(caller: Principal, namespace: NamespaceRef, name: string): Promise<readonly string[]>;
   /**
    * Call it before the handler of a request that may change a user or role.
    *

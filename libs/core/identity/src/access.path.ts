@@ -104,6 +104,7 @@ export function accessPaths({ service }: IdentityPathDeps): readonly PathDeclara
         description: 'Tokens also have the policies that their auth method gave them. Those are not listed.',
       },
       storedPaths: async ({ id }, lookup) => asOperation('read', await pathsOfEntities([id], lookup)),
+      harmless: 'reads',
       read: {
         summary: 'Read the effective access of an entity',
         response: entityAccessResponse,
@@ -121,6 +122,7 @@ export function accessPaths({ service }: IdentityPathDeps): readonly PathDeclara
       fields: { id: field.name('ID of the group.') },
       help: { synopsis: "Reads a group's parent groups and the policies that its members get, with their sources." },
       storedPaths: async ({ id }, lookup) => asOperation('read', await pathsOfGroups([id], lookup)),
+      harmless: 'reads',
       read: {
         summary: 'Read the effective access of a group',
         response: groupAccessResponse,

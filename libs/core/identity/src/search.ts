@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { badRequest, field, foldName, listResponse, pageFields, pageOf } from '@coffer/sdk';
 import type { FieldValues, ListData, RequestContext, ResponseWith } from '@coffer/sdk';
-import { mapInSlices } from '@coffer/kernel';
+import { mapInSlices, qualifiedName } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import type { IndexReader } from './reader.ts';
 import { segment } from './records.ts';
@@ -15,7 +15,8 @@ const FILTER_IDS_MAX = 1000;
 export const searchFields = {
   ...pageFields,
   search: field.string(
-    'Returns only those whose name or alias name contains this text, in any case, or with this ID.',
+    'Returns only those whose name or alias name contains this text, in any case, or with this ID or whole name, ' +
+      'such as `userpass/ann`.',
     {
       inQuery: true,
     },
@@ -35,6 +36,8 @@ export interface Searchable<T extends Registered, I = unknown> {
   readonly register: Register;
   readonly byId: (id: string) => MaybePromise<T | undefined>;
   readonly aliasNames: (record: T) => readonly string[];
+  /** Whether the whole text names it, as `userpass/ann` does. It reveals nothing that `describe` does not. */
+  readonly isNamed: (record: T, text: string) => boolean;
   /** Its entry in `key_info`. */
   readonly describe: (record: T, detailed: boolean) => MaybePromise<I>;
 }
@@ -95,7 +98,8 @@ export async function searchList<T extends Registered, I>(
 ): Promise<ResponseWith<ListData<I | { readonly name: string; readonly namespace_id: string }>> | undefined> {
   if (query.sort && query.sort !== 'id' && query.sort !== 'name') throw badRequest('sort: expected id or name');
   const { limit = Infinity } = pageOf(query);
-  const text = foldName(query.search ?? '');
+  const text = foldName(query.search?.trim() ?? '');
+  const qualified = qualifiedName(query.search ?? '');
   // A group's members may be of an ancestor namespace, which reveals only their names.
   const isLocal = ({ namespaceId }: T): boolean => namespaceId === request.namespace.id;
   const describe = (record: T) =>
@@ -105,6 +109,7 @@ export async function searchList<T extends Registered, I>(
   const matches = (record: T): boolean =>
     text === '' ||
     record.id === query.search ||
+    (isLocal(record) && [query.search ?? '', qualified].some((name) => source.isNamed(record, name))) ||
     [record.name, ...(isLocal(record) ? source.aliasNames(record) : [])].some((name) => foldName(name).includes(text));
   const found: T[] = [];
   for await (const batch of candidates(source, query, request.namespace.id, within)) {

@@ -251,6 +251,7 @@ export const leasePaths: readonly PathDeclaration<LeaseService>[] = [
     help: { synopsis: 'Lists leases of a type.' },
     sudo: true,
     rootNamespaceOnly: false,
+    harmless: 'reads',
     read: {
       summary: 'Which',
       response: irrevocableResponse,

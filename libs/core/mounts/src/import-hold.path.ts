@@ -52,6 +52,7 @@ export const importHoldPaths: readonly PathDeclaration<MountService>[] = [
     fields: {},
     help: { synopsis: 'Shows which imported mounts are staged, and which sources were cut over.' },
     rootNamespaceOnly: true,
+    harmless: 'reads',
     read: {
       summary: 'Read which mounts are staged',
       response: holdResponse,

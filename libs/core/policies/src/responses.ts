@@ -19,14 +19,19 @@ export const policyResponse = returns.data({
   policy: schema.string('Text of the policy.'),
 });
 
-export const explanationResponse = returns.data({
-  path: schema.string('The path that was checked.'),
-  operation: schema.string('The operation that was checked.'),
+const verdictShape = {
+  subject: schema.string('Whose access was decided, such as `your own token` or `userpass/ann at the next login`.'),
   allowed: schema.bool('Whether the request is allowed, perhaps only with MFA or approval.'),
   uncertain: schema.bool('Set if a check at run time may still deny the request. The message names it.').optional(),
   decision: schema.enum('The access decision.', ['permit', 'conditional', 'deny', 'not-applicable']),
   reason: schema.string('Code of the reason.'),
   message: schema.string('The reason in words.'),
+};
+
+export const explanationResponse = returns.data({
+  path: schema.string('The path that was checked.'),
+  operation: schema.string('The operation that was checked.'),
+  ...verdictShape,
   rules: schema.array('The rules that bear on the request.', {
     policy: schema.string('Name of the policy.'),
     namespace: schema.string('Namespace of the policy, if it is not that of the deciding policies.').optional(),
@@ -41,6 +46,7 @@ export const explanationResponse = returns.data({
   grant: schema.string('A policy that would allow the request.').optional(),
   advice: schema.string('What else to do.').optional(),
   secret_path: schema.string('Where the secret is, if not at the path.').optional(),
+  other_logins: schema.array('With `name`: the verdicts for its other logins and tokens.', verdictShape).optional(),
 });
 
 const conditionShape = {

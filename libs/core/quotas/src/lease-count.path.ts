@@ -74,6 +74,7 @@ export const leaseCountPaths: readonly PathDeclaration<QuotaService>[] = [
     },
     onFullDisk: 'reserve',
     target: (quotas: QuotaService, { name }, context) => quotas.leaseLimits.get(coreContext(context).transaction, name),
+    harmless: 'reads',
     read: {
       summary: 'Read a quota and its current lease count',
       response: returns.data(leaseCountShape),

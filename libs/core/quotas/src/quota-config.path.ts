@@ -28,6 +28,7 @@ export const quotaConfigPath: PathDeclaration<QuotaService> = definePath('quotas
   },
   help: { synopsis: 'Configures all rate limit quotas.' },
   onFullDisk: 'reserve',
+  harmless: 'reads',
   read: {
     summary: 'Read the configuration',
     response: configResponse,

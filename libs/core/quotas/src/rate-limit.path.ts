@@ -77,6 +77,7 @@ export const rateLimitPaths: readonly PathDeclaration<QuotaService>[] = [
     },
     help: { synopsis: 'Reads, writes or deletes a rate limit quota.' },
     onFullDisk: 'reserve',
+    harmless: 'reads',
     read: {
       summary: 'Read a quota',
       response: returns.data(rateLimitShape),

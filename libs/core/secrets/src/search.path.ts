@@ -25,6 +25,7 @@ export const searchPath: PathDeclaration<SecretsService> = definePath('secrets/s
   optionalToken: true,
   rootNamespaceOnly: false,
   checksOtherPaths: 'search',
+  harmless: 'reads',
   read: {
     summary: 'Find secrets',
     response: searchResponse,

@@ -47,6 +47,7 @@ const readersPath = definePath('internal/audit/secret-readers', {
   rootNamespaceOnly: false,
   checksOtherPaths: true,
   actsAs: () => [['update', 'internal/audit/search']],
+  harmless: true,
   update: {
     summary: 'Report the readers of a secret',
     response: returns.data({
@@ -152,6 +153,7 @@ const unreadPath = definePath('internal/audit/unread-secrets', {
   rootNamespaceOnly: false,
   checksOtherPaths: true,
   actsAs: () => [['update', 'internal/audit/search']],
+  harmless: true,
   update: {
     summary: 'List unread secrets',
     response: returns.data({

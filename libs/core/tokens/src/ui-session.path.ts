@@ -73,7 +73,7 @@ export const uiSessionPath: PathDeclaration<TokenService> = definePath('internal
   keepsUseCount: true,
   neverWrapped: true,
   rootNamespaceOnly: false,
-  harmless: 'reads',
+  harmless: true,
   read: {
     summary: 'List the credentials that depend on the token',
     response: sessionResponse,

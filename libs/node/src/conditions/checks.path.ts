@@ -147,6 +147,7 @@ export const checkPaths = (cluster: ClusterConditions): readonly PathDeclaration
     sudo: true,
     rootNamespaceOnly: false,
     onSecondary: 'serve',
+    harmless: 'reads',
     read: {
       summary: 'Run the production checks',
       runs: 'local',

@@ -67,6 +67,7 @@ export const conditionsPath = (
     neverWrapped: true,
     // `coffer status` reads it with whatever token is at hand.
     keepsUseCount: true,
+    harmless: 'reads',
     read: {
       summary: 'List conditions',
       runs: 'local',

@@ -56,12 +56,15 @@ export function spellingsOf(printed: string): readonly string[] {
   return [printed, subject, qualified, `auth/${qualified}`, namespace + qualified, displayName, `token/${displayName}`];
 }
 
-/**
- * Whether a filter finds a client: it is a part of the printed name, or the whole of another spelling. So
- * `userpass/ann` finds `ann (userpass)`, but not `anna (userpass)`. Case is ignored.
- */
-export function matchesName(printed: string, filter: string): boolean {
-  if (printed.toLowerCase().includes(filter.trim().toLowerCase())) return true;
-  const wanted = qualifiedName(filter).toLowerCase();
+/** Whether the whole of a typed text is a spelling of a printed name. Case is ignored. */
+export function isNameOf(printed: string, typed: string): boolean {
+  const wanted = qualifiedName(typed).toLowerCase();
   return [qualifiedName(printed), ...spellingsOf(printed)].some((name) => name.toLowerCase() === wanted);
 }
+
+/**
+ * Whether a filter finds a client: it is a part of the printed name, or the whole of another spelling. So
+ * `userpass/ann` finds `ann (userpass)`, but not `anna (userpass)`.
+ */
+export const matchesName = (printed: string, filter: string): boolean =>
+  printed.toLowerCase().includes(filter.trim().toLowerCase()) || isNameOf(printed, filter);

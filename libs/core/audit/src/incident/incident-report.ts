@@ -192,7 +192,7 @@ export async function reportOf(
     still_exposed: await redactedRows(exposed, investigation),
     generated_time: timeOf(nowMs),
     subject_type: subject.type,
-    device: scope.device.path,
+    device: scope.device?.path ?? '',
     complete: gaps.length === 0,
     warnings: [...gaps, ...notes, ...adviceOf(investigation, findings)],
     nodes: nodes.sort((one, other) => one.node_id.localeCompare(other.node_id)),

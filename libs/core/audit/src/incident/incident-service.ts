@@ -7,7 +7,7 @@ import { RequestError, badRequest, overloaded } from '@coffer/sdk';
 import type { Request } from '@coffer/sdk';
 import { NodeStreams } from '../search/node-streams.ts';
 import type { NodeStreamsDeps } from '../search/node-streams.ts';
-import { searchableDevice } from '../search/searchable-device.ts';
+import { findDevice, searchableDevice } from '../search/searchable-device.ts';
 import { ExposureMarks } from './exposure-marks.ts';
 import { reportOf } from './incident-report.ts';
 import type { Findings, IncidentReport } from './incident-report.ts';
@@ -18,7 +18,7 @@ import type { InvestigationDeps } from './investigation.ts';
 import type { Scope } from './log-trail.ts';
 import { OpenSessions } from './open-sessions.ts';
 import { scopeMounts } from './scope-mounts.ts';
-import { storedSubject } from './stored-subject.ts';
+import { ENTITY_ID, storedSubject } from './stored-subject.ts';
 import type { Subject } from './stored-subject.ts';
 import { OWN_TOKEN, TokenRevoker } from './token-revoker.ts';
 
@@ -76,7 +76,7 @@ export class IncidentService {
    * Covers the namespace of the request and those below it. The subject is revoked before anything is waited for.
    *
    * @param actions left out: nothing is changed
-   * @throws RequestError `bad-request` without a searchable device, or if the caller would revoke itself
+   * @throws RequestError `bad-request` if the named device cannot be searched, or the caller would revoke itself
    */
   async handle(query: IncidentQuery, context: CoreRequestContext, actions?: Actions): Promise<IncidentReport> {
     const { sinceMs, untilMs } = query;
@@ -91,7 +91,7 @@ export class IncidentService {
     const early = actions?.revoke ? await readSubject() : undefined;
     const revoked = early && actions ? await revoker.revokeSubject(early, namespace, actions.subrequest) : 0;
     const investigate = async (): Promise<IncidentReport> => {
-      const scope = { device: await searchableDevice(deps.audit, query.device), namespace, sinceMs, untilMs, signal };
+      const scope = { device: await findDevice(deps.audit, query.device), namespace, sinceMs, untilMs, signal };
       const mounts = await scopeMounts(deps, namespace);
       const investigation = new Investigation({ ...deps, mounts }, early ?? (await readSubject()), scope);
       await investigation.run((deadlineMs - deps.clock.monotonicMs()) * SEARCH_SHARE);
@@ -131,11 +131,14 @@ export class IncidentService {
     });
   }
 
-  /** No entity ID has a slash, so such a text is a name. */
+  /** Replaces a name by the ID of its entity. Any other text without a slash may be the ID of a deleted entity. */
   async #resolved(subject: Subject, context: CoreRequestContext): Promise<Subject> {
     const { principal, request, verifiedMfa, authorizations } = context;
-    if (subject.type !== 'entity' || !subject.value.reveal().includes('/') || !principal) return subject;
-    const { entityId } = await this.deps.clients.find(principal, request.namespace, subject.value.reveal());
+    const { clients } = this.deps;
+    const name = subject.value.reveal();
+    if (subject.type !== 'entity' || ENTITY_ID.test(name) || !principal) return subject;
+    if (!name.includes('/') && !(await clients.has(principal, request.namespace, name))) return subject;
+    const { entityId } = await clients.find(principal, request.namespace, name);
     if (entityId === undefined) throw badRequest('entity_id: this user or role has no entity');
     // A policy may exclude an entity by its ID.
     requireAccess(context, { ...request, data: { ...request.data, entity_id: entityId }, verifiedMfa, authorizations });

@@ -157,6 +157,7 @@ export const incidentPaths: readonly PathDeclaration<IncidentService>[] = [
     effect: 'ordinary',
     whileLocked: true,
     rootNamespaceOnly: false,
+    harmless: 'reads',
     read: {
       summary: 'Read the exposure mark of a secret',
       response: exposureResponse,

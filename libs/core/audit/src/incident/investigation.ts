@@ -75,10 +75,11 @@ export class Investigation {
     this.subject = subject;
     this.scope = scope;
     this.mounts = deps.mounts;
-    this.family = new TokenFamily((text) => loggedForms(deps.audit, scope.device, text));
+    const { device } = scope;
+    this.family = new TokenFamily((text) => (device ? loggedForms(deps.audit, device, text) : [text]));
     this.trail = new LogTrail(deps, scope);
     this.wrappings = new WrappedResponses(this.family);
-    this.accesses = new PathAccesses(!scope.device.options.exclude);
+    this.accesses = new PathAccesses(!device?.options.exclude);
     this.credentials = new IssuedCredentials(this, deps.clock);
     const text = subject.value.reveal();
     if (subject.own) this.family.addStored(subject.own, [text]);

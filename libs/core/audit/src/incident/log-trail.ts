@@ -15,6 +15,7 @@ import type { Callers } from '../search/callers.ts';
 import type { Outcome } from '../search/log-entry.ts';
 import { continues } from '../search/node-streams.ts';
 import type { NodePage, NodeStreams } from '../search/node-streams.ts';
+import { NO_FILES } from '../search/searchable-device.ts';
 import type { TracedRequest } from '../search/traced-request.ts';
 import type { TallyRow } from '../usage/usage-tally.ts';
 import { Verification, silentNode } from '../verify/verification.ts';
@@ -28,7 +29,8 @@ export interface LogTrailDeps {
 
 /** Which audit entries count. Times in milliseconds since 1970. */
 export interface Scope {
-  readonly device: AuditDeviceRecord;
+  /** Undefined if no device keeps files. A search then finds nothing, and `gaps` says so. */
+  readonly device: AuditDeviceRecord | undefined;
   /** With the namespaces below it. */
   readonly namespace: NamespaceRef;
   readonly sinceMs: number | undefined;
@@ -52,6 +54,9 @@ export interface NodeCoverage {
 }
 
 const GAPS_MAX = 20;
+const NOT_SEARCHED =
+  'no audit log was searched, so reads, changes, issued credentials and orphan tokens are missing: treat all that ' +
+  'its policies allow as exposed';
 
 /** Finds all requests of some callers in the audit logs of all nodes, each once, and proves what the logs cover. */
 export class LogTrail {
@@ -103,6 +108,7 @@ export class LogTrail {
   ): Promise<boolean> {
     const { audit, streams, clock } = this.#deps;
     const { device, namespace, sinceMs = 0, untilMs, signal } = this.#scope;
+    if (!device) return true;
     const period = { sinceMs: Math.max(sinceMs, fromMs), ...(untilMs === undefined ? {} : { untilMs }) };
     const filter = { type: 'response', namespacePath: namespace.path, ...(callers && { callers }), ...period } as const;
     const record = await (this.#record ??= audit.coverage());
@@ -132,6 +138,7 @@ export class LogTrail {
    * @param fromMs when the subject came to exist; undefined: unknown
    */
   gaps(fromMs: number | undefined): readonly string[] {
+    if (!this.#scope.device) return [NOT_SEARCHED, NO_FILES];
     const silent = this.#silent.map((nodeId) => silentNode(nodeId).message);
     if (this.#verified.length === 0)
       return [...silent, 'the search ran out of time before the audit logs were verified'];

@@ -19,7 +19,7 @@ export function reportCsv(report: IncidentReport): string {
       time: report.generated_time,
       type: report.subject_type,
       status: report.complete ? 'complete' : 'incomplete',
-      detail: `audit device ${report.device}`,
+      detail: report.device === '' ? 'no audit device' : `audit device ${report.device}`,
     },
     ...report.still_exposed.map((row) => ({
       ...row,

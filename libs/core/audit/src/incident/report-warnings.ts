@@ -37,10 +37,10 @@ export function gapsOf(investigation: Investigation, findings: Findings): readon
 function logGaps({ subject, family, trail, isCutShort, omitted, scope }: Investigation): readonly string[] {
   return present([
     ...trail.gaps(startOf(subject, family)),
-    ...routingGaps(scope.device),
+    ...(scope.device ? routingGaps(scope.device) : []),
     trail.omitsDeleted && 'requests in a child namespace that was deleted are left out: repeat in the root namespace',
     isCutShort && 'the search ran out of time: set start_time and end_time, and search period by period',
-    Boolean(scope.device.options.exclude) && 'the audit device excludes fields: requests may have been overlooked',
+    Boolean(scope.device?.options.exclude) && 'the audit device excludes fields: requests may have been overlooked',
     omitted > 0 &&
       `${String(omitted)} requests beyond ${String(REQUESTS_MAX)} are not listed; the other lists include them`,
   ]);

@@ -29,7 +29,7 @@ export const reportResponse = returns.data(
   {
     generated_time: schema.string('When the report was made (RFC 3339).'),
     subject_type: schema.string('`token`, `accessor` or `entity`.'),
-    device: schema.string('The audit device that was searched.'),
+    device: schema.string('The audit device that was searched. Empty if no device writes to files.'),
     complete: schema.bool('Whether the audit log covers the whole period.'),
     contained: schema.bool('Whether the report is complete and no access remains.'),
     warnings: schema.strings('Gaps in the report, and advice.'),

@@ -13,6 +13,9 @@ export type StoredSubjectDeps = StoredTokensDeps & {
   readonly namespaces: Pick<NamespaceTree, 'byId'>;
 };
 
+/** The form of an entity's ID, with the suffix of its namespace. */
+export const ENTITY_ID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}(\.\w+)?$/;
+
 /** What has leaked. */
 export interface Subject {
   readonly type: 'token' | 'accessor' | 'entity';

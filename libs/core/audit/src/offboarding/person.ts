@@ -5,6 +5,7 @@ import { namespaceIdOf } from '@coffer/core-records';
 import { assert } from '@coffer/kernel';
 import { RequestError, badRequest, foldName } from '@coffer/sdk';
 import type { EntityView } from '@coffer/sdk';
+import { ENTITY_ID } from '../incident/stored-subject.ts';
 
 type Deps = Pick<KnownParts, 'clients' | 'identity'>;
 
@@ -19,7 +20,6 @@ export interface Person extends NamedClient {
   readonly fingerprint: string;
 }
 
-const ENTITY_ID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}(\.\w+)?$/;
 const SHARED_ROLE =
   "name: this is a role, which many may share. Name a person, or the role's entity to end all of its logins";
 

@@ -1,5 +1,7 @@
 import { involves, namesCaller } from './callers.ts';
 import type { Callers } from './callers.ts';
+import { isAtPath, isOfClient } from './entry-names.ts';
+import type { WantedClient } from './entry-names.ts';
 import { mountPointOf, outcomeOf } from './log-entry.ts';
 import type { LogEntry, Outcome } from './log-entry.ts';
 import { callerName } from './logged-name.ts';
@@ -16,7 +18,7 @@ export interface EntryFilter {
   /** Both in milliseconds since 1970. */
   readonly sinceMs?: number;
   readonly untilMs?: number;
-  /** The whole path; with `*` at its end, all that begins so. */
+  /** See `isAtPath`. */
   readonly path?: string;
   readonly operation?: string;
   /** Ends with `/`. */
@@ -25,6 +27,7 @@ export interface EntryFilter {
   readonly entityId?: string | undefined;
   /** In place of `entityId`, after a merge. */
   readonly entityIds?: readonly string[];
+  readonly client?: WantedClient;
   readonly displayName?: string;
   readonly clientName?: string;
   readonly remoteAddress?: string;
@@ -46,6 +49,14 @@ export const SEARCH_PATH = 'sys/internal/audit/search';
 /** Texts that stand in a line as they are. Others are escaped there, in ways that have changed. */
 const isPlain = (text: string): boolean => /^[\w/.:@-]+$/.test(text);
 
+/** Only single segments are certain to be in a line: it has the namespace apart, and may have `data/` between them. */
+function needlesOfPath(path: string): readonly string[] {
+  const segments = path.replace(/\*$/, '').split('/');
+  const last = segments.at(-1) ?? '';
+  const ending = isPlain(last) && !path.endsWith('*') ? [`${last}"`] : [];
+  return [...ending, ...segments.filter(isPlain)];
+}
+
 /** Tells for most lines that they are not wanted, before they are parsed. */
 export class LinePreview {
   readonly #needles: readonly string[];
@@ -55,9 +66,10 @@ export class LinePreview {
 
   constructor(filter: EntryFilter) {
     const { type, path = '', requestId, entityId, displayName, remoteAddress, operation, outcome } = filter;
-    const texts = [path.replace(/\*$/, ''), requestId, entityId, displayName, remoteAddress, operation];
+    const texts = [requestId, entityId, displayName, remoteAddress, operation];
     this.#needles = [
       ...(outcome === undefined || outcome === 'fine' ? [] : ['"error":']),
+      ...needlesOfPath(path),
       ...texts.filter((text) => text !== undefined && isPlain(text)),
     ] as string[];
     this.#type = type;
@@ -87,13 +99,13 @@ export function fits(entry: LogEntry, filter: EntryFilter): boolean {
   const same = (wanted: string | undefined, found: string | undefined): boolean =>
     wanted === undefined || wanted === found;
   return (
-    (path === undefined || hasPath(request.path ?? '', path)) &&
+    (path === undefined || isAtPath(entry, path, namespacePath)) &&
     same(filter.operation, request.operation) &&
     same(filter.mountPoint, mountPointOf(entry)) &&
     same(filter.requestId, request.id) &&
     same(filter.remoteAddress, request.remote_address) &&
     (same(filter.entityId, auth?.entity_id) || filter.entityId === auth?.actor_entity_id) &&
-    isOfEntities(entry, filter) &&
+    isOfCaller(entry, filter) &&
     same(filter.displayName, auth?.display_name) &&
     (filter.clientName === undefined || filter.clientName === callerName(entry)) &&
     (outcome === undefined || outcomeOf(entry) === outcome) &&
@@ -103,14 +115,14 @@ export function fits(entry: LogEntry, filter: EntryFilter): boolean {
   );
 }
 
-export const isOfEntities = ({ auth }: LogEntry, { entityIds }: EntryFilter): boolean =>
-  entityIds?.some((id) => id === auth?.entity_id || id === auth?.actor_entity_id) ?? true;
+export function isOfCaller(entry: LogEntry, { entityIds, client }: EntryFilter): boolean {
+  const { auth } = entry;
+  const isOfEntities = entityIds?.some((id) => id === auth?.entity_id || id === auth?.actor_entity_id) ?? true;
+  return isOfEntities && (!client || isOfClient(entry, client));
+}
 
 const isOf = ({ type, error }: LogEntry, wanted: EntryFilter['type']): boolean =>
   type === wanted || (wanted === 'response' && type === 'request' && error !== undefined);
-
-const hasPath = (path: string, wanted: string): boolean =>
-  wanted.endsWith('*') ? path.startsWith(wanted.slice(0, -1)) : path === wanted;
 
 /** Whole texts alone: parts of them would tell a secret letter by letter. */
 function hasValue(value: unknown, wanted: readonly string[]): boolean {

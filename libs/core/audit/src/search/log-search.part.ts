@@ -7,6 +7,7 @@ import { unsearchedSites } from './unsearched-sites.ts';
 export const auditSearch = definePart({
   name: 'auditSearch',
   needs: ['audit', 'identity', 'namespaces'],
+  uses: ['clients'],
   create: ({ log, barrier, sites, ...deps }) =>
     new LogSearch({
       ...deps,

@@ -1,5 +1,5 @@
-import { asFolder } from '@coffer/kernel';
-import { reauthorize } from '@coffer/core-authorizer';
+import { asFolder, assert } from '@coffer/kernel';
+import { coreContext, reauthorize } from '@coffer/core-authorizer';
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { Infer, PathDeclaration, ResponseOf } from '@coffer/sdk';
 import { eventsOf } from './entry-events.ts';
@@ -23,12 +23,13 @@ export const logSearchPaths: readonly PathDeclaration<LogSearch>[] = [
     fields: {
       start_time: field.time('Start of the time range, in RFC 3339 or Unix seconds.'),
       end_time: field.time('End of the time range.'),
-      path: field.string('Request path. A trailing "*" matches a prefix.'),
+      path: field.string('Request path, or a secret such as "secret/shop/db". A trailing "*" matches a prefix.'),
       operation: field.string('Operation: read, create, update, patch, delete, list or scan.'),
       mount: field.string('Mount path, such as "secret/" or "auth/userpass/".'),
+      name: field.string('The caller, by any of its names, such as "ann", "userpass/ann" or "ann (userpass)".'),
       entity_id: field.string('Entity ID of the caller, or of the agent that acted for it.'),
       display_name: field.string('Display name of the caller, such as "userpass-ann".'),
-      client_name: field.string('Name of the caller, such as "worker (AppRole)".'),
+      client_name: field.string('Exact name of the caller, such as "worker (AppRole)".'),
       accessor: field.string("Accessor of the caller's token.", { secret: true }),
       remote_address: field.string('IP address of the client.'),
       request_id: field.string('Request ID.'),
@@ -51,14 +52,18 @@ export const logSearchPaths: readonly PathDeclaration<LogSearch>[] = [
     sudo: true,
     effect: 'ordinary',
     rootNamespaceOnly: false,
+    harmless: true,
     update: {
       summary: 'Search the audit log',
       response: searchResponse,
       handler: async (service: LogSearch, fields, context) => {
-        const { request } = context;
-        const { limit, accessor, value, device, cursor } = fields;
+        const { request, principal } = coreContext(context);
+        assert(principal !== undefined, 'a path that needs sudo has a caller');
+        const { limit, name, accessor, value, device, cursor } = fields;
         if (limit < 1 || limit > LIMIT_MAX) throw badRequest(`limit must be from 1 to ${String(LIMIT_MAX)}`);
-        const question = { accessor, value, device, cursor, limit, filter: filterOf(fields) };
+        const client = name ? await service.clientNamed(principal, request.namespace, name) : undefined;
+        const filter = { ...filterOf(fields), ...(client && { client }) };
+        const question = { accessor, value, device, cursor, limit, filter };
         const found = await service.search(question, request.namespace, request);
         await reauthorize(context);
         return described(found);

@@ -32,6 +32,7 @@ function cluster(names: readonly string[], records = devices(), away = new Set<s
   const asks = new Map<string, Ask>();
   const searches = names.map((nodeId) => {
     const search = new LogSearch({
+      clients: () => ({ readableEntityIds: () => Promise.resolve([]) }),
       identity: { linkedIds: (id) => [id] },
       unsearchedSites: () => Promise.resolve([]),
       audit: {

@@ -1,14 +1,16 @@
 import { EXPENSIVE_WAITING } from '@coffer/core-api';
 import { isWithin } from '@coffer/core-router';
-import type { AuditDeviceRecord, Client, Identity, NamespaceTree } from '@coffer/core-api';
+import type { AuditDeviceRecord, Client, Clients, Identity, NamespaceTree, Principal } from '@coffer/core-api';
 import { Semaphore } from '@coffer/kernel';
 import { ROOT_NAMESPACE, overloaded } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import { routingGaps } from '../device-routing.ts';
 import { decodeCursor, encodeCursor } from './cursor.ts';
 import type { Cursor } from './cursor.ts';
-import { isOfEntities } from './entry-filter.ts';
+import { isOfCaller } from './entry-filter.ts';
 import type { EntryFilter } from './entry-filter.ts';
+import { wantedName } from './entry-names.ts';
+import type { WantedClient } from './entry-names.ts';
 import type { LogEntry, Outcome } from './log-entry.ts';
 import { mergeScans } from './merge-scans.ts';
 import type { MergedScans } from './merge-scans.ts';
@@ -18,6 +20,7 @@ import type { Scan } from './scan-logs.work.ts';
 import { loggedForms, searchableDevice } from './searchable-device.ts';
 
 export interface LogSearchDeps extends NodeScansDeps {
+  readonly clients: () => Pick<Clients, 'readableEntityIds'>;
   readonly identity: Pick<Identity, 'linkedIds'>;
   readonly namespaces: Pick<NamespaceTree, 'byId'>;
   readonly unsearchedSites: (period: EntryFilter) => Promise<readonly string[]>;
@@ -91,6 +94,15 @@ export class LogSearch {
     return this.#semaphore.run(client, () => this.#search(question, namespace));
   }
 
+  /** Resolves a name for the filter. Without the right to read its entity, only the names in the entries count. */
+  async clientNamed(caller: Principal, namespace: NamespaceRef, name: string): Promise<WantedClient> {
+    const { clients, identity } = this.#deps;
+    const entityIds: string[] = [];
+    for (const id of await clients().readableEntityIds(caller, namespace, name))
+      entityIds.push(...(await identity.linkedIds(id)));
+    return { name: wantedName(name), entityIds };
+  }
+
   async #search(question: LogQuestion, namespace: NamespaceRef): Promise<LogAnswer> {
     const cursor = question.cursor === undefined ? undefined : decodeCursor(question.cursor);
     const device = await searchableDevice(this.#deps.audit, cursor?.device ?? question.device);
@@ -114,7 +126,7 @@ export class LogSearch {
     const gaps = routingGaps(device);
     return {
       device: device.path,
-      entries: (await this.#shown(merged, namespace)).filter(({ entry }) => isOfEntities(entry, filter)),
+      entries: (await this.#shown(merged, namespace)).filter(({ entry }) => isOfCaller(entry, filter)),
       ...rest,
       isComplete: rest.cursor === undefined && !hasSkipped && [...silent, ...unsearchedSites, ...gaps].length === 0,
       damaged: sum(({ damaged }) => damaged),

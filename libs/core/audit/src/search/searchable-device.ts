@@ -4,7 +4,7 @@ import { isJsonx, isTrue } from '../device-options.ts';
 
 const isJson = ({ options }: AuditDeviceRecord): boolean => !isJsonx(options);
 
-const NO_FILES =
+export const NO_FILES =
   'no audit device writes to searchable files: enable one, such as ' +
   '"coffer audit enable file file_path=/var/log/coffer/audit.log"';
 
@@ -15,8 +15,19 @@ export function loggedForms(audit: AuditLogs, device: AuditDeviceRecord, text: s
   return [audit.hash(device.path, text), ...(inClear ? [text] : [])];
 }
 
-/** The one that is asked for, else one that keeps files, best unfiltered, hashed and whole. @throws RequestError */
+/** As `findDevice`, where nothing can be done without one. @throws RequestError `bad-request` */
 export async function searchableDevice(audit: AuditLogs, name: string | undefined): Promise<AuditDeviceRecord> {
+  const device = await findDevice(audit, name);
+  if (!device) throw badRequest(NO_FILES);
+  return device;
+}
+
+/**
+ * Returns the device that is asked for, else one that keeps files, best unfiltered, hashed and whole, if there is one.
+ *
+ * @throws RequestError `bad-request` if the named device cannot be searched
+ */
+export async function findDevice(audit: AuditLogs, name: string | undefined): Promise<AuditDeviceRecord | undefined> {
   // Where the folder cannot be read, the search says so for this node; others may have theirs.
   const keepsFiles = (path: string): Promise<boolean> =>
     audit.files(path).then(
@@ -36,6 +47,5 @@ export async function searchableDevice(audit: AuditLogs, name: string | undefine
   const lack = ({ options, routed }: AuditDeviceRecord): number =>
     (routed ? 4 : 0) + Number(isTrue(options.log_raw)) * 2 + Number(Boolean(options.exclude));
   const [best] = kept.toSorted((one, other) => lack(one) - lack(other));
-  if (!best) throw badRequest(NO_FILES);
   return best;
 }

@@ -13,6 +13,7 @@ import { foldName } from '@coffer/sdk';
 import type { LoginGrant } from '@coffer/sdk';
 import { aliasesNamed, comparedName } from '../alias-lookup.ts';
 import { entitiesById, entityAliases, entityByName, entityOfToken, idsOfEntity } from '../entities.ts';
+import { isLabelOf, nameInLabel } from '../entity-label.ts';
 import type { ParsedReader } from '../reader.ts';
 import type { StoredAlias, StoredEntity } from '../records.ts';
 
@@ -105,9 +106,23 @@ async function* matches(deps: Deps, { namespace, path: name }: Located, all: Nam
   for (const mount of mounts) {
     const prefix = isBare ? '' : prefixOf(mount);
     if (prefix !== undefined) yield* matchesIn(deps, mount, name.slice(prefix.length), all);
+    const displayPrefix = `${loginDisplayName(mount.entry, '')}-`;
+    // The creator of a token chooses its display name, so that names no alias.
+    if (name.startsWith(displayPrefix) && !mount.partOfCore)
+      yield* matchesIn(deps, mount, name.slice(displayPrefix.length), all);
   }
   const entity = (isBare || entityName !== name) && (await entityByName(deps.barrier, namespace.id, entityName));
   if (entity) yield { name: `entity/${entity.name}`, entity };
+  const labelled = nameInLabel(name);
+  const owner = labelled === undefined ? undefined : await entityByName(deps.barrier, namespace.id, labelled);
+  if (owner && isLabelOf(owner, name)) yield { name: `entity/${owner.name}`, entity: owner };
+}
+
+/** The entities of one namespace that have a name. It reads no users or roles: aliases record their names. */
+export async function entitiesNamed(deps: Deps, place: Located): Promise<readonly StoredEntity[]> {
+  const entities: StoredEntity[] = [];
+  for await (const { entity } of matches(deps, place, { grants: [], unknown: [] })) if (entity) entities.push(entity);
+  return entities;
 }
 
 function displayNamesOf({ router }: Deps, grants: readonly MountGrant[], entity: StoredEntity | undefined): string[] {

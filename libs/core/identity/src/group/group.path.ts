@@ -183,6 +183,7 @@ export function groupPaths(deps: IdentityPathDeps): readonly PathDeclaration<nul
       storedPaths: groupPathsOf,
       toleratedParameters: parametersOfTerraform,
       dependsOn,
+      harmless: 'reads',
       read: {
         summary: 'Read a group',
         response: groupResponse,
@@ -206,6 +207,7 @@ export function groupPaths(deps: IdentityPathDeps): readonly PathDeclaration<nul
       help: { synopsis: 'Reads, creates, updates or deletes a group by its name.' },
       storedPaths: (sent, lookup) => groupPathsOf({ ...sent, id: undefined }, lookup),
       dependsOn: (_: null, sent, context) => dependsOn(null, { ...sent, id: undefined }, context),
+      harmless: 'reads',
       read: {
         summary: 'Read a group',
         response: groupResponse,

@@ -105,24 +105,24 @@ async function world() {
   const resolve = async (entry: TokenEntry, { remoteAddress }: { remoteAddress?: string } = {}) =>
     principalWith(await policies.aclFor(entry, remoteAddress), entry, router);
   const { ask } = askPaths(
-    servedPaths(
-      explainPaths,
-      () =>
-        new Explainer({
-          tokens,
-          policies,
-          router,
-          namespaces: { ...namespaces, byId: () => undefined },
-          authorizer: {
-            requireOpen: () => Promise.resolve(),
-            resolve,
-            storedPathsOf: () => Promise.resolve(undefined),
-          },
-          mfa: () => ({ obstacleTo: () => Promise.resolve(undefined) }) as never,
-          mounts: () => ({ awaken: () => Promise.resolve() }),
-          clock,
-        }),
-    ),
+    servedPaths(explainPaths, () => ({
+      // Names need a whole server.
+      review: undefined as never,
+      explainer: new Explainer({
+        tokens,
+        policies,
+        router,
+        namespaces: { ...namespaces, byId: () => undefined },
+        authorizer: {
+          requireOpen: () => Promise.resolve(),
+          resolve,
+          storedPathsOf: () => Promise.resolve(undefined),
+        },
+        mfa: () => ({ obstacleTo: () => Promise.resolve(undefined) }) as never,
+        mounts: () => ({ awaken: () => Promise.resolve() }),
+        clock,
+      }),
+    })),
     transactor,
   );
   return async (who: string, data: Readonly<Record<string, unknown>>): Promise<unknown> => {
@@ -137,6 +137,7 @@ describe('sys/internal/explain', () => {
     expect(await explain('bob', { path: '/v1/kv/dev/a', operation: 'write' })).toEqual({
       path: 'kv/dev/a',
       operation: 'write',
+      subject: 'your own token',
       allowed: false,
       decision: 'not-applicable',
       reason: 'missing-capability',
@@ -239,6 +240,7 @@ describe('sys/internal/explain', () => {
     expect(await explain('auditor', asked)).toEqual({
       path: 'kv/dev/prod',
       operation: 'read',
+      subject: 'the token with this accessor',
       rules: [],
       decision: 'deny',
       ...short,

@@ -16,6 +16,7 @@ import type {
   TokenStore,
 } from '@coffer/core-api';
 import type { TokenLikeness } from '@coffer/core-authorizer';
+import { clientName } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
 import type { CompiledAcl, NameRouter } from '../compiled-acl.ts';
 import { ANY_TEXT } from '../reach.ts';
@@ -73,6 +74,16 @@ export interface Told {
   readonly perhapsAt?: string;
 }
 
+export interface Explanation extends Told {
+  /** Whose access was decided, in words that follow "for". */
+  readonly subject: string;
+}
+
+export const isAllowed = ({ decision }: Told): boolean => decision === 'permit' || decision === 'conditional';
+
+export const policiesText = (names: readonly string[]): string =>
+  names.length === 0 ? 'no policies of its own' : `the policies ${names.join(', ')}`;
+
 /** A request, or several that differ by their operation: all are to be allowed. */
 export type AskedOf = Omit<Asked, 'operation'> & { readonly operations: readonly Asked['operation'][] };
 
@@ -104,8 +115,9 @@ export class Explainer {
   }
 
   /** What the asker's own token may do. It sees the rules that bind it, except a creator's in an ancestor namespace. */
-  own(asker: Principal, asked: AskedOf): Promise<Told> {
-    return this.#explain(asker.token, asked, (namespace) => isWithin(namespace, asker.token.namespace));
+  async own(asker: Principal, asked: AskedOf): Promise<Explanation> {
+    const told = await this.#explain(asker.token, asked, (namespace) => isWithin(namespace, asker.token.namespace));
+    return { ...told, subject: 'your own token' };
   }
 
   /**
@@ -114,10 +126,19 @@ export class Explainer {
    *
    * @throws RequestError `permission-denied`, `bad-request`
    */
-  async other(asker: Principal, accessor: string, asked: AskedOf): Promise<Told> {
+  async other(asker: Principal, accessor: string, asked: AskedOf): Promise<Explanation> {
     refuseStranger(asker, asked, { accessor });
     const entry = await this.#deps.tokens.byAccessor(accessor);
     if (!entry || !isWithin(entry.namespace, asked.namespace)) throw badRequest('invalid accessor');
+    const lookup = { path: 'auth/token/lookup-accessor', operation: 'update', data: { accessor } } as const;
+    const subject = permits({ principal: asker }, { ...lookup, namespace: entry.namespace })
+      ? `a token of ${clientName(entry, asked.namespace)}`
+      : 'the token with this accessor';
+    return { ...(await this.ofToken(asker, entry, asked)), subject };
+  }
+
+  /** Explains a token that the asker is known to be allowed to ask about. It tells only the policies they may read. */
+  ofToken(asker: Principal, entry: TokenEntry, asked: AskedOf): Promise<Told> {
     return this.#explain(entry, asked, readableBy(asker));
   }
 
@@ -127,13 +148,15 @@ export class Explainer {
    *
    * @throws RequestError `permission-denied`, `bad-request`
    */
-  async like(asker: Principal, likeness: TokenLikeness, asked: AskedOf): Promise<Told> {
+  async like(asker: Principal, likeness: TokenLikeness, asked: AskedOf): Promise<Explanation> {
     refuseStranger(asker, asked, {});
     // By the id alone: the response is the same whether or not another tenant has such an entity.
     const home = await this.#homeOf(likeness.entityId);
     if (likeness.entityId !== '' && !(home && isWithin(home, asked.namespace)))
       throw badRequest('entity_id: expected an entity in this namespace or a descendant');
-    return this.#explain(tokenLike(likeness, asked.namespace), asked, readableBy(asker));
+    const told = await this.ofToken(asker, tokenLike(likeness, asked.namespace), asked);
+    const ofEntity = likeness.entityId === '' ? '' : ', and those of its entity';
+    return { ...told, subject: `a token with ${policiesText(likeness.policies)}${ofEntity}` };
   }
 
   async #homeOf(entityId: string): Promise<NamespaceRef | undefined> {

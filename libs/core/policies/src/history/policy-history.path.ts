@@ -99,6 +99,7 @@ export const policyHistoryPaths: readonly PathDeclaration<PolicyService>[] = [
     effect: 'ordinary',
     rootNamespaceOnly: false,
     actsAs: ({ name }, operation) => [[operation === 'delete' ? 'delete' : 'read', `policies/acl/${name}`]],
+    harmless: 'reads',
     read: {
       summary: 'Read the history of a policy',
       response: returns.data({

@@ -1,77 +1,21 @@
-import { assert, loopShare, shortList } from '@coffer/kernel';
-import { RequestError, foldName } from '@coffer/sdk';
+import { loopShare, shortList } from '@coffer/kernel';
 import type { NamespaceRef } from '@coffer/sdk';
 import { ANY_TEXT } from '../reach.ts';
 import { ROLE_ID } from '../trial/policy-edit.ts';
 import type { ClientAccess } from './client-access.ts';
 import type { Client } from './client.ts';
 import { Escalations } from './escalations.ts';
-import { delegated, grantPath } from './inventory.ts';
-import type { Inventory } from './inventory.ts';
+import { findNamed } from './named-clients.ts';
 import { PolicyFilter } from './policy-filter.ts';
 import type { ReportBuilder } from './report-builder.ts';
 import { addEscalations, addRows } from './review-client.ts';
 import type { OfReport } from './review-schema.ts';
-import { askedTargets, requireReview } from './review-scope.ts';
+import { askedTargets } from './review-scope.ts';
 import { targetAt } from './targets.ts';
 import type { Target } from './targets.ts';
 import { secondTargets } from './second-paths.ts';
 
 const NAMES_MAX = 20;
-
-interface Found {
-  readonly name: string;
-  readonly entityId: string;
-  readonly inventory: Inventory;
-  readonly clients: readonly Client[];
-}
-
-function clientsOfEntity({ clients, delegations }: Inventory, entityId: string): readonly Client[] {
-  const pairs = [...delegations.values()].flatMap(({ agents, subjects }) =>
-    agents.flatMap((agent) =>
-      subjects
-        .filter((subject) => (agent.entityId === entityId) !== (subject.entityId === entityId))
-        .map((subject) => delegated(agent, subject)),
-    ),
-  );
-  return [...clients.filter((client) => client.entityId === entityId), ...pairs];
-}
-
-/** Groups, agents, tokens and token roles are no people or logins, so `Clients.find` does not know their names. */
-async function find(report: ReportBuilder, sent: string): Promise<Found> {
-  const { principal, request } = report.caller;
-  assert(principal !== undefined, 'a path that needs sudo has a caller');
-  const own = await report.inventory(request.namespace);
-  const others = own.clients.filter(
-    ({ type, name, objects }) =>
-      name === sent && (['group', 'token', 'agent'].includes(type) || objects.includes(`auth/${name}`)),
-  );
-  const agentId = others.find(({ type }) => type === 'agent')?.entityId;
-  if (others.length > 0)
-    return {
-      name: sent,
-      entityId: agentId ?? '',
-      inventory: own,
-      clients: agentId ? clientsOfEntity(own, agentId) : others,
-    };
-  const named = await report.deps.clients().find(principal, request.namespace, sent);
-  const { name, namespace, entityId, grants } = named;
-  requireReview(report, namespace);
-  const inventory = namespace.id === request.namespace.id ? own : await report.inventory(namespace);
-  const former = inventory.clients.filter(
-    (one) =>
-      one.type === 'token' && one.entityId !== entityId && named.displayNames.includes(foldName(one.token.displayName)),
-  );
-  if (entityId) {
-    const hasRoleId = (await report.simulation.identity.entityOf({ entityId }, namespace))?.name === ROLE_ID;
-    const shown = hasRoleId ? name.replace(/(?<=(^|\/)entity\/).*/s, entityId) : name;
-    return { name: shown, entityId, inventory, clients: [...clientsOfEntity(inventory, entityId), ...former] };
-  }
-  const paths = grants.map(grantPath);
-  const logins = inventory.clients.filter(({ objects: [path = ''] }) => paths.includes(path));
-  const tokens = inventory.clients.filter(({ origin }) => logins.some((login) => login.name === origin));
-  return { name, entityId: '', inventory, clients: [...new Set([...logins, ...tokens, ...former])] };
-}
 
 /** The path of each rule in force. Between two of them, the one with priority applies, as in a policy. */
 async function patternsOf(report: ReportBuilder, access: ClientAccess): Promise<readonly Target[]> {
@@ -108,9 +52,7 @@ function noteSharedLogins(report: ReportBuilder, { name, login, sharedLogins = [
 /** What a client can reach, by each of its ways to authenticate. */
 export async function accessOf(report: ReportBuilder, sent: string, path: string | undefined): Promise<OfReport> {
   const asked = path ? await askedTargets(report, path) : undefined;
-  const { name, entityId, inventory, clients } = await find(report, sent);
-  const shown = clients.filter((client) => report.showsClient(client));
-  if (shown.length === 0 && clients.length > 0) throw new RequestError('permission-denied');
+  const { name, entityId, inventory, clients, shown } = await findNamed(report, sent);
   const reached = new Map<string, NamespaceRef>([[inventory.namespace.id, inventory.namespace]]);
   const targetsFor = async (access: ClientAccess): Promise<readonly Target[]> => {
     const targets = asked ?? (await patternsOf(report, access));

@@ -1,4 +1,4 @@
-import type { CoreRequestContext, DecidingRule, ListedGroup, RuleSource } from '@coffer/core-api';
+import type { Access, CoreRequestContext, DecidingRule, ListedGroup, RuleSource } from '@coffer/core-api';
 import { permits } from '@coffer/core-authorizer';
 import type { PartDeps } from '@coffer/core-define-part';
 import { isoTime, loopShare } from '@coffer/kernel';
@@ -20,6 +20,13 @@ import { unescaped } from '../segment-rule.ts';
 
 export type ReviewDeps = SimulationDeps & PartDeps<'authorizer', 'activity' | 'auditUsage' | 'mfa' | 'mounts' | 'sync'>;
 
+export interface ReportOptions {
+  /** Limits the rows to this capability. */
+  readonly capability?: string | undefined;
+  /** The review that the caller's request stands for, if it is no review itself. */
+  readonly access?: Access;
+}
+
 const ROOT_GRANT: RowGrant = { source: 'token', group: '', via: [], policy: 'root', namespace: '', line: 0, rule: '*' };
 const HIDDEN = '(hidden)';
 
@@ -28,6 +35,8 @@ export class ReportBuilder {
   readonly deps: ReviewDeps;
   readonly simulation: Simulation;
   readonly caller: CoreRequestContext;
+  /** The request that the caller must be allowed in each namespace of the report. */
+  readonly access: Access;
   readonly unknown = new Set<string>();
   /** Whether rows may be missing, because the caller may not see them or a folder was not covered whole. */
   mayLackRows = false;
@@ -37,11 +46,12 @@ export class ReportBuilder {
   readonly #fields = new WeakMap<Client, ClientFields>();
   readonly #shown = new Map<string, boolean>();
 
-  constructor(deps: ReviewDeps, simulation: Simulation, caller: CoreRequestContext, capability: string | undefined) {
+  constructor(deps: ReviewDeps, simulation: Simulation, caller: CoreRequestContext, options: ReportOptions) {
     this.deps = deps;
     this.simulation = simulation;
     this.caller = caller;
-    this.#capability = capability;
+    this.access = options.access ?? caller.request;
+    this.#capability = options.capability;
   }
 
   async inventory(namespace: NamespaceRef): Promise<Inventory> {
@@ -79,7 +89,7 @@ export class ReportBuilder {
   /** Whether the same request would be served in another namespace. */
   mayReview(namespace: NamespaceRef): boolean {
     const { request, verifiedMfa } = this.caller;
-    return namespace.id === request.namespace.id || permits(this.caller, { ...request, namespace, verifiedMfa });
+    return namespace.id === request.namespace.id || permits(this.caller, { ...this.access, namespace, verifiedMfa });
   }
 
   showsClient({ token, objects, home }: Client): boolean {

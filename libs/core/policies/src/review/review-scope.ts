@@ -9,7 +9,7 @@ import type { Target } from './targets.ts';
 /** @throws RequestError `permission-denied` */
 export function requireReview(report: ReportBuilder, namespace: NamespaceRef): void {
   if (report.mayReview(namespace)) return;
-  const path = namespace.path + report.caller.request.path;
+  const path = namespace.path + report.access.path;
   throw new RequestError('permission-denied', `permission denied: the request also needs read and sudo on "${path}"`);
 }
 

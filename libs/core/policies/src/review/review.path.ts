@@ -1,24 +1,16 @@
 import { coreContext, reauthorize } from '@coffer/core-authorizer';
-import type { Semaphore } from '@coffer/kernel';
 import { badRequest, definePath, returns } from '@coffer/sdk';
 import type { FieldValues, PathDeclaration, RawResponse, RequestContext } from '@coffer/sdk';
+import type { AccessReview } from './access-review.ts';
 import { accessOf } from './of.ts';
-import { ReportBuilder } from './report-builder.ts';
-import type { ReviewDeps } from './report-builder.ts';
+import type { ReportBuilder } from './report-builder.ts';
 import { reviewCsv } from './review-csv.ts';
 import { OF_FIELDS, OF_REPORT, REVIEWED, WHO_FIELDS, WHO_REPORT } from './review-schema.ts';
 import type { OfReport, WhoReport } from './review-schema.ts';
-import { simulate } from './simulation.ts';
 import { who } from './who.ts';
 
-export interface AccessReview {
-  readonly deps: ReviewDeps;
-  /** Each tenant has one report at a time. */
-  readonly reports: Semaphore;
-}
-
 async function respond<T extends WhoReport | OfReport>(
-  { deps, reports }: AccessReview,
+  review: AccessReview,
   { path = '', capability, format }: Omit<FieldValues<typeof OF_FIELDS>, 'name'>,
   context: RequestContext,
   make: (report: ReportBuilder) => Promise<T>,
@@ -26,17 +18,20 @@ async function respond<T extends WhoReport | OfReport>(
   if (capability !== undefined && !REVIEWED.some((one) => one === capability))
     throw badRequest(`capability: expected one of ${REVIEWED.join(', ')}`);
   if (format !== 'json' && format !== 'csv') throw badRequest('format: expected "json" or "csv"');
-  const [tenant = ''] = context.request.namespace.path.split('/');
-  const work = (): Promise<T> =>
-    simulate(deps, path, (simulation) => make(new ReportBuilder(deps, simulation, coreContext(context), capability)));
-  const data = await reports.run(context.request, work, { key: tenant, group: tenant });
+  const data = await review.run(coreContext(context), { path, capability }, make);
   const body = format === 'csv' ? await reviewCsv(data) : undefined;
   // That took time: the caller may have lost its rights.
   await reauthorize(context);
   return body === undefined ? { data } : { raw: { status: 200, contentType: 'text/csv; charset=utf-8', body } };
 }
 
-const TRAITS = { sudo: true, whileLocked: true, rootNamespaceOnly: false, checksOtherPaths: true } as const;
+const TRAITS = {
+  sudo: true,
+  whileLocked: true,
+  rootNamespaceOnly: false,
+  checksOtherPaths: true,
+  harmless: 'reads',
+} as const;
 
 export const reviewPaths: readonly PathDeclaration<AccessReview>[] = [
   definePath('access/who', {

@@ -11,7 +11,7 @@ export interface Simulation {
   readonly deps: SimulationDeps;
   readonly identity: SimulatedIdentity;
   readonly policies: PolicyService;
-  readonly authorizer: Pick<Authorizer, 'resolve' | 'storedPathsOf'>;
+  readonly authorizer: Pick<Authorizer, 'requireOpen' | 'resolve' | 'storedPathsOf'>;
 }
 
 /** A report compiles the rules of every client. In the node's cache, they would evict those that requests need. */

@@ -33,6 +33,7 @@ export const policyTrialPaths: readonly PathDeclaration<PolicyTrial>[] = [
     otherPaths: ({ captures: { name = '' } }) => [
       { path: `policies/acl/${name}`, operation: 'read', onlyParameters: [], obeys: 'restrictions' },
     ],
+    harmless: true,
     update: {
       summary: 'Preview a policy change',
       runs: 'any',

@@ -139,6 +139,7 @@ export const policyUsagePaths: readonly PathDeclaration<PolicyUsageDeps>[] = [
     effect: 'ordinary',
     rootNamespaceOnly: false,
     actsAs,
+    harmless: true,
     update: {
       summary: 'Report the usage of a policy',
       response: returns.data({
@@ -170,6 +171,7 @@ export const policyUsagePaths: readonly PathDeclaration<PolicyUsageDeps>[] = [
     auditPublicFields: ['name'],
     rootNamespaceOnly: false,
     actsAs,
+    harmless: true,
     update: {
       summary: 'Replay recorded requests under an edited policy',
       response: returns.data(REPLAY),

@@ -86,6 +86,7 @@ const quotaPath: PathDeclaration<TenantQuotaService> = definePath('quotas/tenant
   sudo: true,
   onFullDisk: 'reserve',
   target: async (quotas: TenantQuotaService, { path }) => (await find(quotas, path))?.quota,
+  harmless: 'reads',
   read: {
     summary: 'Read a tenant quota and its usage',
     runs: 'active',
@@ -137,6 +138,7 @@ const defaultsPath: PathDeclaration<TenantQuotaService> = definePath('quotas/ten
   },
   sudo: true,
   onFullDisk: 'reserve',
+  harmless: 'reads',
   read: {
     summary: 'Read the default tenant quota',
     response: returns.data(limitsShape),
@@ -161,6 +163,7 @@ const usagePath: PathDeclaration<TenantQuotaService> = definePath('quotas/usage'
     description: 'A value is null while it is being counted.',
   },
   rootNamespaceOnly: false,
+  harmless: 'reads',
   read: {
     summary: 'Read the usage and limits of the namespace',
     runs: 'active',

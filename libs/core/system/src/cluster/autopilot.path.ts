@@ -33,6 +33,7 @@ export function autopilotPaths(raft: AutopilotOperations): readonly PathDeclarat
       fields: operationTokenField,
       help: { synopsis: 'Returns the health of the Raft cluster, as seen by the active node.' },
       onSecondary: 'serve',
+      harmless: 'reads',
       read: {
         summary: 'Read the autopilot state',
         runs: 'active',

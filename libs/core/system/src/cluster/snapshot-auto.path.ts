@@ -138,6 +138,7 @@ export function snapshotAutoPaths(schedules: SnapshotSchedules): readonly PathDe
       help: { synopsis: 'Returns the status of an automated snapshot configuration.' },
       sudo: true,
       onSecondary: 'forward',
+      harmless: 'reads',
       read: {
         summary: 'Read',
         runs: 'active',

@@ -137,6 +137,7 @@ export function introspectionPaths(node: Introspection): readonly PathDeclaratio
       neverWrapped: true,
       serveDespiteAuditFailure: true,
       onSecondary: 'serve',
+      harmless: 'reads',
       read: {
         summary: 'Read metrics',
         runs: 'local',
