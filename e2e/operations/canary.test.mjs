@@ -130,7 +130,7 @@ telemetry {
     assert.match(await run('operator', 'usage'), /^Total +1 +0 +1$/m);
     assert.match(await run('token', 'list', '-never-expires'), / root +root +\S+ +never +\S/m);
     assert.match(await run('token', 'list', '-owner=userpass-ann'), /userpass-ann +default.* ann \(userpass\)$/m);
-    assert.match(await run('token', 'list', '-policy=nobodys'), /^No tokens found$/m);
+    assert.match(await run('token', 'list', '-policy=nobodys'), /^No tokens found for -policy="nobodys"$/m);
     const output = join(folder, 'bundle');
     const targets = ['-target=host', '-target=metrics', '-target=server-status'];
     assert.match(await run('debug', '-duration=1s', `-output=${output}`, '-compress=false', ...targets), /Success!/);

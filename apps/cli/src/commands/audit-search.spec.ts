@@ -26,7 +26,7 @@ async function run(argv: readonly string[], pages: readonly object[], input = ''
 it('asks page by page until it has enough', async () => {
   const pages = [{ entries: [entryOf('a')], cursor: 'c1' }, { entries: [], cursor: 'c2' }, { entries: [entryOf('b')] }];
   const { asked, text } = await run(['-outcome=refused', '-path=secret/*', '-name=ann', '-limit=3'], pages);
-  const question = { outcome: 'refused', path: 'secret/*', display_name: 'ann' };
+  const question = { outcome: 'refused', path: 'secret/*', name: 'ann' };
   expect(asked).toEqual([
     { ...question, limit: 3 },
     { ...question, limit: 2, cursor: 'c1' },
@@ -48,5 +48,6 @@ it('reads a found token from standard input, and takes durations for times', asy
 
 it('says what a time looks like, and that nothing was found', async () => {
   await expect(run(['-since=yesterday'], [])).rejects.toThrow('-since: expected a time such as 2026-01-31T12:00:00Z');
-  await expect(run([], [{ entries: [] }])).rejects.toThrow('No entry found');
+  const search = run(['-name=ann', '-value=hvs.x'], [{ entries: [] }]);
+  await expect(search).rejects.toThrow(/^No entry found for -name="ann" -value$/);
 });

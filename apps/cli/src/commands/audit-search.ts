@@ -3,6 +3,7 @@ import type { Command } from '../command.ts';
 import { CommandError, withErrorPrefix } from '../command-error.ts';
 import type { FlagSpec, FlagValues } from '../flags.ts';
 import { titledTable } from '../output/table.ts';
+import { noMatch } from './no-match.ts';
 import type { Data } from '@coffer/api-types';
 
 type FoundEntry = Data<'POST sys/internal/audit/search'>['entries'][number];
@@ -11,11 +12,11 @@ const PAGE = 1000;
 
 /** Flags that the server takes as they are, with its names for them. */
 const FILTERS: readonly (readonly [flag: string, field: string, help: string, completes?: FlagSpec['completes']])[] = [
-  ['path', 'path', 'Request path. A trailing "*" matches a prefix.', 'api-path'],
+  ['path', 'path', 'Request path, or a secret such as secret/shop/db. A trailing "*" matches a prefix.', 'api-path'],
   ['operation', 'operation', 'Operation: read, create, update, patch, delete, list or scan.'],
   ['mount', 'mount', 'Mount path of the secrets engine or auth method, such as auth/userpass.', 'api-folder'],
-  ['name', 'display_name', 'Display name of the caller, such as userpass-ann.'],
-  ['client-name', 'client_name', 'Name of the caller, such as "worker (AppRole)".'],
+  ['name', 'name', 'The caller, by any of its names, such as ann, userpass/ann or "ann (userpass)".'],
+  ['client-name', 'client_name', 'Exact name of the caller, such as "worker (AppRole)".'],
   ['entity-id', 'entity_id', 'Entity ID of the caller.'],
   ['address', 'remote_address', 'Client address.'],
   ['outcome', 'outcome', 'Outcome: "fine" (succeeded), "refused" (denied, including failed logins) or "failed".'],
@@ -33,6 +34,8 @@ const TIMES: readonly (readonly [flag: string, field: string, help: string])[] =
   ['until', 'end_time', 'End of the time range, in the same format as -since.'],
 ];
 
+const namesOf = (flags: typeof FILTERS): readonly string[] => flags.map(([name]) => name);
+
 const textFlags = (flags: typeof FILTERS, value: string): readonly FlagSpec[] =>
   flags.map(([name, , help, completes]) => ({ name, kind: 'text', value, help, ...(completes && { completes }) }));
 
@@ -40,7 +43,7 @@ export const auditSearch: Command = {
   name: 'audit search',
   synopsis: 'Searches the audit log',
   usage: '[options]',
-  help: 'Searches the files of an audit device on all nodes, newest entries first. An entry must match all filters.\n\n    $ vault audit search -outcome=refused -since=24h\n    $ vault audit search -path="secret/data/billing/*" -operation=read\n    $ pbpaste | vault audit search -value=-',
+  help: 'Searches the files of an audit device on all nodes, newest entries first. An entry must match all filters.\n\n    $ vault audit search -outcome=refused -since=24h\n    $ vault audit search -name=ann -path="secret/billing/*" -operation=read\n    $ pbpaste | vault audit search -value=-',
   http: true,
   output: 'format',
   flags: [
@@ -68,7 +71,8 @@ export const auditSearch: Command = {
     // A warning names each node whose log could not be searched.
     const code = silentNodes.size > 0 ? 2 : 0;
     if (print.value(entries)) return code;
-    if (entries.length === 0) throw new CommandError('No entry found', 2);
+    if (entries.length === 0)
+      throw new CommandError(noMatch('entry', flags, namesOf([...FILTERS, ...TIMES]), namesOf(SECRETS)), 2);
     print.line(titledTable(['Time', 'Who', 'Operation', 'Path', 'From', 'Outcome', 'Node'], entries.map(rowOf)));
     return code;
   },

@@ -1,12 +1,13 @@
 import { ApiError } from '@coffer/api-client';
 import type { ApiClient } from '@coffer/api-client';
 import type { Data } from '@coffer/api-types';
-import { systemClock } from '@coffer/kernel';
+import { isGeneratedEntityName, matchesName, qualifiedName, systemClock } from '@coffer/kernel';
 import type { Command, CommandContext } from '../command.ts';
 import { withErrorPrefix } from '../command-error.ts';
 import { DETAILS_HEADERS } from '../details.ts';
 import { NEVER_HELD } from '../held-requests.ts';
 import { titledTable } from '../output/table.ts';
+import { noMatch } from './no-match.ts';
 
 /** Tokens that are looked up at a time. */
 const CONCURRENT = 16;
@@ -43,21 +44,31 @@ async function tokensOf(client: ApiClient, accessors: readonly string[]): Promis
   return found;
 }
 
+/** Undefined unless the owner is an entity's ID, or a name such as `entity/NAME`. */
+function entityPathOf(owner: string): string | undefined {
+  const name = qualifiedName(owner);
+  const rest = name.replace(/^entity\//, '');
+  if (/^[0-9a-f-]{36}(\.\w+)?$/.test(rest)) return `identity/entity/id/${rest}`;
+  return rest !== name || isGeneratedEntityName(rest) ? `identity/entity/name/${rest}` : undefined;
+}
+
 /** Tokens keep the ID of an entity that was merged into another. */
 async function entityIdsOf(owner: string, { client, print }: CommandContext): Promise<readonly unknown[]> {
-  if (!/^[0-9a-f-]{36}(\.\w+)?$/.test(owner)) return [owner];
+  const path = entityPathOf(owner);
+  if (path === undefined) return [owner];
   try {
-    const entity = await client.send({ method: 'GET', path: `identity/entity/id/${owner}`, headers: NEVER_HELD });
-    if (entity?.data) return [owner, entity.data.merged_entity_ids ?? []].flat();
+    const entity = await client.send({ method: 'GET', path, headers: NEVER_HELD });
+    if (entity?.data) return [owner, entity.data.id, entity.data.merged_entity_ids ?? []].flat();
   } catch (error) {
     if (!(error instanceof ApiError && (error.status === 403 || error.isMissing))) throw error;
   }
-  print.warn(['The entity could not be read: tokens of entities merged with it are not listed']);
+  const missing = path.endsWith(`/id/${owner}`) ? 'tokens of entities merged with it' : 'its tokens';
+  print.warn([`The entity could not be read: ${missing} are not listed`]);
   return [owner];
 }
 
 const hasName = (token: Token, part: string): boolean =>
-  [token.client_name, token.display_name].some((name) => name?.includes(part));
+  [token.client_name, token.display_name].some((name) => name && matchesName(name, part));
 
 const policiesOf = (token: Token): readonly string[] =>
   [token.policies, token.identity_policies].flatMap((list) => (Array.isArray(list) ? list.map(String) : []));
@@ -82,7 +93,7 @@ const list: Command = {
       name: 'owner',
       kind: 'text',
       value: 'string',
-      help: 'Only tokens whose client name or display name contains this string, or with this entity ID.',
+      help: 'Only tokens whose client name or display name contains this string, or of this user or entity: userpass/ann, entity/NAME or an ID.',
     },
     {
       name: 'expires-within',
@@ -129,7 +140,8 @@ const list: Command = {
       token.client_name ?? token.display_name,
     ]);
     const titles = ['Accessor', 'Owner', 'Policies', 'Issued', 'Expires', 'Last use', 'Client'];
-    print.line(rows.length === 0 ? 'No tokens found' : titledTable(titles, rows));
+    const none = noMatch('tokens', flags, ['policy', 'owner'], ['expires-within', 'never-expires', 'unused-for']);
+    print.line(rows.length === 0 ? none : titledTable(titles, rows));
     return 0;
   },
 };

@@ -16,7 +16,7 @@ async function run(argv: readonly string[], data: object): Promise<{ asked: ApiR
   const client = {
     send: (request: ApiRequest) => {
       asked.push(request);
-      return Promise.resolve({ data });
+      return Promise.resolve({ data: { subject: 'your own token', ...data } });
     },
   };
   const flags = Array.isArray(policyExplain.flags) ? policyExplain.flags : [];
@@ -47,19 +47,30 @@ describe('policy explain', () => {
     expect(text).toContain('This policy would grant it:\n\npath "kv/a" {\n}');
   });
 
+  it('takes a person, and lists their other logins', async () => {
+    const others = [{ subject: 'ldap/ann', allowed: true, message: 'granted' }];
+    const { asked, text } = await run(['-name=ann', 'kv/a'], {
+      ...DENIED,
+      subject: 'userpass/ann',
+      other_logins: others,
+    });
+    expect(asked[0]?.body).toMatchObject({ name: 'ann' });
+    expect(text).toMatch(/^Denied: .*\nFor userpass\/ann\.\n[^]*ldap\/ann +Allowed: granted/);
+  });
+
   it('does not call an uncertain request allowed', async () => {
     const { text } = await run(['kv/a'], { allowed: true, uncertain: true, message: 'it needs more', rules: [] });
-    expect(text).toBe('Not certain: it needs more');
+    expect(text).toBe('Not certain: it needs more\nFor your own token.');
   });
 
   it('marks a conditional grant', async () => {
     const { text } = await run(['kv/a'], { allowed: true, decision: 'conditional', message: 'granted', rules: [] });
-    expect(text).toBe('Allowed only with MFA or approval: granted');
+    expect(text).toBe('Allowed only with MFA or approval: granted\nFor your own token.');
   });
 
   it('says why nothing would grant it', async () => {
     const { text } = await run(['kv/a'], { allowed: false, message: 'no', rules: [], advice: 'change the rules' });
-    expect(text).toBe('Denied: no\n\nchange the rules');
+    expect(text).toBe('Denied: no\nFor your own token.\n\nchange the rules');
   });
 
   it('is proposed where something was refused, in words that a shell takes as they are', () => {

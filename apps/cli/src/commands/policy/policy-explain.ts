@@ -9,6 +9,7 @@ import type { Data } from '@coffer/api-types';
 
 /** What the server tells: `sys/internal/explain`. */
 type Explanation = Data<'POST sys/internal/explain'>;
+type Verdict = NonNullable<Explanation['other_logins']>[number];
 
 /** The command that tells why a request was refused, in words that a shell takes as they are. */
 export function howToAskWhy({ operation, path, namespace }: DeniedOperation, program: string): string {
@@ -23,7 +24,7 @@ export const policyExplain: Command = {
   name: 'policy explain',
   synopsis: 'Explains which rule allows or denies a request',
   usage: '[options] PATH [PARAMETER K=V...]',
-  help: 'Shows which policy rule decides a request, why other rules do not apply, and the minimal policy that would allow it. The request is not executed.\n\n    $ vault policy explain -operation=write secret/data/app',
+  help: 'Shows which policy rule decides a request, why other rules do not apply, and the minimal policy that would allow it. The request is not executed.\n\n    $ vault policy explain -operation=write secret/data/app\n    $ vault policy explain -name=userpass/ann secret/shop/stripe',
   http: true,
   output: 'format',
   flags: [
@@ -32,6 +33,12 @@ export const policyExplain: Command = {
       kind: 'text',
       value: 'string',
       help: 'read, list, write, create, update, patch, delete or scan. The default is read.',
+    },
+    {
+      name: 'name',
+      kind: 'text',
+      value: 'string',
+      help: 'User, role or group to check, such as userpass/ann. The default is your own token.',
     },
     {
       name: 'accessor',
@@ -58,6 +65,7 @@ export const policyExplain: Command = {
       ...(pairs.length > 0 ? { parameters: parseKeyValues(pairs, { readInput, print }) } : {}),
       ...Object.fromEntries(
         [
+          ['name', 'name'],
           ['accessor', 'accessor'],
           ['client-address', 'client_address'],
           ['wrap', 'wrap_ttl'],
@@ -85,11 +93,15 @@ async function warnIfNotMounted({ probe, print, program }: CommandContext, path:
   });
 }
 
-function show({ print }: CommandContext, explanation: Explanation): void {
-  const { allowed, uncertain, decision, message, rules, grant, advice } = explanation;
+function verdictOf({ allowed, uncertain, decision, message }: Verdict): string {
   const verdict = allowed ? 'Allowed' : 'Denied';
   const condition = decision === 'conditional' ? ' only with MFA or approval' : '';
-  print.line(`${uncertain ? 'Not certain' : verdict + condition}: ${message}`);
+  return `${uncertain ? 'Not certain' : verdict + condition}: ${message}`;
+}
+
+function show({ print }: CommandContext, explanation: Explanation): void {
+  const { subject, rules, grant, advice, other_logins: others = [] } = explanation;
+  print.line(`${verdictOf(explanation)}\nFor ${subject}.`);
   if (rules.length > 0) {
     const rows = rules.map((rule) => [
       `${rule.namespace ?? ''}${rule.policy}:${String(rule.line)}`,
@@ -101,4 +113,6 @@ function show({ print }: CommandContext, explanation: Explanation): void {
   }
   if (grant !== undefined) print.line(`\nThis policy would grant it:\n\n${grant.trimEnd()}`);
   if (advice !== undefined) print.line(`\n${advice}`);
+  const otherRows = others.map((other) => [other.subject, verdictOf(other)]);
+  if (others.length > 0) print.line(`\n${titledTable(['Other logins and tokens', 'Verdict'], otherRows)}`);
 }
