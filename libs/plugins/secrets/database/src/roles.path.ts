@@ -80,6 +80,8 @@ export const rolePath = definePath('roles/:name', {
       if (before && before.dbName !== dbName) await keepRole(database, context, name, before);
       roles.put(view, name, role);
       await tell(database, view, before ? 'role-update' : 'role-create', 'roles', name);
+      // It is no error, since a role may be written before its connection.
+      if (!connection) warn(`db_name: there is no connection "${dbName}", so the role cannot issue credentials yet`);
       warnOfStatements(warn, connection, describe(role), role.credential);
     },
   },

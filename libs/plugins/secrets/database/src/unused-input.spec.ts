@@ -50,6 +50,12 @@ it.each([
   expect(engine.warnings.join()).toMatch(expected);
 });
 
+it('warns of a role whose connection does not exist', async () => {
+  await connect('mssql', 'sqlserver://127.0.0.1:1');
+  expect(await engine.update('roles/app', { db_name: 'bd' })).toBeUndefined();
+  expect(engine.warnings).toEqual([expect.stringContaining('there is no connection "bd"')]);
+});
+
 describe.each([
   ['postgresql', 'postgresql://127.0.0.1:1'],
   ['mysql', 'tcp(127.0.0.1:1)/'],
@@ -82,7 +88,7 @@ describe.each([
     await connect(type, url, place);
     for (const fields of [{ db_name: 'db', ...statements }, { max_ttl: '1h' }, { db_name: 'later' }])
       await engine.update('roles/app', fields);
-    expect(engine.warnings.join()).toMatch(expected);
+    expect(engine.warnings.filter((warning) => !warning.startsWith('db_name:')).join()).toMatch(expected);
   });
 
   it('cause a warning in a connection and in an imported static role', async () => {
