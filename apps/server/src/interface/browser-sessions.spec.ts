@@ -83,7 +83,7 @@ describe('a web UI session', () => {
     const { send, lock, isRevoked } = await signIn('ann');
     const { lease_id } = await send('ssh/creds/app', { ip: '127.0.0.1' });
     expect((await send('sys/internal/ui/session')).data).toMatchObject({
-      dependents: [{ type: 'lease', name: 'team/ssh/creds/app' }],
+      dependents: [{ type: 'lease', name: 'team/ssh/creds/app', namespace_path: 'team/' }],
     });
     expect((await lock()).status).toBe(204);
     await passMinutes(2);

@@ -1904,6 +1904,7 @@ type SysReadInternalUiSessionResult = Envelope & {
     readonly dependents: readonly {
       readonly type: 'lease' | 'token';
       readonly name: string;
+      readonly namespace_path: string;
       readonly expire_time: string | null;
       readonly lease_id?: string;
     }[];

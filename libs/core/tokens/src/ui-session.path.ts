@@ -14,6 +14,7 @@ const sessionResponse = returns.data({
   dependents: schema.array('The leases and service tokens that are revoked with the token.', {
     type: schema.enum('The type of credential.', ['lease', 'token']),
     name: schema.string('The path of a lease, or the display name of a token.'),
+    namespace_path: schema.string('Its namespace, with a slash at the end. Empty for the root namespace.'),
     expire_time: schema.string('When it expires.').nullable(),
     lease_id: schema.string('The ID of a renewable lease.').optional(),
   }),
@@ -44,9 +45,10 @@ async function read(tokens: TokenService, context: RequestContext): Promise<Resp
   return {
     data: {
       expire_time: timeOf(untilMs),
-      dependents: found.slice(0, LISTED_MAX).map(({ type, name, expiresMs, leaseId }) => ({
+      dependents: found.slice(0, LISTED_MAX).map(({ type, name, namespacePath, expiresMs, leaseId }) => ({
         type,
         name,
+        namespace_path: namespacePath,
         expire_time: timeOf(expiresMs),
         ...(leaseId === undefined ? {} : { lease_id: leaseId }),
       })),

@@ -27,6 +27,8 @@ export interface Dependent {
   readonly type: 'lease' | 'token';
   /** The path of a lease, or the display name of a token. */
   readonly name: string;
+  /** With its slash; '' for the root. */
+  readonly namespacePath: string;
   /** Of a lease that can be renewed. */
   readonly leaseId?: string;
   /** Its own expiry or that of an ancestor, whichever is first. Infinity: never. */
@@ -108,6 +110,7 @@ export class UiSessions {
       yield {
         type: 'lease',
         name: namespace.path + path,
+        namespacePath: namespace.path,
         expiresMs: Math.min(expiresMs || Infinity, untilMs),
         ...(renewable ? { leaseId: id } : {}),
       };
@@ -117,7 +120,7 @@ export class UiSessions {
         const child = await this.#tokens.bySaltedId(key.slice(prefix.length));
         if (!child) continue;
         const expiresMs = Math.min(child.expiresMs || Infinity, untilMs);
-        yield { type: 'token', name: child.displayName, expiresMs };
+        yield { type: 'token', name: child.displayName, namespacePath: child.namespace.path, expiresMs };
         yield* this.dependents(child.saltedId, expiresMs);
       }
   }

@@ -3,6 +3,7 @@ import type { ReactElement, ReactNode } from 'react';
 import { useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
 import type { Data } from '@coffer/api-types';
+import { namespace } from '../../api/namespace.ts';
 import { isEnding } from '../../certificates/use-certificates.ts';
 import { RenewLease } from '../../parts/renew-lease.tsx';
 import { useNow } from '../../parts/use-now.ts';
@@ -44,9 +45,13 @@ const ofSecret = (secret: FoundSecret): Entry | [] =>
         endMs: expiryMs(secret.expiresAt),
       };
 
+/** The token's credentials in other namespaces are on those namespaces' pages, where they can be renewed. */
+const isOfPage = ({ namespace_path: path }: { readonly namespace_path: string }): boolean =>
+  path === (namespace() && `${namespace()}/`);
+
 const ofSession = ({ expire_time: end, dependents }: Data<'GET sys/internal/ui/session'>): readonly Entry[] => [
   { key: 'own', kind: 'Session', name: <Link to="/account">Your token</Link>, endMs: endOf(end) },
-  ...dependents.map(({ type, name, expire_time: time, lease_id: id }, at) => ({
+  ...dependents.filter(isOfPage).map(({ type, name, expire_time: time, lease_id: id }, at) => ({
     key: id ?? String(at),
     kind: type === 'lease' ? 'Lease' : 'Child token',
     name,
