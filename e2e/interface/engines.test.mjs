@@ -223,7 +223,11 @@ describe('the pages of engines', () => {
 
     it('gives out a user who is let in, and takes the user back', async () => {
       await open('database/');
+      // The first response arrives between the two clicks.
       await button('Generate credentials for readonly').click();
+      await said('Generated credentials for readonly.');
+      await page.mouse.down({ clickCount: 2 });
+      await page.mouse.up({ clickCount: 2 });
       await page.getByText(/Expires in (59 min|1 h 00 min), on/).waitFor();
       const user = await page
         .getByRole('row', { name: /^username/ })
@@ -231,7 +235,9 @@ describe('the pages of engines', () => {
         .textContent();
       const password = await revealed('password');
       assert.equal(await letsIn(user, password), true);
+      assert.equal((await ask('GET', 'sys/leases/lookup/database/creds/readonly?list=true')).keys.length, 1);
       await button('Revoke now').click();
+      await page.getByRole('dialog', { name: 'Revoke the lease of database/creds/readonly?' }).waitFor();
       await confirm('Revoke');
       await said('Lease revoked.');
       assert.equal(await letsIn(user, password), false);
@@ -255,6 +261,18 @@ describe('the pages of engines', () => {
       await open('database/');
     });
 
+    it('saves a role with an unknown connection only when told to, and with a warning', async () => {
+      await page.getByRole('link', { name: 'New role', exact: true }).click();
+      await page.getByLabel('Name', { exact: true }).fill('misspelt');
+      await page.getByRole('textbox', { name: /^Connection/ }).fill('shpo');
+      await page.getByLabel('Use it anyway').check();
+      await button('Review changes').click();
+      await confirm('Save');
+      await page.getByText(/^Warning: .*there is no connection "shpo"/).waitFor();
+      await ask('DELETE', 'database/roles/misspelt');
+      await open('database/');
+    });
+
     it('shows the password of a static role, and changes it', async () => {
       await page
         .getByRole('row', { name: /billing/ })
@@ -262,9 +280,12 @@ describe('the pages of engines', () => {
         .waitFor();
       const before = await revealed('the password of billing');
       assert.equal(await letsIn('billing', before), true);
+      await button('Reveal the password of billing').click();
+      await page.getByLabel('Value of the password of billing').waitFor();
       await button('Rotate now, billing').click();
       await confirm('Rotate');
       await said('Rotated the password of billing.');
+      await assertNowhere(page, before);
       assert.equal(await letsIn('billing', before), false);
       assert.equal(await letsIn('billing', await revealed('the password of billing')), true);
     });

@@ -60,7 +60,7 @@ describe('a secret at the page', () => {
     await open('engine/sys?at=policies/password/{name}');
     await page.getByLabel('name').first().fill('long');
     const policy = 'length = 20 # letters\nrule "charset" {\n  charset = "abcdefgh"\n}';
-    await paste(/^policy/, policy);
+    await paste(/^Policy/, policy);
     await press('Write');
     await said('Written.');
     assert.equal((await ask('GET', 'sys/policies/password/long')).policy, policy);

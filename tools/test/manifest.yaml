@@ -664,6 +664,7 @@ tasks:
   guest/kubelet: { tier: optional, seconds: 850, needs: [asked-for-kubelet, guest, image, kubelet, kubernetes, netns] }
 
   interface/access: { tier: rotating, seconds: 60, needs: [chromium, netns] }
+  interface/actions: { tier: rotating, seconds: 14, needs: [chromium, netns] }
   interface/admin: { tier: rotating, seconds: 68, needs: [chromium, netns] }
   interface/any-json: { tier: rotating, seconds: 16, needs: [chromium, netns] }
   interface/api: { tier: core, seconds: 32 }

@@ -16,6 +16,9 @@ const REFRESH_WAIT_MS_MAX = 2000;
 /** The queries of the gates. They outlive a sign-in, which changes both namespaces. */
 const GATE_QUERIES: readonly unknown[] = ['seal', 'session', 'replication', 'offered', 'wrapping'];
 
+/** After these writes, the node serves nothing but its status, which the gates ask for. */
+const CLOSES_NODE = /^sys\/(?:seal|replication\/[^/]+\/secondary\/enable)$/;
+
 /** Keys each query by the namespaces that its requests go to, so that no namespace gets another's response. */
 export const hashWithNamespace = (key: QueryKey): string =>
   hashKey(GATE_QUERIES.includes(key[0]) ? key : [pageNamespace(), signInNamespace(), ...key]);
@@ -25,9 +28,11 @@ export const changedOnlyBy = (paths: RegExp): { readonly meta: { readonly change
   meta: { changedOnlyBy: paths },
 });
 
-function isChangedBy({ meta }: Query, path: string | undefined): boolean {
+function isChangedBy({ meta, queryKey }: Query, path: string | undefined): boolean {
+  if (path === undefined) return true;
+  if (CLOSES_NODE.test(path)) return ['seal', 'replication'].includes(String(queryKey[0]));
   const paths = meta?.changedOnlyBy;
-  return path === undefined || !(paths instanceof RegExp) || paths.test(path);
+  return !(paths instanceof RegExp) || paths.test(path);
 }
 
 /** A denied read is not repeated: each denial stands in the audit log, as if the user had tried it. */

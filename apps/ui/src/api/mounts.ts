@@ -22,7 +22,9 @@ type MountInfo = Mounted['secret'][string];
 export const servingType = (mount: MountInfo): string => mount.canonical_type ?? mount.type;
 
 /** Options for a query of the mounts that the session sees, or of what they declare. */
-export const CHANGED_WITH_MOUNTS = changedOnlyBy(/^(?:sys\/(?:mounts|auth|remount|plugins|polic|import)|identity\/)/);
+export const CHANGED_WITH_MOUNTS = changedOnlyBy(
+  /^(?:sys\/(?:mounts|auth|remount|plugins|polic|import|replication)|identity\/)/,
+);
 
 export const mountsQuery = queryOptions({
   queryKey: ['mounts'],

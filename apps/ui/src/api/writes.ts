@@ -12,9 +12,8 @@ const READS = [
   /^\{totp\}\/code\//,
 ];
 
-/** After these, reads would fail, or the whole page is reset by its gate. */
-const GATE_CHANGES =
-  /^(?:auth\/token\/revoke-self|sys\/(?:init|seal|unseal|replication\/[^/]+\/secondary\/(?:enable|promote)))$/;
+/** After these, reads would fail. The session's gate takes over. */
+const SESSION_CHANGES = /^(?:auth\/token\/revoke-self|sys\/(?:init|unseal))$/;
 
 /** Whether a request only previews a move or a removal. Other paths could store a field of that name. */
 export const isDryRun = (path: string, body: unknown): boolean =>
@@ -23,7 +22,9 @@ export const isDryRun = (path: string, body: unknown): boolean =>
 
 /** Whether a request outdates what the page shows. An unknown POST does. @param template the path, if it has none */
 export const isWrite = (method: string, template: string): boolean =>
-  method !== 'GET' && !GATE_CHANGES.test(template) && !(method === 'POST' && READS.some((read) => read.test(template)));
+  method !== 'GET' &&
+  !SESSION_CHANGES.test(template) &&
+  !(method === 'POST' && READS.some((read) => read.test(template)));
 
 /**
  * Gets a new object whenever what the page shows may be outdated.

@@ -1,3 +1,4 @@
+import { fieldError } from '../parts/field-error.ts';
 import { listItems } from './list-items.ts';
 
 /** The server's own OpenAPI document, as far as forms are made from it. */
@@ -115,7 +116,7 @@ export const isOnePerLine = ({ type, 'x-vault-displayAttrs': display }: FieldSch
 /**
  * What a person typed, as the API takes it; what is empty is left out.
  *
- * @throws SyntaxError for an object that is no JSON
+ * @throws ApiError 400 for an object that is no JSON, or a number that is none
  */
 export function bodyOf(
   fields: readonly FormField[],
@@ -125,9 +126,24 @@ export function bodyOf(
     const text = typed.get(name);
     if (text === undefined || text === '') return [];
     if (schema.type === 'boolean') return [[name, text === 'true']];
-    if (schema.type === 'integer' || schema.type === 'number') return [[name, Number(text)]];
+    if (schema.type === 'integer' || schema.type === 'number') return [[name, parseNumber(name, text)]];
     if (isOnePerLine(schema)) return [[name, listItems(name, text)]];
-    return [[name, schema.type === 'object' ? JSON.parse(text) : text]];
+    return [[name, schema.type === 'object' ? parseObject(name, text) : text]];
   });
   return Object.fromEntries(given);
+}
+
+/** JSON has no NaN, so the server would get null, and take the field for absent. */
+function parseNumber(name: string, text: string): number {
+  const number = Number(text);
+  if (text.trim() === '' || !Number.isFinite(number)) throw fieldError(name, 'expected a number');
+  return number;
+}
+
+function parseObject(name: string, text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    throw fieldError(name, 'an object must be JSON, such as { "key": "value" }');
+  }
 }

@@ -5,6 +5,8 @@ export interface Reference {
   readonly noun: string;
   /** The field also takes values that the list lacks, such as patterns or aliases. */
   readonly isPartial?: boolean;
+  /** The server accepts a name that does not exist, although the object cannot work without it. */
+  readonly isNeeded?: boolean;
 }
 
 /** ACL policies. */
@@ -26,7 +28,7 @@ export function referenceOf(mount: string, field: string): Reference | undefined
           default_role: { folder: `${mount}role/`, noun: 'role' },
           groups: { folder: `${mount}groups/`, noun: 'group' },
         }
-      : { db_name: { folder: `${mount}config/`, noun: 'connection' } }),
+      : { db_name: { folder: `${mount}config/`, noun: 'connection', isNeeded: true } }),
     ...(mount === 'identity/' && {
       key: SIGNING_KEY,
       assignments: { folder: 'identity/oidc/assignment/', noun: 'assignment' },

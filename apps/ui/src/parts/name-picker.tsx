@@ -19,7 +19,7 @@ const OFFERED_MAX = 6;
 
 /**
  * Stands below an input that names other objects: offers those that match the typed text, and flags unknown names.
- * The server accepts a policy that does not exist, so the form cannot be submitted until the user confirms one.
+ * The server accepts a policy or a connection that does not exist, so the user has to confirm such a name.
  */
 export function NamePicker({ reference, text, type, separator }: NamePickerProps): ReactElement {
   const { names: listed, mayList, isPending, error } = useNames(reference.folder);
@@ -63,7 +63,7 @@ export function NamePicker({ reference, text, type, separator }: NamePickerProps
           No such {reference.noun} yet: {missing.join(', ')}.
         </span>
       )}
-      {isPolicy && missing.some((name) => !initial.includes(name)) && (
+      {(isPolicy || reference.isNeeded) && missing.some((name) => !initial.includes(name)) && (
         <label key={missing.join()} className="check">
           <input type="checkbox" required />
           Use it anyway

@@ -17,10 +17,10 @@ import { ApiError, Cancelled, detailOf } from '../api/api-error.ts';
 import { callText } from '../api/call.ts';
 import { namespace, signInNamespace } from '../api/namespace.ts';
 import { ifMatch } from '../api/preconditions.ts';
-import { showWarnings } from '../api/site-warnings.ts';
 import { accessTo } from '../secrets/access.ts';
 import { useSession } from '../session/session.ts';
 import type { Session } from '../session/session.ts';
+import { inFormWords } from './form-words.ts';
 
 const CAPABILITIES = { GET: 'read', LIST: 'list', POST: 'update', DELETE: 'delete' } as const;
 /** These need no rule of their own. */
@@ -50,8 +50,7 @@ const sender =
         ...(signal && { signal }),
         ...(request.ifMatch !== undefined && { headers: ifMatch(request.ifMatch) }),
       });
-      const { data, warnings } = JSON.parse(text || '{}') as { data?: unknown; warnings?: string[] | null };
-      if (method === 'POST' && !isOptional) showWarnings(warnings ?? []);
+      const { data } = JSON.parse(text || '{}') as { data?: unknown };
       return { status: 200, etag, data };
     } catch (error) {
       // The UI has its own handling of closed dialogs, retries and unknown outcomes.
@@ -71,7 +70,7 @@ export async function callProjects<T>(
   try {
     return await run(sender(client, signal));
   } catch (error) {
-    throw error instanceof ProjectError ? new ApiError(400, error.message) : error;
+    throw error instanceof ProjectError ? new ApiError(400, inFormWords(error.message)) : error;
   }
 }
 
@@ -123,10 +122,4 @@ export function useOwnRoles(project: Project | null | undefined): string {
   return rolesOf(project)
     .filter((role) => policies.includes(roleName(project.name, role)))
     .join(', ');
-}
-
-/** A change to a project can also change the session's own policies, and add a mount. */
-export function refreshProjects(client: QueryClient): void {
-  for (const key of ['capabilities', 'session', 'mounts', 'projects'])
-    void client.invalidateQueries({ queryKey: [key] });
 }

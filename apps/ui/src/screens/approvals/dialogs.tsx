@@ -8,7 +8,6 @@ import { ReasonField } from '../../approvals/reason.tsx';
 import { titleOf } from '../../approvals/request-text.ts';
 import type { RequestSummary } from '../../approvals/use-waiting.ts';
 import { Question } from '../../parts/question.tsx';
-import { useDone } from '../admin/use-done.ts';
 
 interface DialogProps {
   readonly request: RequestSummary;
@@ -22,15 +21,15 @@ const Subject = ({ request }: Pick<DialogProps, 'request'>): ReactElement => (
 );
 
 export function Approve({ request, close }: DialogProps): ReactElement {
-  const done = useDone('approvals');
-  const approve = async (): Promise<void> => {
+  const approve = async (): Promise<boolean> => {
     const { data, warnings } = await ask('POST sys/control-group/authorize', { accessor: request.accessor });
     if (!data.counted) throw new ApiError(400, warnings?.join('. ') ?? 'Your approval was not recorded');
-    const next = data.approved ? 'The requester can now run the request.' : 'It needs further approvals.';
-    done(['Approved.', next, ...(warnings ?? [])].join(' '));
+    return data.approved;
   };
+  const done = (isApproved: boolean): string =>
+    `Approved. ${isApproved ? 'The requester can now run the request.' : 'It needs further approvals.'}`;
   return (
-    <Question title="Approve this request?" action="Approve" act={approve} close={close}>
+    <Question title="Approve this request?" action="Approve" act={approve} done={done} close={close}>
       <Subject request={request} />
       <p>Once it has all approvals, the requester can run it one time, exactly as it was sent.</p>
     </Question>
@@ -40,7 +39,6 @@ export function Approve({ request, close }: DialogProps): ReactElement {
 /** For the requester, it withdraws the request. */
 export function Reject({ request, close }: DialogProps): ReactElement {
   const [reason, setReason] = useState('');
-  const done = useDone('approvals');
   const { accessor } = request;
   const isOwn = request.caller_role === 'requester';
   const verb = isOwn ? 'Withdraw' : 'Reject';
@@ -48,10 +46,10 @@ export function Reject({ request, close }: DialogProps): ReactElement {
     const options = { namespace: isOwn ? signInNamespace() : namespace() };
     await ask('POST sys/control-group/reject', { accessor, ...(reason !== '' && { reason }) }, options);
     if (isOwn) forgetRequest(accessor);
-    done(isOwn ? 'Withdrew the request.' : 'Rejected the request.');
   };
+  const done = isOwn ? 'Withdrew the request.' : 'Rejected the request.';
   return (
-    <Question title={`${verb} this request?`} action={verb} takesAway act={reject} close={close}>
+    <Question title={`${verb} this request?`} action={verb} takesAway act={reject} done={done} close={close}>
       <Subject request={request} />
       <p>It can never run, and its approvals are lost.</p>
       <ReasonField value={reason} change={setReason} />
@@ -61,16 +59,21 @@ export function Reject({ request, close }: DialogProps): ReactElement {
 
 /** For an administrator who is no approver. */
 export function Revoke({ request, close }: DialogProps): ReactElement {
-  const done = useDone('approvals');
   const revoke = async (): Promise<void> => {
     const { accessor, namespace_path: namespace } = request;
     // The response has a body only to warn that there is no such token.
     if (await askText('POST auth/token/revoke-accessor', { accessor }, { namespace }))
       throw new ApiError(404, 'The request is already closed');
-    done('Revoked the request.');
   };
   return (
-    <Question title="Revoke this request?" action="Revoke" takesAway act={revoke} close={close}>
+    <Question
+      title="Revoke this request?"
+      action="Revoke"
+      takesAway
+      act={revoke}
+      done="Revoked the request."
+      close={close}
+    >
       <Subject request={request} />
       <p>It can never run. The requester can send a new request.</p>
     </Question>

@@ -5,22 +5,22 @@ import { HIDES_FOLDER } from '@coffer/secret-files';
 import { ApiError, sentenceOf } from '../../api/api-error.ts';
 import { encodePath, runApproved } from '../../api/call.ts';
 import { namespace, pageUrl, trimNamespace } from '../../api/namespace.ts';
+import { noteWrite } from '../../api/writes.ts';
 import { Reason } from '../../approvals/reason.tsx';
 import { isRead, progressOf, titleOf } from '../../approvals/request-text.ts';
 import { Status } from '../../approvals/status.tsx';
 import { useReview } from '../../approvals/use-review.ts';
 import type { Review } from '../../approvals/use-review.ts';
 import { nowMs } from '../../clock.ts';
+import { ActionButton } from '../../parts/action-button.tsx';
 import { Breadcrumb } from '../../parts/breadcrumb.tsx';
 import { DependentList } from '../../parts/dependents.tsx';
 import { PageHead } from '../../parts/page-head.tsx';
 import { Question } from '../../parts/question.tsx';
-import { say } from '../../parts/said.tsx';
 import { Wait } from '../../parts/wait.tsx';
 import { ago, lasts } from '../../words/time.ts';
 import { useDialog } from '../admin/actions.tsx';
 import type { Open } from '../admin/actions.tsx';
-import { useDone } from '../admin/use-done.ts';
 import { Changes } from './changes.tsx';
 import { Approve, Reject } from './dialogs.tsx';
 import { FieldChanges } from './field-changes.tsx';
@@ -122,20 +122,23 @@ const canResend = ({ can_collect: isOwn, secret }: Review): boolean => isOwn && 
 
 function RequestAgain({ review }: { readonly review: Review }): ReactElement {
   const navigate = useNavigate();
-  const resend = async (): Promise<void> => {
+  const resend = async (): Promise<string> => {
     const response = await runApproved({ accessor: review.accessor, subject: titleOf(review) }, true);
     const { wrap_info: held } = (await response.json()) as { readonly wrap_info: { readonly accessor: string } | null };
-    say(held ? 'Requested the same change again.' : 'The change no longer needs approval, and was applied.');
+    noteWrite();
     await navigate({ to: '/approvals', search: held ? { request: held.accessor } : {} });
+    return held ? 'Requested the same change again.' : 'The change no longer needs approval, and was applied.';
   };
   return (
-    <button
-      type="button"
+    <ActionButton
+      verb="Request again"
+      of={titleOf(review)}
+      label="Request again"
       className="button primary"
-      onClick={() => void resend().catch((error: unknown) => say(sentenceOf(error)))}
-    >
-      Request again
-    </button>
+      act={resend}
+      done={(message) => message}
+      failed="Not requested."
+    />
   );
 }
 
@@ -147,7 +150,6 @@ interface ActionsProps {
 
 function Actions({ review, open, show }: ActionsProps): ReactElement {
   const { accessor, outdated, can_collect: isOwn } = review;
-  const done = useDone('approvals');
   if (review.caller_role === 'requester' && !isOwn)
     return (
       <p className="review-actions">
@@ -156,11 +158,13 @@ function Actions({ review, open, show }: ActionsProps): ReactElement {
     );
   const verb = isRead(review) ? 'Open' : 'Run';
   const run = async (): Promise<void> => {
-    show(await resultOf(review.request_path, await runApproved({ accessor, subject: titleOf(review) })));
-    done('The request has run.');
+    const response = await runApproved({ accessor, subject: titleOf(review) });
+    // The request may have changed any object.
+    noteWrite();
+    show(await resultOf(review.request_path, response));
   };
   const confirmRun = (close: () => void): ReactElement => (
-    <Question title={`${verb} this request?`} action={verb} act={run} close={close}>
+    <Question title={`${verb} this request?`} action={verb} act={run} done="The request has run." close={close}>
       <p>It runs once, as you sent it. That uses up its approvals.</p>
     </Question>
   );

@@ -1,6 +1,5 @@
 import { useEffect, useRef, useState } from 'react';
 import type { ReactElement } from 'react';
-import { useQueryClient } from '@tanstack/react-query';
 import { ApiError } from '../../api/api-error.ts';
 import { copiesOf, copiesOfWrite } from '../../api/copies.ts';
 import type { Copies } from '../../api/copies.ts';
@@ -14,8 +13,9 @@ import { useApiDocument } from '../../engines/use-api-document.ts';
 import { ActForm } from '../../parts/act-form.tsx';
 import { CopyAs } from '../../parts/copy-as.tsx';
 import { Failure } from '../../parts/failure.tsx';
+import { FormFailure } from '../../parts/form-failure.tsx';
 import type { Lease } from '../../parts/lease-life.tsx';
-import { notDone } from '../../parts/not-done.ts';
+import { useAction } from '../../parts/use-action.ts';
 import { Wait } from '../../parts/wait.tsx';
 import { Answer } from '../engines/answer.tsx';
 import { FieldInputs } from '../engines/field-input.tsx';
@@ -59,7 +59,6 @@ const OPEN = [
 
 /** Requests a credential: at once if that takes no input, so render it only after the user has asked. */
 export function RoleRequest({ role, action, close }: RoleRequestProps): ReactElement {
-  const queries = useQueryClient();
   const [name, setName] = useState(role.name);
   const [credential, setCredential] = useState<Credential>();
   const mount = role.mount.path;
@@ -71,7 +70,6 @@ export function RoleRequest({ role, action, close }: RoleRequestProps): ReactEle
       ...response,
       copies: body ? copiesOfWrite(path, body, new Set()) : copiesOf({ path, does: 'read' }),
     });
-    await queries.invalidateQueries({ queryKey: ['dependents'] });
   };
   const Form = FORMS.get(`${role.mount.type} ${action.template}`);
   if (isPattern(name)) return <Named label="Name of the role" action={action.label} open={setName} />;
@@ -97,13 +95,13 @@ export function RoleRequest({ role, action, close }: RoleRequestProps): ReactEle
 
 function SendOnce({ send }: { readonly send: () => Promise<void> }): ReactElement {
   const isSent = useRef(false);
-  const [failure, setFailure] = useState<string>();
+  const { run, failure } = useAction();
   useEffect(() => {
     if (isSent.current) return;
     isSent.current = true;
-    send().catch((error: unknown) => setFailure(notDone('The request failed.', error)));
-  }, [send]);
-  return failure === undefined ? <Wait /> : <p role="alert">{failure}</p>;
+    run({ act: send, failed: 'The request failed.' });
+  }, [run, send]);
+  return failure.error === undefined ? <Wait /> : <FormFailure {...failure} />;
 }
 
 interface DeclaredFormProps {
@@ -118,15 +116,8 @@ function DeclaredForm({ mount, action, send }: DeclaredFormProps): ReactElement 
   const [typed, setTyped] = useState<ReadonlyMap<string, string>>(new Map());
   if (!data) return error ? <Failure error={error} path="sys/internal/specs/openapi" retry={refetch} /> : <Wait />;
   const fields = resourcesOf(data, mount).find(({ template }) => template === action.template)?.fields ?? [];
-  const submit = async (): Promise<void> => {
-    try {
-      await send(bodyOf(fields, typed));
-    } catch (failure) {
-      throw failure instanceof SyntaxError ? new ApiError(400, 'An object must be JSON: { "key": "value" }') : failure;
-    }
-  };
   return (
-    <ActForm action={action.label} act={submit}>
+    <ActForm action={action.label} act={() => send(bodyOf(fields, typed))}>
       <FieldInputs fields={fields} typed={typed} change={setTyped} />
     </ActForm>
   );

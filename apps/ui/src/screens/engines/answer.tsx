@@ -39,7 +39,7 @@ export function Answer({ data, fields, lease, close }: AnswerProps): ReactElemen
                 {open.has(name) ? (
                   <Copyable label={name} text={textOf(value)} />
                 ) : (
-                  <Well label={name} read={() => Promise.resolve(textOf(value))} />
+                  <Well key={textOf(value)} label={name} read={() => Promise.resolve(textOf(value))} />
                 )}
               </td>
             </tr>

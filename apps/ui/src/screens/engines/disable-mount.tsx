@@ -1,11 +1,9 @@
 import type { ReactElement } from 'react';
-import { useQueryClient } from '@tanstack/react-query';
 import { useMounts } from '../../api/mounts.ts';
 import { disableMount } from '../../engines/mounting.ts';
 import type { AnyMount } from '../../engines/use-api-document.ts';
 import { Dependents } from '../../parts/dependents.tsx';
 import { Question } from '../../parts/question.tsx';
-import { say } from '../../parts/said.tsx';
 import { useListed } from '../../secrets/use-listed.ts';
 import { count } from '../../words/time.ts';
 
@@ -16,14 +14,15 @@ interface DisableMountProps {
 
 /** Says what goes with an engine or a login, and ends it. */
 export function DisableMount({ mount: { path, type }, close }: DisableMountProps): ReactElement {
-  const queries = useQueryClient();
-  const disable = async (): Promise<void> => {
-    await disableMount(path);
-    say(`Disabled ${path}.`);
-    await queries.invalidateQueries();
-  };
   return (
-    <Question title={`Disable ${path}?`} action="Disable" takesAway act={disable} close={close}>
+    <Question
+      title={`Disable ${path}?`}
+      action="Disable"
+      takesAway
+      act={() => disableMount(path)}
+      done={`Disabled ${path}.`}
+      close={close}
+    >
       {type === 'kv' ? (
         <Stored path={path} />
       ) : path.startsWith('auth/') ? (

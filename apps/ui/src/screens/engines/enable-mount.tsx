@@ -1,11 +1,10 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
-import { useQueryClient } from '@tanstack/react-query';
 import { enableMount, firstSettings } from '../../engines/mounting.ts';
 import type { MountKind } from '../../engines/mounting.ts';
 import { useApiDocument } from '../../engines/use-api-document.ts';
 import { Question } from '../../parts/question.tsx';
-import { say } from '../../parts/said.tsx';
+import { pathOf, trimPath } from '../admin/form-values.ts';
 import { canSignInWith } from '../gate/offered.ts';
 import { FieldInput, FieldInputs } from './field-input.tsx';
 import { ListingOption } from './listing-option.tsx';
@@ -21,7 +20,6 @@ interface EnableMountProps {
 
 /** Asks for the type, the path and the first settings of a new engine or login. */
 export function EnableMount({ kind, types, initial, close }: EnableMountProps): ReactElement {
-  const queries = useQueryClient();
   const { data: document } = useApiDocument('sys/');
   const [type, setType] = useState(initial?.type ?? '');
   const [typedPath, setTypedPath] = useState(initial?.path);
@@ -30,19 +28,16 @@ export function EnableMount({ kind, types, initial, close }: EnableMountProps): 
   // Mostly machines log in with JWTs and certificates.
   const isListed = canList && (listing ?? !['jwt', 'cert'].includes(type));
   const [typed, setTyped] = useState<ReadonlyMap<string, string>>(new Map());
-  const path = (typedPath ?? type).trim().replaceAll(/^\/+|\/+$/g, '');
+  const path = trimPath(typedPath ?? type);
   const fields = document && type !== '' ? firstSettings(document, kind, type) : [];
-  const enable = async (): Promise<void> => {
-    await enableMount({ kind, type, path, fields, typed, isListed });
-    say(`Enabled ${type} at ${path}/.`);
-    await queries.invalidateQueries();
-  };
+  const enable = (): Promise<void> => enableMount({ kind, type, path: pathOf('Path', path), fields, typed, isListed });
   return (
     <Question
       title={kind === 'auth' ? 'Enable an auth method' : 'Enable a secrets engine'}
       action="Enable"
       isReady={type !== '' && path !== ''}
       act={enable}
+      done={`Enabled ${type} at ${path}/.`}
       close={close}
     >
       <div className="form">

@@ -1,13 +1,12 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
-import { useQueryClient } from '@tanstack/react-query';
 import { bodyOf, resourcesOf } from '../../engines/api-document.ts';
 import { askDeclared } from '../../engines/ask-declared.ts';
 import { useApiDocument } from '../../engines/use-api-document.ts';
 import { useNames } from '../../engines/use-names.ts';
 import { ActForm } from '../../parts/act-form.tsx';
-import { say } from '../../parts/said.tsx';
 import { Wait } from '../../parts/wait.tsx';
+import { segmentOf } from '../admin/form-values.ts';
 import { FieldInput, FieldInputs } from './field-input.tsx';
 
 type Data = Readonly<Record<string, unknown>>;
@@ -27,7 +26,6 @@ interface MakeFormProps {
 
 /** Asks for a name and the first settings of a new thing. */
 export function MakeForm({ mount, template, kind, ask, also, done }: MakeFormProps): ReactElement {
-  const queries = useQueryClient();
   const { data: document } = useApiDocument(mount);
   const [name, setName] = useState('');
   const [typed, setTyped] = useState<ReadonlyMap<string, string>>(new Map());
@@ -38,16 +36,19 @@ export function MakeForm({ mount, template, kind, ask, also, done }: MakeFormPro
   const declared = resourcesOf(document, mount).find((resource) => resource.template === template)?.fields ?? [];
   const fields = ask.flatMap((wanted) => declared.filter((field) => field.name === wanted));
   const make = async (): Promise<void> => {
-    const path = mount + template.replace(/\{\w+\}/, name.trim());
+    const path = mount + template.replace(/\{\w+\}/, () => segmentOf('Name', name));
     const told = await askDeclared<{ data?: Data | null }>('POST', path, { ...bodyOf(fields, typed), ...also });
-    say(`Created the ${kind} ${name.trim()}.`);
-    await queries.invalidateQueries({ queryKey: ['names-in'] });
     done(name.trim(), told?.data ?? undefined);
   };
   return (
     <>
       <h2>New {kind}</h2>
-      <ActForm action={`Create ${kind}`} isReady={name.trim() !== '' && !isTaken} act={make}>
+      <ActForm
+        action={`Create ${kind}`}
+        isReady={name.trim() !== '' && !isTaken}
+        act={make}
+        done={`Created the ${kind} ${name.trim()}.`}
+      >
         <FieldInput field={{ name: 'Name', schema: {}, isRequired: true }} value={name} type={setName} />
         {isTaken && <p className="refused">A {kind} with this name already exists.</p>}
         <FieldInputs fields={fields} typed={typed} change={setTyped} />

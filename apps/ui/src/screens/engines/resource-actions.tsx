@@ -1,16 +1,19 @@
 import { useCallback, useState } from 'react';
 import type { ReactElement } from 'react';
-import { useQueryClient } from '@tanstack/react-query';
 import { ApiError } from '../../api/api-error.ts';
 import type { Capability } from '../../api/capabilities.ts';
+import { checkedWrite } from '../../api/preconditions.ts';
 import { bodyOf } from '../../engines/api-document.ts';
 import type { Resource } from '../../engines/api-document.ts';
 import { askDeclared } from '../../engines/ask-declared.ts';
+import { labelOf } from '../../engines/labels.ts';
+import { unseenOverwrites } from '../../engines/unseen-overwrites.ts';
+import { ActionButton } from '../../parts/action-button.tsx';
 import { Dependents } from '../../parts/dependents.tsx';
+import { FormFailure } from '../../parts/form-failure.tsx';
 import type { Lease } from '../../parts/lease-life.tsx';
-import { notDone } from '../../parts/not-done.ts';
-import { Question } from '../../parts/question.tsx';
-import { say } from '../../parts/said.tsx';
+import { useAction } from '../../parts/use-action.ts';
+import { listed } from '../../words/time.ts';
 import { Answer } from './answer.tsx';
 import { MountFieldInput } from './field-input.tsx';
 
@@ -30,54 +33,67 @@ interface ResourceActionsProps {
   readonly setTyped: (typed: ReadonlyMap<string, string>) => void;
 }
 
+/** What is stored at a path; undefined if nothing is. Some engines respond with 400 for that. @throws ApiError */
+async function readCurrent(path: string): Promise<Told | undefined> {
+  try {
+    return await askDeclared<Told>('GET', path);
+  } catch (error) {
+    if (error instanceof ApiError && [400, 404].includes(error.status)) return undefined;
+    throw error;
+  }
+}
+
+/** Sends a request to a declared path. @throws ApiError */
+async function send(method: 'GET' | 'POST' | 'DELETE', path: string, body?: Data): Promise<Told | undefined> {
+  try {
+    return await askDeclared<Told>(method, path, body);
+  } catch (error) {
+    throw error instanceof ApiError && error.status === 404
+      ? new ApiError(404, 'Nothing was found at this path')
+      : error;
+  }
+}
+
 /** Reads, writes and deletes one thing, as far as the session may. */
 export function ResourceActions({ mount, path, resource, may, typed, setTyped }: ResourceActionsProps): ReactElement {
-  const queries = useQueryClient();
   const [answer, setAnswer] = useState<Told>();
   const closeAnswer = useCallback(() => setAnswer(undefined), []);
-  const [failure, setFailure] = useState('');
-  const [isLeaving, setLeaving] = useState(false);
-  const [isBusy, setBusy] = useState(false);
-  const ask = async (method: 'GET' | 'POST' | 'DELETE', done: string, body?: Data): Promise<void> => {
-    setFailure('');
-    setBusy(true);
-    const told = await askDeclared<Told>(method, path, body).finally(() => setBusy(false));
-    setAnswer(told);
-    say(done);
-    if (method === 'GET') return;
+  const { run, isBusy, failure } = useAction();
+  const read = (): void => run({ act: () => send('GET', path), after: setAnswer, done: 'Read.', failed: 'Not read.' });
+  // A read of a path that cannot be deleted may generate credentials.
+  const mayCompare = resource.canRead && resource.canDelete && may('read');
+  const checkSeen = async (body: Data): Promise<void> => {
+    const current = mayCompare ? await readCurrent(path) : undefined;
+    const unseen = unseenOverwrites(body, current?.data ?? {}, answer?.data ?? {});
+    if (unseen.length === 0) return;
+    setAnswer(current);
+    throw new ApiError(
+      409,
+      `This overwrites ${listed(unseen.map(labelOf))}. Review the stored values above, and write again`,
+    );
+  };
+  const write = async (): Promise<void> => {
+    const body = bodyOf(resource.fields, typed);
+    setAnswer(
+      await checkedWrite(
+        () => checkSeen(body),
+        () => send('POST', path, body),
+      ),
+    );
     // It may be a password, and is where it belongs now.
     setTyped(new Map());
-    await queries.invalidateQueries();
   };
-  const tell = (error: unknown): void =>
-    setFailure(
-      error instanceof SyntaxError
-        ? 'Not written. An object must be JSON: { "key": "value" }.'
-        : error instanceof ApiError && error.status === 404
-          ? 'Nothing was found at this path.'
-          : notDone('The request failed.', error),
-    );
-  const write = async (): Promise<void> => ask('POST', 'Written.', bodyOf(resource.fields, typed));
   const mayWrite = resource.canWrite && may('update', 'create');
   return (
     <>
-      <p className="row">
+      <div className="row">
         {resource.canRead && may('read') && (
-          <button
-            type="button"
-            className="button"
-            disabled={isBusy}
-            onClick={() => void ask('GET', 'Read.').catch(tell)}
-          >
+          <button type="button" className="button" disabled={isBusy} onClick={read}>
             Read
           </button>
         )}
-        {resource.canDelete && may('delete') && (
-          <button type="button" className="link danger" onClick={() => setLeaving(true)}>
-            Delete
-          </button>
-        )}
-      </p>
+        {resource.canDelete && may('delete') && <DeleteResource path={path} deleted={setAnswer} />}
+      </div>
       {answer?.data && (
         <Answer
           data={answer.data}
@@ -91,7 +107,7 @@ export function ResourceActions({ mount, path, resource, may, typed, setTyped }:
           className="form"
           onSubmit={(event) => {
             event.preventDefault();
-            void write().catch(tell);
+            run({ act: write, done: 'Written.', failed: 'Not written.' });
           }}
         >
           <h2>Write</h2>
@@ -101,6 +117,7 @@ export function ResourceActions({ mount, path, resource, may, typed, setTyped }:
               mount={mount}
               key={field.name}
               field={field}
+              label={labelOf(field.name)}
               value={typed.get(field.name) ?? ''}
               type={(text) => setTyped(new Map([...typed, [field.name, text]]))}
             />
@@ -108,23 +125,34 @@ export function ResourceActions({ mount, path, resource, may, typed, setTyped }:
           <button className="button primary" disabled={isBusy}>
             Write
           </button>
+          <FormFailure {...failure} />
         </form>
       )}
-      <p className="refused" role="alert">
-        {failure}
-      </p>
-      {isLeaving && (
-        <Question
-          title={`Delete ${path}?`}
-          action="Delete"
-          takesAway
-          act={() => ask('DELETE', 'Deleted.')}
-          close={() => setLeaving(false)}
-        >
-          <p>This takes effect immediately and cannot be undone.</p>
-          <Dependents path={path} />
-        </Question>
-      )}
+      {!mayWrite && <FormFailure {...failure} />}
     </>
   );
 }
+
+interface DeleteResourceProps {
+  readonly path: string;
+  readonly deleted: (response: Told | undefined) => void;
+}
+
+const DeleteResource = ({ path, deleted }: DeleteResourceProps): ReactElement => (
+  <ActionButton
+    verb="Delete"
+    of={path}
+    label="Delete"
+    takesAway
+    confirm={
+      <>
+        <p>This takes effect immediately and cannot be undone.</p>
+        <Dependents path={path} />
+      </>
+    }
+    act={() => send('DELETE', path)}
+    done="Deleted."
+    failed="Not deleted."
+    after={deleted}
+  />
+);

@@ -1,7 +1,7 @@
-import { useState } from 'react';
 import type { ReactElement } from 'react';
 import { sentenceOf } from '../../api/api-error.ts';
 import { askDeclared } from '../../engines/ask-declared.ts';
+import { useAction } from '../../parts/use-action.ts';
 
 interface TryServiceProps {
   /** Where the engine tells whether the service answers. */
@@ -20,20 +20,16 @@ export interface Finding {
 
 /** Has an engine ask its service whether it answers, and lets the engine in. */
 export function TryService({ path, name, found }: TryServiceProps): ReactElement {
-  const [isAsking, setAsking] = useState(false);
-  const ask = async (): Promise<void> => {
-    setAsking(true);
-    try {
-      await askDeclared('POST', path);
-      found({ isWell: true, text: 'The connection and the credentials work.' });
-    } catch (error) {
-      found({ isWell: false, text: sentenceOf(error) });
-    } finally {
-      setAsking(false);
-    }
-  };
+  const { run, isBusy } = useAction();
+  const test = (): void =>
+    run({
+      act: () => askDeclared('POST', path),
+      failed: 'The test failed.',
+      after: () => found({ isWell: true, text: 'The connection and the credentials work.' }),
+      onFailure: ({ error }) => found({ isWell: false, text: sentenceOf(error) }),
+    });
   return (
-    <button type="button" className="link" disabled={isAsking} aria-label={`Test, ${name}`} onClick={() => void ask()}>
+    <button type="button" className="link" disabled={isBusy} aria-label={`Test, ${name}`} onClick={test}>
       Test
     </button>
   );

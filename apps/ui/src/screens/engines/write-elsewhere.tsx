@@ -1,4 +1,5 @@
 import type { ReactElement } from 'react';
+import { ApiError } from '../../api/api-error.ts';
 import { copiesOfWrite } from '../../api/copies.ts';
 import { bodyOf } from '../../engines/api-document.ts';
 import type { FormField } from '../../engines/api-document.ts';
@@ -17,7 +18,7 @@ export function WriteElsewhere({ path, fields, typed }: WriteElsewhereProps): Re
     return <CopyAs forms={copiesOfWrite(path, bodyOf(fields, typed), new Set(hidden))} />;
   } catch (error) {
     // An object is half typed.
-    if (error instanceof SyntaxError) return null;
+    if (error instanceof ApiError) return null;
     throw error;
   }
 }

@@ -3,9 +3,8 @@ import type { ReactElement } from 'react';
 import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { groupPath, listConnections, planConnection, planDisconnection, settingsName } from '@coffer/projects';
 import type { Connection, Project } from '@coffer/projects';
-import { readFailure } from '../../api/api-error.ts';
 import { namespace } from '../../api/namespace.ts';
-import { say } from '../../parts/said.tsx';
+import { ActionButton } from '../../parts/action-button.tsx';
 import { Told } from '../../parts/told.tsx';
 import { callProjects } from '../../projects/queries.ts';
 import { NewButton, RowAction, useDialog } from '../admin/actions.tsx';
@@ -68,12 +67,17 @@ export function Connections({ project }: { readonly project: Project }): ReactEl
   };
   const actions = ({ type, name, environment, authPath }: Connection): ReactElement | false => {
     const target = { type, name, environment, authPath };
-    const remove = (): void => void disconnect(target).catch((error: unknown) => say(readFailure(error)));
     return (
       mayChange && (
         <>
           <RowAction verb="Reconnect" of={`${name} to ${environment}`} run={() => edit(target)} />
-          <RowAction verb="Disconnect" of={`${name} from ${environment}`} isDestructive run={remove} />
+          <ActionButton
+            verb="Disconnect"
+            of={`${name} from ${environment}`}
+            takesAway
+            act={() => disconnect(target)}
+            failed="Read failed."
+          />
         </>
       )
     );

@@ -6,7 +6,7 @@ import { useCapabilities } from '../../api/capabilities.ts';
 import { showWarnings } from '../../api/site-warnings.ts';
 import { Question } from '../../parts/question.tsx';
 import { say } from '../../parts/said.tsx';
-import { callProjects, refreshProjects } from '../../projects/queries.ts';
+import { callProjects } from '../../projects/queries.ts';
 import { NewButton, RowAction, useDialog } from '../admin/actions.tsx';
 import { FormDialog } from '../admin/form-dialog.tsx';
 import { Table } from '../admin/table.tsx';
@@ -33,7 +33,6 @@ export function Members({
     const { changed, warnings } = await callProjects(client, (send) => run(send, project, { names: [key], role }));
     say(changed.map((each) => `${verb} ${each.name} as ${each.role}.`).join(' ') || 'Nothing to change.');
     showWarnings(warnings.map((text) => text.split(key).join(name)));
-    refreshProjects(client);
   };
   const fields = [
     { name: 'name', label: 'Person or group', hint: NAME_HINT, isRequired: true },
@@ -51,7 +50,7 @@ export function Members({
     const act = (): Promise<void> => change(removeMembers, 'Removed', { name, role }, `${type}/${id}`);
     const run = (): void =>
       open((close) => (
-        <Question title="Remove this member?" action="Remove" takesAway act={act} close={close}>
+        <Question title={`Remove ${name} as ${role}?`} action="Remove" takesAway act={act} close={close}>
           <p className="dependents">{`${name} loses the role ${role} in ${project.name}.`}</p>
         </Question>
       ));

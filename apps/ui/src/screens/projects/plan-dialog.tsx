@@ -4,7 +4,8 @@ import { useQueryClient } from '@tanstack/react-query';
 import { ProjectError, applyPlan, isCurrent } from '@coffer/projects';
 import type { CommandPlan, SendRequest, Step } from '@coffer/projects';
 import { Question } from '../../parts/question.tsx';
-import { callProjects, refreshProjects } from '../../projects/queries.ts';
+import { inFormWords } from '../../projects/form-words.ts';
+import { callProjects } from '../../projects/queries.ts';
 import { RowAction } from '../admin/actions.tsx';
 
 interface PlanDialogProps {
@@ -33,11 +34,7 @@ export function PlanDialog({ plan, back, applied, children, ...question }: PlanD
     await applyPlan(send, rest, (_, next) => setRest(next));
   };
   const act = async (): Promise<void> => {
-    try {
-      await callProjects(client, apply);
-    } finally {
-      refreshProjects(client);
-    }
+    await callProjects(client, apply);
     await applied();
   };
   const takesAway = steps.some(({ action }) => action === 'delete');
@@ -47,7 +44,7 @@ export function PlanDialog({ plan, back, applied, children, ...question }: PlanD
         {children}
         {[...conflicts, ...warnings].map((text, at) => (
           <p key={text} className={at < conflicts.length ? 'refused' : 'warn'}>
-            {text}
+            {inFormWords(text)}
           </p>
         ))}
         {steps.map((step) => (

@@ -18,7 +18,7 @@ const FIELDS: readonly Field<Values>[] = [
   { name: 'environments', label: 'Environments', hint: 'In the order of promotion. They can be added, not removed.' },
   { name: 'protect', label: 'Protected environments', hint: 'Such as prod. Each change there needs approval.' },
   { name: 'mount', label: 'KV mount', isKey: true },
-  { name: 'force', label: 'Force', hint: 'Like -force: overwrite manual edits, and accept earlier policy holders.' },
+  { name: 'force', label: 'Force', hint: 'Overwrite manual edits, and accept earlier policy holders.' },
 ];
 
 export function useMayManage(name: string, capability: 'update' | 'delete'): boolean {

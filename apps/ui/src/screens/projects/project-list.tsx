@@ -7,6 +7,7 @@ import { PageHead } from '../../parts/page-head.tsx';
 import { Search } from '../../parts/search.tsx';
 import { useSettled } from '../../parts/use-settled.ts';
 import { projectQuery, useOwnRoles, useProjectNames } from '../../projects/queries.ts';
+import { noMatch } from '../../words/searched.ts';
 import { NewButton, useDialog } from '../admin/actions.tsx';
 import { Loaded } from '../admin/loaded.tsx';
 import { Environments } from './environments.tsx';
@@ -16,6 +17,7 @@ import './projects.css';
 /** Each project that is shown takes two requests. */
 export const START_PAGE_MAX = 5;
 const PAGE_SIZE = 20;
+const NONE = 'Found no project that you may read in this namespace.';
 const ABOUT = 'A project gives a team its environments, roles and approvals.';
 
 function ProjectRow({ name }: { readonly name: string }): ReactElement {
@@ -81,7 +83,11 @@ export function Projects(): ReactElement {
       <Search label="Search projects" text={typed} type={setTyped} />
       <ProjectList names={found.slice(0, limit)} />
       <Loaded query={query} path="identity/group/name/">
-        {() => found.length === 0 && <p className="read">Found no project that you may read in this namespace.</p>}
+        {() =>
+          found.length === 0 && (
+            <p className="read">{text === '' ? NONE : noMatch('projects that you may read', typed.trim())}</p>
+          )
+        }
       </Loaded>
       {found.length > limit && <NewButton label="Show more" run={() => setLimit(limit + PAGE_SIZE)} />}
       {dialog}

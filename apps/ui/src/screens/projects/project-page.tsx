@@ -1,14 +1,14 @@
 import type { ReactElement } from 'react';
-import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query';
+import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { useLocation, useNavigate, useParams } from '@tanstack/react-router';
 import { environmentPath, groupPath, planDeletion, settingsName, showProject } from '@coffer/projects';
-import type { Project } from '@coffer/projects';
-import { readFailure } from '../../api/api-error.ts';
+import type { CommandPlan, Project } from '@coffer/projects';
 import { commandOf } from '../../api/copies.ts';
+import { ActionButton } from '../../parts/action-button.tsx';
 import { ChoiceBar } from '../../parts/choice-bar.tsx';
 import { PageHead } from '../../parts/page-head.tsx';
-import { say } from '../../parts/said.tsx';
 import { Told } from '../../parts/told.tsx';
+import { inFormWords } from '../../projects/form-words.ts';
 import { callProjects, projectQuery, useOwnRoles } from '../../projects/queries.ts';
 import { ONCE_PER_VISIT } from '../access/access-api.ts';
 import { useDialog } from '../admin/actions.tsx';
@@ -46,25 +46,27 @@ function Actions({ project }: { readonly project: Project }): ReactElement {
   const [dialog, open] = useDialog();
   const edit = (): void => open((close) => <ProjectForm {...{ project, open, close }} />);
   const applied = (): Promise<void> => navigate({ to: '/projects' });
-  const deletion = useMutation({
-    mutationFn: () => callProjects(client, (send) => planDeletion(send, project)),
-    onError: (error) => say(readFailure(error)),
-    onSuccess: (plan) =>
-      open((close) => (
-        <PlanDialog title={`Delete ${project.name}?`} action="Delete" {...{ plan, applied, close }}>
-          <p>Its members lose their roles. Its secrets stay in {environmentPath(project, '')}.</p>
-        </PlanDialog>
-      )),
-  });
+  const confirmDeletion = (plan: CommandPlan): void =>
+    open((close) => (
+      <PlanDialog title={`Delete ${project.name}?`} action="Delete" {...{ plan, applied, close }}>
+        <p>Its members lose their roles. Its secrets stay in {environmentPath(project, '')}.</p>
+      </PlanDialog>
+    ));
   return (
     <div className="row">
       <button type="button" className="button" hidden={!useMayManage(project.name, 'update')} onClick={edit}>
         Edit
       </button>
       {useMayManage(project.name, 'delete') && (
-        <button type="button" className="button" onClick={() => deletion.isPending || deletion.mutate()}>
-          {deletion.isPending ? 'Checking…' : 'Delete'}
-        </button>
+        <ActionButton
+          verb="Delete"
+          of={project.name}
+          label="Delete"
+          className="button"
+          act={() => callProjects(client, (send) => planDeletion(send, project))}
+          failed="Read failed."
+          after={confirmDeletion}
+        />
       )}
       {dialog}
     </div>
@@ -106,7 +108,7 @@ function Tabs({ project }: { readonly project: Project }): ReactElement {
       {tab === 'Access' && <ProjectAccess project={project} />}
       {warnings.map((text) => (
         <p key={text} className="trouble dependents">
-          {text}
+          {inFormWords(text)}
         </p>
       ))}
       <Loaded query={report} path={groupPath(settingsName(project.name))}>

@@ -1,18 +1,12 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
-import { useQueryClient } from '@tanstack/react-query';
 import { ask } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
 import { ActForm } from '../../parts/act-form.tsx';
-import { say } from '../../parts/said.tsx';
 import { DR } from './replication-api.ts';
 
 const PRIMARY = `${DR}/primary/enable`;
 const SECONDARY = `${DR}/secondary/enable`;
-
-interface FormProps {
-  readonly done: () => Promise<void>;
-}
 
 function AddressField(props: { readonly value: string; readonly set: (value: string) => void }): ReactElement {
   return (
@@ -23,18 +17,15 @@ function AddressField(props: { readonly value: string; readonly set: (value: str
   );
 }
 
-function EnablePrimary({ done }: FormProps): ReactElement {
+function EnablePrimary(): ReactElement {
   const [address, setAddress] = useState('');
-  const enable = async (): Promise<void> => {
-    await ask('POST sys/replication/dr/primary/enable', { primary_cluster_addr: address.trim() });
-    say('This cluster is the DR primary.');
-    await done();
-  };
+  const enable = (): Promise<unknown> =>
+    ask('POST sys/replication/dr/primary/enable', { primary_cluster_addr: address.trim() });
   return (
     <section aria-label="Primary">
       <h2>Make this cluster the primary</h2>
       <p className="read">It keeps serving clients, but by default it waits for its secondaries after an outage.</p>
-      <ActForm action="Enable as primary" act={enable}>
+      <ActForm action="Enable as primary" act={enable} done="This cluster is the DR primary.">
         <AddressField value={address} set={setAddress} />
       </ActForm>
     </section>
@@ -51,7 +42,7 @@ function isForPerformance(token: string): boolean {
   }
 }
 
-function EnableSecondary({ done }: FormProps): ReactElement {
+function EnableSecondary(): ReactElement {
   const [token, setToken] = useState('');
   const [address, setAddress] = useState('');
   const [force, setForce] = useState(false);
@@ -59,7 +50,6 @@ function EnableSecondary({ done }: FormProps): ReactElement {
     const fields = { token: token.trim(), cluster_addr: address.trim(), force };
     if (isForPerformance(fields.token)) await ask('POST sys/replication/performance/secondary/enable', fields);
     else await ask('POST sys/replication/dr/secondary/enable', fields);
-    await done();
   };
   return (
     <section aria-label="Secondary">
@@ -82,13 +72,11 @@ function EnableSecondary({ done }: FormProps): ReactElement {
 
 /** The two roles that a cluster without replication can take. */
 export function EnableReplication(): ReactElement {
-  const queries = useQueryClient();
   const { may } = useCapabilities([PRIMARY, SECONDARY]);
-  const done = (): Promise<void> => queries.invalidateQueries({ queryKey: ['replication'] });
   return (
     <>
-      {may(PRIMARY, 'update') && <EnablePrimary done={done} />}
-      {may(SECONDARY, 'sudo') && <EnableSecondary done={done} />}
+      {may(PRIMARY, 'update') && <EnablePrimary />}
+      {may(SECONDARY, 'sudo') && <EnableSecondary />}
     </>
   );
 }

@@ -1,11 +1,9 @@
 import type { ReactElement } from 'react';
-import { useQueryClient } from '@tanstack/react-query';
 import { ask } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
 import { ActForm } from '../../parts/act-form.tsx';
 import { Failure } from '../../parts/failure.tsx';
 import { PageHead } from '../../parts/page-head.tsx';
-import { say } from '../../parts/said.tsx';
 import { Conflict } from './conflict.tsx';
 import { EnableReplication } from './enable-replication.tsx';
 import { DR, useReplication } from './replication-api.ts';
@@ -25,13 +23,8 @@ const SUMMARIES = {
 } as const;
 
 function Paused({ reason }: { readonly reason: string }): ReactElement {
-  const queries = useQueryClient();
   const { may } = useCapabilities([RESUME]);
-  const resume = async (): Promise<void> => {
-    await ask('POST sys/replication/dr/resume');
-    say('Resumed.');
-    await queries.invalidateQueries({ queryKey: ['replication'] });
-  };
+  const resume = (): Promise<unknown> => ask('POST sys/replication/dr/resume');
   return (
     <section className="frame">
       <h2>Lease expiry, rotations and webhooks are paused</h2>
@@ -41,25 +34,20 @@ function Paused({ reason }: { readonly reason: string }): ReactElement {
           : 'This cluster has restarted and cannot reach a secondary, which may have been promoted.'}{' '}
         Resume only if no other cluster is the primary.
       </p>
-      {may(RESUME, 'sudo') && <ActForm action="Resume" act={resume} />}
+      {may(RESUME, 'sudo') && <ActForm action="Resume" act={resume} done="Resumed." />}
     </section>
   );
 }
 
 function DisablePrimary(): ReactElement | undefined {
-  const queries = useQueryClient();
   const { may } = useCapabilities([DISABLE]);
-  const disable = async (): Promise<void> => {
-    await ask('POST sys/replication/dr/primary/disable');
-    say('Replication is disabled.');
-    await queries.invalidateQueries({ queryKey: ['replication'] });
-  };
+  const disable = (): Promise<unknown> => ask('POST sys/replication/dr/primary/disable');
   if (!may(DISABLE, 'update')) return undefined;
   return (
     <section>
       <h2>Disable replication</h2>
       <p className="read">Secondaries keep their copies. The data format does not change back.</p>
-      <ActForm action="Disable…" act={disable} />
+      <ActForm action="Disable…" act={disable} done="Replication is disabled." />
     </section>
   );
 }

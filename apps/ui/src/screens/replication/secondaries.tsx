@@ -1,14 +1,13 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
-import { useQueryClient } from '@tanstack/react-query';
 import { ask } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
 import { asConfirmed } from '../../api/consequences.ts';
 import { ActForm } from '../../parts/act-form.tsx';
 import { Question } from '../../parts/question.tsx';
-import { say } from '../../parts/said.tsx';
 import { Well } from '../../parts/well.tsx';
 import { sizeOf } from '../../words/size.ts';
+import { Warnings } from '../engines/settings/warnings.tsx';
 import { PerformanceFields } from './performance-fields.tsx';
 import type { PerformanceSettings } from './performance-fields.tsx';
 import { DR, lagText } from './replication-api.ts';
@@ -30,7 +29,7 @@ interface Issued {
   readonly warnings: readonly string[];
 }
 
-function AddSecondary({ done }: { readonly done: () => Promise<void> }): ReactElement {
+function AddSecondary(): ReactElement {
   const [id, setId] = useState('');
   const [performance, setPerformance] = useState<PerformanceSettings>();
   const [issued, setIssued] = useState<Issued>();
@@ -46,7 +45,6 @@ function AddSecondary({ done }: { readonly done: () => Promise<void> }): ReactEl
       : ask('POST sys/replication/dr/primary/secondary-token', fields, options));
     setIssued({ id: id.trim(), token: required(response, 'wrap_info').token, warnings: response.warnings ?? [] });
     setId('');
-    await done();
   };
   return (
     <section>
@@ -64,11 +62,7 @@ function AddSecondary({ done }: { readonly done: () => Promise<void> }): ReactEl
             Enter this token on the Replication page of {issued.id} within 30 minutes. It works once, and gives its
             holder a copy of all data.
           </p>
-          {issued.warnings.map((warning) => (
-            <p key={warning} className="read warn" role="alert">
-              {warning}
-            </p>
-          ))}
+          <Warnings warnings={issued.warnings} />
           <Well key={issued.token} label="activation token" read={() => Promise.resolve(issued.token)} />
         </>
       )}
@@ -101,16 +95,9 @@ const Row = ({ peer, revoke }: RowProps): ReactElement => (
 
 /** The secondaries of a primary, with their lag. */
 export function Secondaries({ status }: { readonly status: ReplicationStatus }): ReactElement {
-  const queries = useQueryClient();
   const { may } = useCapabilities([ADD, REVOKE]);
   const [leaving, setLeaving] = useState<string>();
   const { secondaries = [], spool_bytes: spool = 0, spool_limit_bytes: limit = 0 } = status;
-  const refresh = (): Promise<void> => queries.invalidateQueries({ queryKey: ['replication'] });
-  const revoke = async (id: string): Promise<void> => {
-    await ask('POST sys/replication/dr/primary/revoke-secondary', { id });
-    say(`Revoked ${id}.`);
-    await refresh();
-  };
   return (
     <>
       <section>
@@ -148,13 +135,14 @@ export function Secondaries({ status }: { readonly status: ReplicationStatus }):
           <code>coffer operator replication switch</code>.
         </p>
       </section>
-      {may(ADD, 'sudo') && <AddSecondary done={refresh} />}
+      {may(ADD, 'sudo') && <AddSecondary />}
       {leaving !== undefined && (
         <Question
           title={`Revoke the secondary ${leaving}?`}
           action="Revoke"
           takesAway
-          act={() => revoke(leaving)}
+          act={() => ask('POST sys/replication/dr/primary/revoke-secondary', { id: leaving })}
+          done={`Revoked ${leaving}.`}
           close={() => setLeaving(undefined)}
         >
           <p>It receives no more data, and keeps the copy that it has. Adding it again needs a new activation token.</p>

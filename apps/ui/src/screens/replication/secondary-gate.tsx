@@ -1,6 +1,5 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
-import { useQueryClient } from '@tanstack/react-query';
 import { ask } from '../../api/ask.ts';
 import { ActForm } from '../../parts/act-form.tsx';
 import { Question } from '../../parts/question.tsx';
@@ -17,7 +16,6 @@ function stateText({ state = '', fenced, diverged }: ReplicationStatus): string 
 }
 
 function Promote(): ReactElement {
-  const queries = useQueryClient();
   const [token, setToken] = useState('');
   const [force, setForce] = useState(false);
   const [isAsking, setAsking] = useState(false);
@@ -33,7 +31,6 @@ function Promote(): ReactElement {
     const period = data.data_age_known === false ? 'an unknown period' : `the last ${lagText(data.data_age_seconds)}`;
     const loss = data.lossless ? 'No write was lost.' : `Writes of ${period} may be lost.`;
     say(`This cluster is the primary. ${loss}`);
-    await queries.invalidateQueries();
   };
   return (
     <details>

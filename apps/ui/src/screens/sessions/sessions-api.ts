@@ -6,7 +6,7 @@ import { lacks } from '../../api/capabilities.ts';
 import { mountsQuery } from '../../api/mounts.ts';
 import { namesBelow } from '../../api/names-below.ts';
 import { required } from '../../api/required.ts';
-import { count } from '../../words/time.ts';
+import { count, listed as inWords } from '../../words/time.ts';
 
 /** A session or a lease. */
 export interface Held {
@@ -64,10 +64,10 @@ async function each(items: readonly Held[], work: (item: Held) => Promise<Held>)
   return results;
 }
 
-const unlisted = (kind: Held['kind'], path: string): HeldList => ({
+const unlisted = (kind: Held['kind'], ...paths: readonly string[]): HeldList => ({
   held: [],
   all: 0,
-  gaps: [`Listing all ${kind}s needs the list and sudo capabilities on exactly ${path}.`],
+  gaps: [`Listing all ${kind}s needs the list and sudo capabilities on exactly ${inWords(paths)}.`],
   partial: [kind],
 });
 
@@ -150,7 +150,8 @@ async function leases({ client, signal }: QueryFunctionContext): Promise<HeldLis
       isRenewed: told.last_renewal !== null,
     };
   });
-  return joined([found, ...(isByMount ? ['', ...denied] : denied).map((folder) => unlisted('lease', root + folder))]);
+  const folders = isByMount ? ['', ...denied] : denied;
+  return folders.length === 0 ? found : joined([found, unlisted('lease', ...folders.map((folder) => root + folder))]);
 }
 
 const endOf = ({ ends }: Held): number => (ends ? new Date(ends).getTime() : Number.POSITIVE_INFINITY);

@@ -1,6 +1,6 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
-import { useQueryClient } from '@tanstack/react-query';
+import { matchesName } from '@coffer/kernel/printed-name';
 import { sentenceOf } from '../../api/api-error.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
 import { copiesOf } from '../../api/copies.ts';
@@ -10,10 +10,10 @@ import { Failure } from '../../parts/failure.tsx';
 import { Incomplete } from '../../parts/incomplete.tsx';
 import { PageHead } from '../../parts/page-head.tsx';
 import { Question } from '../../parts/question.tsx';
-import { say } from '../../parts/said.tsx';
 import { Search } from '../../parts/search.tsx';
 import { Wait } from '../../parts/wait.tsx';
 import { useSession } from '../../session/session.ts';
+import { noMatch } from '../../words/searched.ts';
 import { count, lasts, listed, moment } from '../../words/time.ts';
 import { revoke, revokeAll, useHeld } from './sessions-api.ts';
 import type { Held } from './sessions-api.ts';
@@ -23,12 +23,26 @@ type KindName = keyof typeof KINDS;
 const KIND_NAMES = Object.keys(KINDS) as readonly KindName[];
 const isOf = (held: Pick<Held, 'kind'>, name: KindName): boolean =>
   KINDS[name] === undefined || held.kind === KINDS[name];
+const isFound = ({ id, holder, givenBy }: Held, word: string): boolean =>
+  `${holder} ${givenBy}`.toLowerCase().includes(word) || matchesName(holder, word) || id.toLowerCase() === word;
 const REVOKE = { session: 'auth/token/revoke-accessor', lease: 'sys/leases/revoke' } as const;
 const SHOWN_MAX = 150;
 
+/** Revokes entries. @returns what to announce @throws ApiError if a single one was not revoked */
+async function end(leaving: readonly Held[]): Promise<string> {
+  const [one, ...others] = leaving;
+  if (one && others.length === 0) {
+    await revoke(one);
+    return 'Revoked.';
+  }
+  const failures = await revokeAll(leaving);
+  const ended = String(leaving.length - failures.length);
+  if (failures.length === 0) return `Revoked ${ended}.`;
+  return `Revoked ${ended} of ${String(leaving.length)}. ${sentenceOf(failures[0])}`;
+}
+
 /** All sessions and leases: their holders, and when they end. */
 export function Sessions(): ReactElement {
-  const queries = useQueryClient();
   const { data, error, isPending } = useHeld();
   const { data: own } = useSession();
   const { may } = useCapabilities(Object.values(REVOKE));
@@ -36,26 +50,10 @@ export function Sessions(): ReactElement {
   const [kind, setKind] = useState<KindName>('All');
   const [leaving, setLeaving] = useState<readonly Held[]>([]);
   const word = query.trim().toLowerCase();
-  const found = (data?.held ?? []).filter(({ holder, givenBy }) => `${holder} ${givenBy}`.toLowerCase().includes(word));
+  const found = (data?.held ?? []).filter((held) => isFound(held, word));
   const shown = found.filter((held) => isOf(held, kind));
   const mayEnd = (held: Held): boolean => may(REVOKE[held.kind], 'update') && held.id !== own?.accessor;
   const all = shown.filter(mayEnd);
-  const end = async (): Promise<void> => {
-    const [one, ...others] = leaving;
-    if (one && others.length === 0) {
-      await revoke(one);
-      say('Revoked.');
-    } else {
-      const failures = await revokeAll(leaving);
-      const ended = String(leaving.length - failures.length);
-      say(
-        failures.length === 0
-          ? `Revoked ${ended}.`
-          : `Revoked ${ended} of ${String(leaving.length)}. ${sentenceOf(failures[0])}`,
-      );
-    }
-    await queries.invalidateQueries({ queryKey: ['held'] });
-  };
   return (
     <>
       <PageHead
@@ -96,7 +94,9 @@ export function Sessions(): ReactElement {
         <p className="foot" role="status">
           {shown.length === 0
             ? data.gaps.length === 0
-              ? 'No session or lease matches.'
+              ? word === ''
+                ? 'There are none.'
+                : noMatch('sessions or leases', query.trim())
               : data.held.length > 0 && 'No match in the part that could be read.'
             : `${Math.min(SHOWN_MAX, shown.length).toLocaleString('en-GB')} of ${data.all.toLocaleString('en-GB')}, sorted by expiration.`}
         </p>
@@ -110,7 +110,8 @@ export function Sessions(): ReactElement {
           }
           action="Revoke"
           takesAway
-          act={end}
+          act={() => end(leaving)}
+          done={(message) => message}
           close={() => setLeaving([])}
         >
           <p>

@@ -3,8 +3,7 @@ import type { ReactElement } from 'react';
 import { ask, askData } from '../../../api/ask.ts';
 import { useCapabilities } from '../../../api/capabilities.ts';
 import { useThing } from '../../../engines/use-thing.ts';
-import { Question } from '../../../parts/question.tsx';
-import { say } from '../../../parts/said.tsx';
+import { ActionButton } from '../../../parts/action-button.tsx';
 import { FoundRow, TryService } from '../try-service.tsx';
 import type { Finding } from '../try-service.tsx';
 import { ObjectLink } from '../settings/object-link.tsx';
@@ -24,11 +23,6 @@ export function ConnectionRow({ mount, name }: ConnectionRowProps): ReactElement
     askData('GET {database}/config/{name}', { database: mount, name }, { signal }),
   );
   const [finding, setFinding] = useState<Finding>();
-  const [isRotating, setRotating] = useState(false);
-  const change = async (): Promise<void> => {
-    await ask('POST {database}/rotate-root/{name}', { database: mount, name });
-    say(`Rotated the password of ${name}.`);
-  };
   return (
     <>
       <tr>
@@ -40,37 +34,24 @@ export function ConnectionRow({ mount, name }: ConnectionRowProps): ReactElement
         <td className="n">
           <span className="row">
             {may(rotate, 'update') && connection?.connection_details.username && (
-              <button
-                type="button"
+              <ActionButton
+                verb="Rotate root password"
+                of={`the password of ${name}`}
+                label={`Rotate root password, ${name}`}
                 className="link"
-                aria-label={`Rotate root password, ${name}`}
-                onClick={() => setRotating(true)}
-              >
-                Rotate root password
-              </button>
+                takesAway
+                confirmVerb="Rotate"
+                confirm="Only this engine will know the new password. Any other client of this database user loses access."
+                act={() => ask('POST {database}/rotate-root/{name}', { database: mount, name })}
+                done={`Rotated the password of ${name}.`}
+                failed="Not rotated."
+              />
             )}
             {may(check, 'update') && <TryService path={check} name={name} found={setFinding} />}
           </span>
         </td>
       </tr>
       <FoundRow finding={finding} columns={4} />
-      {isRotating && (
-        <tr className="below">
-          <td colSpan={4}>
-            <Question
-              title={`Rotate the password of ${name}?`}
-              action="Rotate"
-              takesAway
-              act={change}
-              close={() => setRotating(false)}
-            >
-              <p>
-                Only this engine will know the new password. Any other client that uses this database user loses access.
-              </p>
-            </Question>
-          </td>
-        </tr>
-      )}
     </>
   );
 }

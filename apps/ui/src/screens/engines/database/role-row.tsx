@@ -4,10 +4,9 @@ import { ask, askData } from '../../../api/ask.ts';
 import { useCapabilities } from '../../../api/capabilities.ts';
 import { copiesOf } from '../../../api/copies.ts';
 import { useThing } from '../../../engines/use-thing.ts';
+import { ActionButton } from '../../../parts/action-button.tsx';
 import { Conditions } from '../../../parts/conditions.tsx';
 import { CopyAs } from '../../../parts/copy-as.tsx';
-import { notDone } from '../../../parts/not-done.ts';
-import { say } from '../../../parts/said.tsx';
 import { lasts } from '../../../words/time.ts';
 import { Answer } from '../answer.tsx';
 import { ObjectLink } from '../settings/object-link.tsx';
@@ -31,19 +30,7 @@ export function RoleRow({ mount, name }: RoleRowProps): ReactElement {
     askData('GET {database}/roles/{name}', { database: mount, name }, { signal }),
   );
   const [credential, setCredential] = useState<Credential>();
-  const [isAsking, setAsking] = useState(false);
   const close = useCallback(() => setCredential(undefined), []);
-  const make = async (): Promise<void> => {
-    setAsking(true);
-    try {
-      setCredential(await ask('GET {database}/creds/{name}', { database: mount, name }));
-      say(`Generated credentials for ${name}.`);
-    } catch (error) {
-      say(notDone('No credentials were generated.', error));
-    } finally {
-      setAsking(false);
-    }
-  };
   return (
     <>
       <tr>
@@ -55,15 +42,13 @@ export function RoleRow({ mount, name }: RoleRowProps): ReactElement {
         <td className="wide">{!role ? 'unknown' : role.default_ttl > 0 ? lasts(role.default_ttl) : 'mount default'}</td>
         <td className="n">
           {may(creds, 'read') && (
-            <button
-              type="button"
-              className="link"
-              disabled={isAsking}
-              aria-label={`Generate credentials for ${name}`}
-              onClick={() => void make()}
-            >
-              Generate credentials
-            </button>
+            <ActionButton
+              verb="Generate credentials"
+              of={`for ${name}`}
+              act={async () => setCredential(await ask('GET {database}/creds/{name}', { database: mount, name }))}
+              done={`Generated credentials for ${name}.`}
+              failed="No credentials were generated."
+            />
           )}
         </td>
       </tr>

@@ -1,15 +1,13 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
-import { useQueryClient } from '@tanstack/react-query';
 import { ask, askData } from '../../../api/ask.ts';
 import { useCapabilities } from '../../../api/capabilities.ts';
 import { copiesOf } from '../../../api/copies.ts';
 import { useThing } from '../../../engines/use-thing.ts';
+import { ActionButton } from '../../../parts/action-button.tsx';
 import { Conditions } from '../../../parts/conditions.tsx';
 import { CopyAs } from '../../../parts/copy-as.tsx';
 import { Copyable } from '../../../parts/copyable.tsx';
-import { Question } from '../../../parts/question.tsx';
-import { say } from '../../../parts/said.tsx';
 import { Well } from '../../../parts/well.tsx';
 import { nextChange } from './next-change.ts';
 import { ObjectLink } from '../settings/object-link.tsx';
@@ -21,7 +19,6 @@ interface StaticRoleRowProps {
 
 /** A user who was there before: the password is shown, and changed before its time. */
 export function StaticRoleRow({ mount, name }: StaticRoleRowProps): ReactElement {
-  const queries = useQueryClient();
   const path = `${mount}static-roles/${name}`;
   const creds = `${mount}static-creds/${name}`;
   const rotate = `${mount}rotate-role/${name}`;
@@ -29,7 +26,6 @@ export function StaticRoleRow({ mount, name }: StaticRoleRowProps): ReactElement
   const role = useThing(path, may(path, 'read'), (signal) =>
     askData('GET {database}/static-roles/{name}', { database: mount, name }, { signal }),
   );
-  const [isRotating, setRotating] = useState(false);
   // The credentials name the user, also to who may not read the role.
   const [readUser, setReadUser] = useState<string>();
   const user = role?.username ?? readUser;
@@ -38,11 +34,6 @@ export function StaticRoleRow({ mount, name }: StaticRoleRowProps): ReactElement
     const current = await askData('GET {database}/static-creds/{name}', { database: mount, name });
     setReadUser(current.username);
     return current.rsa_private_key ?? current.password ?? '';
-  };
-  const change = async (): Promise<void> => {
-    await ask('POST {database}/rotate-role/{name}', { database: mount, name });
-    say(`Rotated the ${secret} of ${name}.`);
-    await queries.invalidateQueries({ queryKey: ['thing', path] });
   };
   return (
     <>
@@ -58,19 +49,16 @@ export function StaticRoleRow({ mount, name }: StaticRoleRowProps): ReactElement
         <td className="wide">{role ? nextChange(role) : 'unknown'}</td>
         <td className="n">
           {may(rotate, 'update') && (
-            <button type="button" className="link" aria-label={`Rotate now, ${name}`} onClick={() => setRotating(true)}>
-              Rotate now
-            </button>
-          )}
-          {isRotating && (
-            <Question
-              title={`Rotate the ${secret} of ${name}?`}
-              action="Rotate"
-              act={change}
-              close={() => setRotating(false)}
-            >
-              <p>The current {secret} stops working immediately. Applications must read the new one.</p>
-            </Question>
+            <ActionButton
+              verb="Rotate now"
+              of={`the ${secret} of ${name}`}
+              label={`Rotate now, ${name}`}
+              confirmVerb="Rotate"
+              confirm={`The current ${secret} stops working immediately. Applications must read the new one.`}
+              act={() => ask('POST {database}/rotate-role/{name}', { database: mount, name })}
+              done={`Rotated the ${secret} of ${name}.`}
+              failed="Not rotated."
+            />
           )}
         </td>
       </tr>

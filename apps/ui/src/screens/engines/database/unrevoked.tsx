@@ -1,16 +1,14 @@
 import type { ReactElement } from 'react';
-import { useQuery, useQueryClient } from '@tanstack/react-query';
-import { ask, askData } from '../../../api/ask.ts';
+import { useQuery } from '@tanstack/react-query';
+import { askData } from '../../../api/ask.ts';
 import { useCapabilities } from '../../../api/capabilities.ts';
-import { notDone } from '../../../parts/not-done.ts';
-import { say } from '../../../parts/said.tsx';
+import { RevokeLease } from '../../../parts/revoke-lease.tsx';
 
-const [LEASES, REVOKE] = ['sys/leases', 'sys/leases/revoke'];
+const LEASES = 'sys/leases';
 
 /** Users whose time is over, and whom the database did not remove. Nothing is shown where there are none. */
 export function Unrevoked({ mount }: { readonly mount: string }): ReactElement | null {
-  const queries = useQueryClient();
-  const { may } = useCapabilities([LEASES, REVOKE]);
+  const { may } = useCapabilities([LEASES]);
   const { data } = useQuery({
     queryKey: ['unrevoked'],
     enabled: may(LEASES, 'sudo') && may(LEASES, 'read'),
@@ -18,15 +16,6 @@ export function Unrevoked({ mount }: { readonly mount: string }): ReactElement |
   });
   const own = (data?.leases ?? []).filter(({ lease_id: id }) => id.startsWith(mount));
   if (own.length === 0) return null;
-  const again = async (id: string): Promise<void> => {
-    try {
-      await ask('POST sys/leases/revoke', { lease_id: id, sync: true });
-      say('Lease revoked.');
-    } catch (error) {
-      say(notDone('Not revoked.', error));
-    }
-    await queries.invalidateQueries({ queryKey: ['unrevoked'] });
-  };
   return (
     <section>
       <h2 className="warn">Failed revocations</h2>
@@ -46,11 +35,7 @@ export function Unrevoked({ mount }: { readonly mount: string }): ReactElement |
               <th scope="row">{id.slice(mount.length)}</th>
               <td>{error}</td>
               <td className="n">
-                {may(REVOKE, 'update') && (
-                  <button type="button" className="link" aria-label={`Try again, ${id}`} onClick={() => void again(id)}>
-                    Try again
-                  </button>
-                )}
+                <RevokeLease id={id} verb="Try again" label={`Try again, ${id}`} />
               </td>
             </tr>
           ))}

@@ -1,12 +1,11 @@
 import type { ReactElement } from 'react';
-import { useQuery, useQueryClient } from '@tanstack/react-query';
+import { useQuery } from '@tanstack/react-query';
 import { ApiError } from '../../../api/api-error.ts';
 import { ask, askText } from '../../../api/ask.ts';
 import { useCapabilities } from '../../../api/capabilities.ts';
 import { ActForm } from '../../../parts/act-form.tsx';
 import { CopyAs } from '../../../parts/copy-as.tsx';
 import { Failure } from '../../../parts/failure.tsx';
-import { say } from '../../../parts/said.tsx';
 import { trustIn } from '../../../ssh/trust.ts';
 
 /** Null: there is no key yet. */
@@ -21,18 +20,13 @@ async function readKey(ssh: string, signal: AbortSignal): Promise<string | null>
 
 /** How hosts come to trust the key that signs here, and users those that it certifies. */
 export function Authority({ mount }: { readonly mount: string }): ReactElement {
-  const queries = useQueryClient();
   const [path, config] = [`${mount}public_key`, `${mount}config/ca`];
   const { may } = useCapabilities([config]);
   const { data, error, refetch } = useQuery({
     queryKey: ['ssh-authority', path],
     queryFn: ({ signal }) => readKey(mount, signal),
   });
-  const make = async (): Promise<void> => {
-    await ask('POST {ssh}/config/ca', { ssh: mount, key_type: 'ed25519' });
-    say('Generated the CA key.');
-    await queries.invalidateQueries({ queryKey: ['ssh-authority', path] });
-  };
+  const make = (): Promise<unknown> => ask('POST {ssh}/config/ca', { ssh: mount, key_type: 'ed25519' });
   return (
     <section>
       <h2>Trust the CA</h2>
@@ -40,7 +34,9 @@ export function Authority({ mount }: { readonly mount: string }): ReactElement {
       {data === null && (
         <>
           <p className="read">There is no CA key yet.</p>
-          {may(config, 'create', 'update') && <ActForm action="Generate CA key" act={make} />}
+          {may(config, 'create', 'update') && (
+            <ActForm action="Generate CA key" act={make} done="Generated the CA key." />
+          )}
         </>
       )}
       {data && (

@@ -1,6 +1,6 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
-import { useQuery, useQueryClient } from '@tanstack/react-query';
+import { useQuery } from '@tanstack/react-query';
 import { useNavigate } from '@tanstack/react-router';
 import { useCapabilities } from '../../../api/capabilities.ts';
 import { copiesOf } from '../../../api/copies.ts';
@@ -10,7 +10,6 @@ import { CopyAs } from '../../../parts/copy-as.tsx';
 import { Failure } from '../../../parts/failure.tsx';
 import { Needs } from '../../../parts/needs.tsx';
 import { Question } from '../../../parts/question.tsx';
-import { say } from '../../../parts/said.tsx';
 import { useNow } from '../../../parts/use-now.ts';
 import { Wait } from '../../../parts/wait.tsx';
 import { Well } from '../../../parts/well.tsx';
@@ -30,7 +29,6 @@ export const Totp = ({ mount, name }: OwnPageProps): ReactElement => (
 const USUAL_PERIOD_SECONDS = 30;
 
 function OneKey({ mount, name }: { readonly mount: string; readonly name: string }): ReactElement {
-  const queries = useQueryClient();
   const navigate = useNavigate();
   const [path, code] = [`${mount}keys/${name}`, `${mount}code/${name}`];
   const { may, known } = useCapabilities([path, code]);
@@ -45,8 +43,6 @@ function OneKey({ mount, name }: { readonly mount: string; readonly name: string
   if (!known || (mayRead && !data)) return <Wait />;
   const remove = async (): Promise<void> => {
     await ask('DELETE {totp}/keys/{name}', { totp: mount, name });
-    say(`Removed ${name}.`);
-    await queries.invalidateQueries({ queryKey: ['names-in'] });
     await navigate({ to: '/engine/$', params: { _splat: mount } });
   };
   return (
@@ -64,7 +60,14 @@ function OneKey({ mount, name }: { readonly mount: string; readonly name: string
       {!mayRead && <Needs what="Seeing its settings" capability="read" path={path} />}
       {may(code, 'read') && <CopyAs forms={copiesOf({ path: code, does: 'read' })} />}
       {isLeaving && (
-        <Question title={`Remove ${name}?`} action="Remove" takesAway act={remove} close={() => setLeaving(false)}>
+        <Question
+          title={`Remove ${name}?`}
+          action="Remove"
+          takesAway
+          act={remove}
+          done={`Removed ${name}.`}
+          close={() => setLeaving(false)}
+        >
           <p>The key is deleted permanently. Anyone who signs in with its codes needs a new key first.</p>
         </Question>
       )}

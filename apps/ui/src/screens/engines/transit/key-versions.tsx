@@ -1,11 +1,9 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
-import { useQueryClient } from '@tanstack/react-query';
 import { useCapabilities } from '../../../api/capabilities.ts';
-import { ask } from '../../../api/ask.ts';
+import { ask, askData } from '../../../api/ask.ts';
 import { LongTable } from '../../../parts/long-table.tsx';
 import { Question } from '../../../parts/question.tsx';
-import { say } from '../../../parts/said.tsx';
 import { moment } from '../../../words/time.ts';
 import { allowedFrom, versionsOf } from './transit-key.ts';
 import type { KeyVersion, TransitKey } from './transit-key.ts';
@@ -18,7 +16,6 @@ interface KeyVersionsProps {
 
 /** The versions of a key: a new one is made here, and old ones are refused. */
 export function KeyVersions({ mount, name, transitKey }: KeyVersionsProps): ReactElement {
-  const queries = useQueryClient();
   const [path, key] = [`${mount}keys/${name}`, { transit: mount, name }];
   const [rotate, config] = [`${path}/rotate`, `${path}/config`];
   const { may } = useCapabilities([rotate, config]);
@@ -26,11 +23,6 @@ export function KeyVersions({ mount, name, transitKey }: KeyVersionsProps): Reac
   const [least, setLeast] = useState<number>();
   const versions = new Map(versionsOf(transitKey).map((version) => [String(version.number), version]));
   const next = String(transitKey.latest_version + 1);
-  const change = async (asked: Promise<unknown>, done: string): Promise<void> => {
-    await asked;
-    say(done);
-    await queries.invalidateQueries({ queryKey: ['transit-key', path] });
-  };
   return (
     <>
       <h2>
@@ -63,9 +55,10 @@ export function KeyVersions({ mount, name, transitKey }: KeyVersionsProps): Reac
       />
       {isRotating && (
         <Question
-          title="Rotate the key?"
+          title={`Rotate the key ${name}?`}
           action="Rotate"
-          act={() => change(ask('POST {transit}/keys/{name}/rotate', key), `Rotated: version ${next} is the latest.`)}
+          act={() => askData('POST {transit}/keys/{name}/rotate', key)}
+          done={({ latest_version: latest }) => `Rotated: version ${String(latest)} is the latest.`}
           close={() => setRotating(false)}
         >
           <p>Version {next} is used for new operations. Ciphertexts and signatures from earlier versions stay valid.</p>
@@ -73,15 +66,11 @@ export function KeyVersions({ mount, name, transitKey }: KeyVersionsProps): Reac
       )}
       {least !== undefined && (
         <Question
-          title={`Allow version ${String(least)} and newer?`}
+          title={`Allow version ${String(least)} and newer of ${name}?`}
           action="Allow"
           takesAway={least > transitKey.min_decryption_version}
-          act={() =>
-            change(
-              ask('POST {transit}/keys/{name}/config', { ...key, ...allowedFrom(transitKey, least) }),
-              `Allowed version ${String(least)} and newer.`,
-            )
-          }
+          act={() => ask('POST {transit}/keys/{name}/config', { ...key, ...allowedFrom(transitKey, least) })}
+          done={`Allowed version ${String(least)} and newer.`}
           close={() => setLeast(undefined)}
         >
           <p>

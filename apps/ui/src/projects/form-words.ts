@@ -1,0 +1,14 @@
+/** The flags and commands that the projects library advises, and what stands for them in the UI. */
+const WORDS: readonly (readonly [RegExp, string])[] = [
+  [/"project create -force(?: [^"]+)?"/g, '"Edit" with "Force"'],
+  [/Run "project create [^" ]+"/g, 'Choose "Edit"'],
+  [/(?<=use )-force\b/g, '"Force"'],
+  [/(?<=add )-branch\b/g, 'a "Branch"'],
+  [/(?<=with )-public-address\b/g, '"Public address of Coffer"'],
+  [/(?<=another )-auth-path\b/g, '"Auth path"'],
+  [/(?<=(?:Without|check) )-(?:github-issuer|kubernetes-host)\b/g, '"GitHub issuer or Kubernetes host"'],
+];
+
+/** A message of the projects library for display, with the forms' labels in the place of the CLI's flags. */
+export const inFormWords = (message: string): string =>
+  WORDS.reduce((text, [pattern, words]) => text.replaceAll(pattern, words), message);
