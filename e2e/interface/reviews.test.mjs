@@ -138,7 +138,8 @@ it('is reviewed and run in the browser, which outdates another request', async (
   });
   await press(bob, 'Approve…');
   await press(bob, 'Approve');
-  await see(bob, 'Approved. The requester can now run the request. An unrelated warning');
+  await see(bob, 'Approved. The requester can now run the request.');
+  await see(bob, 'Warning: An unrelated warning.');
 
   await open(ann, REASON);
   await press(ann, 'Run…');
