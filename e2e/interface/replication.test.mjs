@@ -134,7 +134,7 @@ describe('the Replication page', () => {
     await b.page.getByText('This cluster is the DR primary.').waitFor();
     await b.mouse.type('Secondary ID', 'new');
     await b.mouse.press('Create activation token');
-    await b.page.getByRole('alert').getByText(/fence/).waitFor();
+    await b.page.getByText(/^Warning: .*fence/).waitFor();
     await b.mouse.press('Disable…');
     await b.mouse.press('Disable replication');
     await b.page.getByText('It is not enabled.').waitFor();

@@ -1,9 +1,9 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
 import { ask } from '../../api/ask.ts';
+import { showWarnings } from '../../api/site-warnings.ts';
 import { ActForm } from '../../parts/act-form.tsx';
 import { Question } from '../../parts/question.tsx';
-import { say } from '../../parts/said.tsx';
 import { Gate } from '../gate/gate.tsx';
 import { Conflict } from './conflict.tsx';
 import { lagText } from './replication-api.ts';
@@ -19,7 +19,7 @@ function Promote(): ReactElement {
   const [token, setToken] = useState('');
   const [force, setForce] = useState(false);
   const [isAsking, setAsking] = useState(false);
-  const promote = async (): Promise<void> => {
+  const promote = async (): Promise<string> => {
     const { data } = await ask(
       'POST sys/replication/dr/secondary/promote',
       {
@@ -29,8 +29,9 @@ function Promote(): ReactElement {
       { namespace: '' },
     );
     const period = data.data_age_known === false ? 'an unknown period' : `the last ${lagText(data.data_age_seconds)}`;
-    const loss = data.lossless ? 'No write was lost.' : `Writes of ${period} may be lost.`;
-    say(`This cluster is the primary. ${loss}`);
+    // A message would be gone before the user has signed in.
+    if (!data.lossless) showWarnings([`The promotion may have lost the writes of ${period}`]);
+    return data.lossless ? 'This cluster is the primary. No write was lost.' : 'This cluster is the primary.';
   };
   return (
     <details>
@@ -51,6 +52,7 @@ function Promote(): ReactElement {
           action="Promote"
           takesAway
           act={promote}
+          done={(message) => message}
           close={() => setAsking(false)}
         >
           <p>
