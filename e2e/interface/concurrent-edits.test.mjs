@@ -63,9 +63,9 @@ describe('a change during an MFA dialog', () => {
     await type('mine');
     await press('Save');
     await passMfa(() => write('kv/app', { A: '1', B: 'theirs' }));
-    await see('Somebody else changed this secret');
-    await press('Save');
     await passMfa();
+    await see('The changes do not conflict.');
+    await press('Save both');
     await passMfa();
     await see(/^Saved\.$/);
     assert.deepEqual(await read('kv/app'), { A: 'mine', B: 'theirs' });
@@ -80,11 +80,10 @@ describe('a change during an MFA dialog', () => {
     await page.getByLabel('The secret as JSON').fill('{"LEAKED":"1","NEW":"2"}');
     await press('Save');
     await passMfa(() => write('secret/destroy/destroyed', { versions: [1] }));
-    await see('Somebody else changed this secret');
-    await press('Save');
     await passMfa();
-    await see('Somebody else deleted version 1');
+    await see('someone else deleted this secret');
     assert.equal((await read('secret/metadata/destroyed')).current_version, 1);
+    assert.doesNotMatch(await page.getByLabel('The secret as JSON').innerText(), /LEAKED/);
   });
 
   it('stops a new version from dropping undeleted keys', async () => {
@@ -98,7 +97,8 @@ describe('a change during an MFA dialog', () => {
     await press('Save');
     await passMfa();
     await passMfa(() => write('secret/undelete/undeleted', { versions: [1] }));
-    await see('Somebody else changed this secret');
+    await passMfa();
+    await see('That changed KEPT.');
     assert.deepEqual((await read('secret/data/undeleted')).data, { KEPT: '1' });
   });
 

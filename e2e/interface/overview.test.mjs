@@ -168,7 +168,7 @@ describe('the overview and the secret pages', () => {
       await page.getByLabel(PASTE).fill('a=mine');
       await write({ a: 'theirs', b: 'theirs' });
       await hand.press('Import');
-      await see('Somebody else changed a while you were editing');
+      await see('Somebody else changed a, b while you were editing');
       assert.deepEqual(await read(), { a: 'theirs', b: 'theirs' });
       await hand.press('Import');
       await see('Imported 1 key');

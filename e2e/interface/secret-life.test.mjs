@@ -168,6 +168,8 @@ describe('a secret at the page', () => {
       await page.getByLabel('New value of pin').fill('2');
       await ask('POST', 'old/one', { pin: '1', note: 'b' });
       await press('Save');
+      await page.getByText('That changed note. The changes do not conflict.').waitFor();
+      await press('Save both');
       await said('Saved.');
       assert.deepEqual(await ask('GET', 'old/one'), { pin: '2', note: 'b' });
     });
@@ -183,7 +185,7 @@ describe('a secret at the page', () => {
       await press('Save');
       await page.getByText('someone else changed this secret').waitFor();
       assert.deepEqual(await ask('GET', 'old/json'), { pin: '1', note: 'b' });
-      await press('Overwrite');
+      await press('Save mine');
       await said('Saved.');
       const headers = { 'x-vault-token': server.token };
       const stored = await (await fetch(`${server.url}/v1/old/json`, { headers })).text();

@@ -1,7 +1,7 @@
 import { nowMs } from '../clock.ts';
-import { AwaitingApproval, Cancelled, detailOf, requirementOf } from './api-error.ts';
+import { ApiError, AwaitingApproval, Cancelled, detailOf, requirementOf } from './api-error.ts';
 import { Observable } from './observable.ts';
-import { findRequest, rememberRequest } from './own-requests.ts';
+import { findRequest, forgetRequest, rememberRequest } from './own-requests.ts';
 import type { OwnRequest } from './own-requests.ts';
 import { promptUser } from './prompts.ts';
 import { withStepUp } from './step-up.ts';
@@ -116,6 +116,10 @@ async function withApproval(outgoing: Outgoing, approvers: string): Promise<Resp
     }
     const choice = await promptUser({ kind: 'pending', subject, request });
     if (choice === 'run') return outgoing.runApproved(request);
+    if (choice === 'outdated') {
+      forgetRequest(request.accessor);
+      throw new ApiError(409, 'Somebody else changed this object in the meantime. Check it, and request again');
+    }
     if (choice === undefined) throw findRequest(key) ? new AwaitingApproval() : new Cancelled();
   }
 }

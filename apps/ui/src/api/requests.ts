@@ -126,6 +126,7 @@ export interface Requests {
   'GET {database}/static-creds/{name}': { database: string; name: string };
   'GET {database}/static-roles/{name}': { database: string; name: string };
   'GET {kv1}/{path}': { kv1: string; path: string; after?: unknown; limit?: unknown };
+  'GET {kv}/config': { kv: string };
   'GET {kv}/data/{path}': { kv: string; path: string; version?: number };
   'GET {kv}/metadata/{path}': {
     kv: string;

@@ -54,13 +54,14 @@ interface FormFailureProps {
 /**
  * Says why the form or dialog around it failed: below the field that the error is about, or else in its own place.
  * It finds the fields in the document, so any labelled control works. `data-field` gives one its name in the API.
+ * `data-form` marks an editor that cannot be a form, because it contains one.
  */
 export function FormFailure({ error, what }: FormFailureProps): ReactElement | null {
   const id = useId();
   const anchor = useRef<HTMLSpanElement>(null);
   const [placed, setPlaced] = useState<{ readonly host: HTMLElement; readonly error: ApiError }>();
   useLayoutEffect(() => {
-    const form = anchor.current?.closest('form, dialog');
+    const form = anchor.current?.closest('form, dialog, [data-form]');
     const located = form && locateError(error, controlsOf(form));
     if (!located) return undefined;
     const host = Object.assign(document.createElement('div'), { id, className: 'field-error' });

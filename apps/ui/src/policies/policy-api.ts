@@ -1,6 +1,7 @@
 import type { UseQueryResult } from '@tanstack/react-query';
 import { useQuery } from '@tanstack/react-query';
 import { ask, askData, askNames } from '../api/ask.ts';
+import type { CallOptions } from '../api/call.ts';
 import { useMayTry } from '../api/capabilities.ts';
 import { useSettled } from '../parts/use-settled.ts';
 import type { Data } from '@coffer/api-types';
@@ -28,18 +29,16 @@ export const usePolicyNames = (enabled = true): UseQueryResult<readonly string[]
   });
 
 /** @throws ApiError */
-export const readPolicy = (name: string, signal?: AbortSignal): Promise<Policy> =>
-  askData('GET sys/policies/acl/{name}', { name, detailed: true }, signal ? { signal } : {});
+export const readPolicy = (name: string, options: Pick<CallOptions, 'signal' | 'isReusable'>): Promise<Policy> =>
+  askData('GET sys/policies/acl/{name}', { name, detailed: true }, options);
 
 /** @param isThere false: there is nothing to read */
 export const usePolicy = (name: string, isThere: boolean): UseQueryResult<Policy> =>
   useQuery({
     queryKey: ['policy', name],
     enabled: isThere,
-    queryFn: ({ signal }) => readPolicy(name, signal),
-    // What somebody types is not taken away by what somebody else saves.
-    refetchOnWindowFocus: false,
-    // An editor begins with what is there now, and keeps to it: an older answer would stay.
+    queryFn: ({ signal }) => readPolicy(name, { signal }),
+    // An editor must not begin with a cached text.
     gcTime: 0,
   });
 

@@ -29,7 +29,7 @@ export const listNames = (
   mount: Mount,
   path: string,
   page: { readonly limit: number; readonly after?: string },
-  options: typeof BACKGROUND | { readonly signal: AbortSignal } = BACKGROUND,
+  options: Partial<typeof BACKGROUND> | { readonly signal: AbortSignal } = BACKGROUND,
 ): Promise<readonly string[]> =>
   keepsVersions(mount)
     ? askNames('LIST {kv}/metadata/{path}', { kv: mount.path, path, ...page }, options)

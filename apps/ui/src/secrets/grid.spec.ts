@@ -1,5 +1,6 @@
+import type { Mount } from '../api/mounts.ts';
 import { declaredEnvironments, environmentsOf, inProject } from './environments.ts';
-import { FILTERS, cellsOf, found, gridOf, listedOf } from './grid.ts';
+import { FILTERS, belowFolders, cellsOf, found, gridOf, listedOf, withinMount } from './grid.ts';
 import type { Listed, SecretState } from './grid.ts';
 
 const at = (path: string, updated = '2026-01-01T00:00:00Z', owner = ''): Listed => ({
@@ -95,4 +96,19 @@ it("keeps a project's names, order and protection", () => {
     { name: 'lab', rank: 0, isProtected: false },
     { name: 'customers', rank: 1, isProtected: true },
   ]);
+});
+
+it.each(['prod/db', 'shop/prod/db', 'secret/shop/prod/db', '/secret/data/shop/prod/db'])(
+  'finds %s in a project',
+  (text) => {
+    const mount = { path: 'secret/', type: 'kv', options: { version: '2' } } as unknown as Mount;
+    const environments = inProject('shop/', environmentsOf(['prod/', 'dev/']));
+    const rows = gridOf([at('shop/prod/db'), at('shop/dev/db'), at('shop/prod/api')], environments);
+    expect(found(rows, withinMount(text, mount)).map(({ path }) => path)).toEqual(['db']);
+  },
+);
+
+it('asks the server only for the part of a path below the folder that it searches', () => {
+  const words = ['prod/db/main', 'shop/prod/db', 'api/db'];
+  expect(words.map((word) => belowFolders(word, ['shop/', 'shop/prod/']))).toEqual(['db/main', 'db', 'api/db']);
 });

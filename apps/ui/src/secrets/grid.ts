@@ -1,3 +1,5 @@
+import { keepsVersions } from '../api/mounts.ts';
+import type { Mount } from '../api/mounts.ts';
 import { ago } from '../words/time.ts';
 import { joinPath, projectOf, splitPath } from './environments.ts';
 import type { Environment } from './environments.ts';
@@ -117,16 +119,36 @@ export const FILTERS = {
 
 export type FilterName = keyof typeof FILTERS;
 
-/** Rows whose path or owner has all words, in any order. */
+/** A query without the mount of its paths, be they written as the UI or as the API names a secret. */
+export function withinMount(query: string, mount: Mount): string {
+  const prefixes = [...(keepsVersions(mount) ? ['data/', 'metadata/'] : []), ''].map((kind) => mount.path + kind);
+  return query.replaceAll(/\S+/g, (word) => {
+    const path = word.replace(/^\/+/, '');
+    const prefix = prefixes.find((each) => path.startsWith(each));
+    return prefix === undefined ? word : path.slice(prefix.length);
+  });
+}
+
+/** Rows whose path or owner has all words, in any order. A word with a slash may also name the environment. */
 export function found(rows: readonly GridRow[], query: string): readonly GridRow[] {
   const words = query.toLowerCase().split(/\s+/).filter(Boolean);
   if (words.length === 0) return rows;
   return rows.filter(({ path, owner, cells }) => {
     const text = `${path || [...cells.keys()].join(' ')} ${owner}`.toLowerCase();
-    return words.every((word) => text.includes(word));
+    const isInFullPath = (word: string): boolean =>
+      word.includes('/') && [...cells.values()].some((cell) => cell.path.toLowerCase().includes(word));
+    return words.every((word) => text.includes(word) || isInFullPath(word));
   });
 }
 
 /** The server finds by one word; all others are looked for in what it found. */
 export const longestWord = (query: string): string =>
   query.split(/\s+/).reduce((longest, word) => (word.length > longest.length ? word : longest), '');
+
+/** The server searches paths below a folder, so a word loses the part that names the end of one of `folders`. */
+export function belowFolders(word: string, folders: readonly string[]): string {
+  const ends = [...word.matchAll(/\//g)].map(({ index }) => index + 1);
+  const isFolder = (end: number): boolean =>
+    folders.some((folder) => folder.toLowerCase().endsWith(word.slice(0, end).toLowerCase()));
+  return word.slice(ends.findLast(isFolder) ?? 0);
+}

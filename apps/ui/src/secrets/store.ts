@@ -1,6 +1,5 @@
 import { queryOptions } from '@tanstack/react-query';
-import type { QueryClient } from '@tanstack/react-query';
-import { differing, parseExact } from '@coffer/secret-files';
+import { parseExact } from '@coffer/secret-files';
 import type { Values } from '@coffer/secret-files';
 import { ApiError, detailOf } from '../api/api-error.ts';
 import { ask, askData, askText } from '../api/ask.ts';
@@ -56,26 +55,19 @@ export const metadataQuery = (place: Place) =>
     queryFn: ({ signal }) => readMetadata(place, signal),
   });
 
-/** After a write. Lists are read again when somebody looks at them: they may be long. */
-export async function forgetSecret(queries: QueryClient, { mount, path }: Place): Promise<void> {
-  for (const kind of ['listed', 'layout'])
-    await queries.invalidateQueries({ queryKey: [kind, mount.path], refetchType: 'none' });
-  for (const kind of ['metadata', 'names']) await queries.invalidateQueries({ queryKey: [kind, mount.path, path] });
-  await queries.invalidateQueries({ queryKey: ['listed', mount.path, 'cell', path] });
-  await queries.invalidateQueries({ queryKey: ['exposed'] });
-}
-
 /** The names in the newest version of a secret. */
 export interface Outline {
   readonly names: readonly string[];
   readonly version: number;
+  /** When that version was written; undefined in KV version 1. */
+  readonly writtenAt: string | undefined;
 }
 
 /** The names in a secret, without its values. @throws ApiError */
 export async function readOutline(place: Place): Promise<Outline> {
   const asked = { ...versioned(place), depth: 1 };
   const { subkeys, metadata } = await askData('GET {kv}/subkeys/{path}', asked, { isBackground: true });
-  return { names: Object.keys(subkeys ?? {}), version: metadata.version };
+  return { names: Object.keys(subkeys ?? {}), version: metadata.version, writtenAt: metadata.created_time };
 }
 
 /** One approval or MFA code shows all keys of a secret. A write that is based on it must pass it as `replaced`. */
@@ -84,9 +76,9 @@ export const FOR_DISPLAY = { isReusable: true } as const;
 type ReadOptions = Partial<typeof FOR_DISPLAY> & Pick<CallOptions, 'onEtag'> & { readonly isBackground?: true };
 
 /** The same for who may only read the secret: its values are let go. @throws ApiError */
-export async function learnOutline(place: Place, options: ReadOptions = FOR_DISPLAY): Promise<Outline> {
-  const { values, version } = await readLatest(place, options);
-  return { names: Object.keys(values), version };
+export async function learnOutline(place: Place): Promise<Outline> {
+  const { values, version, writtenAt } = await readLatest(place, { isBackground: true });
+  return { names: Object.keys(values), version, writtenAt };
 }
 
 /** The version that a read of data or subkeys failed on because it is deleted or destroyed. */
@@ -95,63 +87,42 @@ export function deletedVersionOf(error: unknown): number | undefined {
   return (error.data as Partial<Data<'GET {kv}/data/{path}'>> | undefined)?.metadata?.version;
 }
 
-/** @param version 0 for the newest @throws ApiError */
-export async function readValues(place: Place, version = 0, options: ReadOptions = {}): Promise<Values> {
-  if (!keepsVersions(place.mount)) {
-    const text = await askText('GET {kv1}/{path}', plain(place), options);
-    return (parseExact(text) as Responses['GET {kv1}/{path}']).data;
-  }
-  const text = await askText(
-    'GET {kv}/data/{path}',
-    { ...versioned(place), ...(version === 0 ? {} : { version }) },
-    options,
-  );
-  return (parseExact(text) as Responses['GET {kv}/data/{path}']).data.data ?? {};
-}
-
 /** What a read found; no values if the secret is missing or deleted. */
 export interface Stored {
   readonly values: Values;
   readonly etag: string | undefined;
 }
 
-/** The latest values with their version, which is 0 in KV version 1. @throws ApiError */
-export async function readLatest(place: Place, how: ReadOptions = {}): Promise<Stored & { readonly version: number }> {
+/** Its version is 0 in KV version 1. */
+type StoredVersion = Stored & Omit<Outline, 'names'>;
+
+/** @param version 0 for the latest @throws ApiError */
+export async function readVersion(place: Place, version: number, how: ReadOptions = {}): Promise<StoredVersion> {
   let etag: string | undefined;
   const options: ReadOptions = { ...how, onEtag: (received) => (etag = received) };
-  if (!keepsVersions(place.mount)) return { values: await readValues(place, 0, options), version: 0, etag };
-  const text = await askText('GET {kv}/data/{path}', versioned(place), options);
+  if (!keepsVersions(place.mount)) {
+    const text = await askText('GET {kv1}/{path}', plain(place), options);
+    return { values: (parseExact(text) as Responses['GET {kv1}/{path}']).data, version: 0, writtenAt: undefined, etag };
+  }
+  const asked = { ...versioned(place), ...(version === 0 ? {} : { version }) };
+  const text = await askText('GET {kv}/data/{path}', asked, options);
   const { data } = parseExact(text) as { readonly data: Responses['GET {kv}/data/{path}']['data'] | null };
   if (!data) throw new ApiError(202, 'The request requires approval first');
-  return { values: data.data ?? {}, version: data.metadata.version, etag };
+  return { values: data.data ?? {}, version: data.metadata.version, writtenAt: data.metadata.created_time, etag };
 }
 
-/** What becomes of keys: a new value each; null takes one away. */
-export type Changes = ReadonlyMap<string, unknown>;
+/** @throws ApiError */
+export const readLatest = (place: Place, how?: ReadOptions): Promise<StoredVersion> => readVersion(place, 0, how);
+
+/** @param version 0 for the latest @throws ApiError */
+export const readValues = async (place: Place, version = 0, how?: ReadOptions): Promise<Values> =>
+  (await readVersion(place, version, how)).values;
 
 /** Sends a JSON merge patch. @param cas undefined if it is unknown @returns the new version @throws ApiError */
 export const sendPatch = async (place: Place, data: Values, cas: number | undefined): Promise<number> =>
   written(
     await ask('PATCH {kv}/data/{path}', { ...versioned(place), ...(cas !== undefined && { options: { cas } }), data }),
   );
-
-/** Changes some keys, if `cas` is still the newest version. @returns the new version @throws ApiError */
-export async function patchSecret(place: Place, changes: Changes, cas: number, mayPatch: boolean): Promise<number> {
-  if (mayPatch) return sendPatch(place, Object.fromEntries(changes), cas);
-  const shown = await readLatest(place, FOR_DISPLAY);
-  const stored = shown.version === cas ? shown : await readLatest(place);
-  return writeSecret(place, withChanges(stored, changes), cas, stored);
-}
-
-/** The whole secret with some changes, as JSON. */
-export function withChanges(stored: Stored, changes: Changes): string {
-  const values = new Map<string, unknown>(Object.entries(stored.values));
-  for (const [name, value] of changes) {
-    if (value === null) values.delete(name);
-    else values.set(name, value);
-  }
-  return JSON.stringify(Object.fromEntries(values));
-}
 
 /** @param replaced what the caller has read, if anything @throws ApiError if the secret has changed since */
 function unlessChanged<T>(
@@ -201,19 +172,11 @@ export async function overwriteSecret(place: Place, data: string, replaced: Stor
   );
 }
 
-const readIfPresent = (place: Place, options?: ReadOptions): Promise<Stored & { readonly isAbsent?: true }> =>
-  readLatest(place, options).catch((error: unknown) => {
+const readIfPresent = (place: Place): Promise<Stored & { readonly isAbsent?: true }> =>
+  readLatest(place).catch((error: unknown) => {
     if (error instanceof ApiError && error.status === 404) return { values: {}, etag: error.etag, isAbsent: true };
     throw error;
   });
-
-/** As `writeSecret`, if version `cas` is still deleted, or still not. @throws ApiError */
-export async function replaceSecret(place: Place, data: string, cas: number, wasDeleted: boolean): Promise<number> {
-  const stored = await readIfPresent(place, FOR_DISPLAY);
-  if ((stored.isAbsent ?? false) !== wasDeleted)
-    throw new ApiError(400, `Somebody else ${wasDeleted ? 'undeleted or replaced' : 'deleted'} version ${String(cas)}`);
-  return writeSecret(place, data, cas, stored);
-}
 
 /** Makes a secret where there is none yet. @param data JSON @throws ApiError */
 export async function makeSecret(place: Place, data: string): Promise<void> {
@@ -231,8 +194,6 @@ export async function makeSecret(place: Place, data: string): Promise<void> {
   } catch (error) {
     // With `cas` 0 the server refuses to write over what is there.
     if (detailOf(error, 'cas-mismatch')) throw new ApiError(400, taken);
-    if (error instanceof ApiError && error.status === 400)
-      throw new ApiError(400, `${taken}, or the server rejected the write: ${error.message}`);
     throw error;
   }
 }
@@ -247,9 +208,16 @@ export async function deleteNewest(place: Place): Promise<void> {
   await ask('DELETE {kv}/data/{path}', versioned(place));
 }
 
-/** @throws ApiError */
+/** @throws ApiError 409 if the version is destroyed, or no longer kept */
 export async function undelete(place: Place, version: number): Promise<void> {
-  await ask('POST {kv}/undelete/{path}', { ...versioned(place), versions: [version] });
+  // Without this header, the server reports a success for a version that does not exist.
+  const headers = { 'x-coffer-confirm': 'true' };
+  try {
+    await ask('POST {kv}/undelete/{path}', { ...versioned(place), versions: [version] }, { headers });
+  } catch (error) {
+    if (!(error instanceof ApiError) || error.status !== 400) throw error;
+    throw new ApiError(409, error.message, error.details);
+  }
 }
 
 /** Takes the values of a version away for good. @throws ApiError */
@@ -262,15 +230,4 @@ export async function destroySecret(place: Place): Promise<void> {
   await (keepsVersions(place.mount)
     ? ask('DELETE {kv}/metadata/{path}', versioned(place))
     : ask('DELETE {kv1}/{path}', plain(place)));
-}
-
-/** Names whose values differ between two versions; the values are let go. @throws ApiError */
-export async function changedNames(
-  place: Place,
-  from: number,
-  to: number,
-): Promise<{ changed: readonly string[]; same: number }> {
-  const [before, after] = await Promise.all([readValues(place, from), readValues(place, to)]);
-  const changed = differing(before, after);
-  return { changed, same: new Set([...Object.keys(before), ...Object.keys(after)]).size - changed.length };
 }

@@ -4,7 +4,7 @@ import type { Mount } from '../api/mounts.ts';
 import { useSettled } from '../parts/use-settled.ts';
 import { inProject, projectOf, splitPath } from './environments.ts';
 import type { Environment } from './environments.ts';
-import { found, gridOf, longestWord } from './grid.ts';
+import { belowFolders, found, gridOf, longestWord, withinMount } from './grid.ts';
 import type { GridRow } from './grid.ts';
 import { layoutQuery, useProjectFolder } from './layout.ts';
 import { usePages } from './use-listed.ts';
@@ -19,6 +19,8 @@ export interface Grid extends Omit<ListedSecrets, 'listed'> {
   readonly projects: readonly string[];
   /** The subfolders that are no environments. */
   readonly folders: readonly string[];
+  /** The listed secrets that have the path of an environment. */
+  readonly ownSecrets: readonly string[];
   /** Rows that fit what is searched for. */
   readonly rows: readonly GridRow[];
   /** Rows that were looked at. */
@@ -32,7 +34,8 @@ export interface Grid extends Omit<ListedSecrets, 'listed'> {
  *
  * @param folder within the store, with a trailing slash; '' for all
  */
-export function useGrid(store: Mount, query: string, folder: string): Grid {
+export function useGrid(store: Mount, text: string, folder: string): Grid {
+  const query = withinMount(text, store);
   const { folder: candidate = folder, isPending: isLooking } = useProjectFolder(store, folder);
   const outer = useQuery({ ...layoutQuery(store, candidate), enabled: !isLooking });
   const split = splitPath(inProject(candidate, outer.data?.environments), folder);
@@ -46,7 +49,8 @@ export function useGrid(store: Mount, query: string, folder: string): Grid {
   const browsed = usePages(mount, scope);
   const whole = usePages(typed === '' ? undefined : mount, { ...scope, isWhole: true });
   const { isLarge } = whole;
-  const searched = usePages(isLarge && word !== '' ? mount : undefined, { ...scope, text: word });
+  const roots = [project, ...environments.map((each) => `${each.folder}/${scope.within ?? ''}`)];
+  const searched = usePages(isLarge && word !== '' ? mount : undefined, { ...scope, text: belowFolders(word, roots) });
   // Until the server answers, what is here is searched.
   const isAnswered = isLarge && word !== '' && !searched.isPending;
   const isSearching =
@@ -76,6 +80,7 @@ export function useGrid(store: Mount, query: string, folder: string): Grid {
     isLarge: isLarge || browsed.isLarge,
     environments,
     projects,
+    ownSecrets: environments.flatMap((each) => (listed.some(({ path }) => path === each.folder) ? each.folder : [])),
     folders: project === folder ? (layout?.folders.map((name) => folder + name) ?? []) : [],
     rows,
     all: all.length,

@@ -133,16 +133,18 @@ function Pending({ prompt }: Props<'pending'>): ReactElement {
   const { accessor, subject, isRead } = prompt.request;
   const review = useReview(accessor, signInNamespace());
   const { isGone, mayRun, text } = pendingState(review);
+  // The same request would be out of date again, so its form has to show what has changed.
+  const isOutdated = review.data?.outdated === true && !isGone;
   useEffect(() => {
     if (isGone) forgetRequest(accessor);
   }, [isGone, accessor]);
   return (
     <Question
       title="Your request"
-      action={isGone ? 'Request again' : isRead ? 'Open' : 'Run'}
-      isReady={isGone || mayRun}
+      action={isOutdated ? 'Back to my change' : isGone ? 'Request again' : isRead ? 'Open' : 'Run'}
+      isReady={isOutdated || isGone || mayRun}
       closeLabel="Close"
-      {...settling(prompt, isGone ? 'again' : 'run')}
+      {...settling(prompt, isOutdated ? 'outdated' : isGone ? 'again' : 'run')}
     >
       <p>
         <code>{subject}</code>

@@ -95,6 +95,7 @@ export interface Responses {
   'GET {database}/static-creds/{name}': DatabaseReadStaticCredsByNameResult;
   'GET {database}/static-roles/{name}': DatabaseReadStaticRolesByNameResult;
   'GET {kv1}/{path}': Kv1ReadByPathResult;
+  'GET {kv}/config': KvReadConfigResult;
   'GET {kv}/data/{path}': KvReadDataByPathResult;
   'GET {kv}/metadata/{path}': KvReadMetadataByPathResult;
   'GET {kv}/subkeys/{path}': KvReadSubkeysByPathResult;
@@ -853,6 +854,16 @@ type KvListDetailedMetadataByPathResult = Envelope & {
         }
       >
     >;
+  };
+  readonly auth: null;
+};
+
+type KvReadConfigResult = Envelope & {
+  readonly data: {
+    readonly cas_required: boolean;
+    readonly delete_version_after: string;
+    readonly max_versions: number;
+    readonly metadata_cas_required: boolean;
   };
   readonly auth: null;
 };

@@ -26,3 +26,7 @@ it.each([
 it.each(['A=\nPRICE=5$\nADDR=vault:8200', '{"A": "$B", "data": {}, "kind": "a"}'])('does not warn of %s', (text) => {
   expect(warningsOf(text)).toEqual([]);
 });
+
+it('gives a warning once, with all keys that it applies to', () => {
+  expect(warningsOf('A=${X}\nB=plain\nC=${Y}')).toEqual([expect.stringMatching(/^"A", "C": \$\{…\} is stored/)]);
+});

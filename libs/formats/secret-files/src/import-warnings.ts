@@ -41,12 +41,16 @@ function valueWarnings(key: string, value: unknown, format: Format): readonly st
     value === null && 'it has no value, so a program gets the word null. For an empty value, write ""',
     WRAPPED_VALUE.test(text) && "it looks like another tool's ciphertext or reference, and is stored as written",
     ...DOTENV_SYNTAX.map(([pattern, warning]) => format === '.env' && pattern.test(text) && warning),
-  ].flatMap((warning) => (warning ? [`${displayJson(key)}: ${warning}.`] : []));
+  ].flatMap((warning) => (warning ? [warning] : []));
 }
 
-/** Where a program would not get what the file meant to its former loader. No message quotes a value. */
+/** Where a program would not get what the file meant to its former loader. No message quotes a value, or repeats. */
 export function importWarnings(values: Values, format: Format): readonly string[] {
   const wrapper = wrapperWarning(values);
-  const others = Object.entries(values).flatMap(([key, value]) => valueWarnings(key, value, format));
+  const keysByWarning = new Map<string, string[]>();
+  for (const [key, value] of Object.entries(values))
+    for (const warning of valueWarnings(key, value, format))
+      keysByWarning.set(warning, [...(keysByWarning.get(warning) ?? []), displayJson(key)]);
+  const others = [...keysByWarning].map(([warning, keys]) => `${keys.join(', ')}: ${warning}.`);
   return wrapper === undefined ? others : [wrapper, ...others];
 }

@@ -1,12 +1,10 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
-import { useQueryClient } from '@tanstack/react-query';
 import { acceptLeftBehind, cutOver, useImportCheck, useImportHold } from '../../import/import-hold.ts';
 import type { ImportHold } from '../../import/import-hold.ts';
 import type { ImportState } from '../../import/import-job.ts';
 import { Failure } from '../../parts/failure.tsx';
 import { Question } from '../../parts/question.tsx';
-import { say } from '../../parts/said.tsx';
 import { count, moment } from '../../words/time.ts';
 
 /** The imported mounts that are on hold, and the cut-over. */
@@ -49,7 +47,6 @@ interface SourceProps {
 }
 
 function CutOverQuestion({ id, hold, close }: SourceProps & { readonly close: () => void }): ReactElement {
-  const queries = useQueryClient();
   const [isStopped, setStopped] = useState(false);
   const [isAccepted, setAccepted] = useState(false);
   const leftBehind = (hold.left_behind ?? []).filter(({ source }) => source === id);
@@ -57,12 +54,18 @@ function CutOverQuestion({ id, hold, close }: SourceProps & { readonly close: ()
   const act = async (): Promise<void> => {
     for (const component of components) await acceptLeftBehind(id, component);
     await cutOver(id);
-    say('Cut over.');
-    await queries.invalidateQueries({ queryKey: ['import-hold'] });
   };
   const isReady = isStopped && (isAccepted || components.length === 0);
   return (
-    <Question title="Cut over to Coffer?" action="Cut over" takesAway isReady={isReady} act={act} close={close}>
+    <Question
+      title="Cut over to Coffer?"
+      action="Cut over"
+      takesAway
+      isReady={isReady}
+      act={act}
+      done="Cut over."
+      close={close}
+    >
       <p>
         Coffer starts to revoke the imported leases when they expire, and to rotate passwords. This cannot be undone,
         and afterwards only what stayed behind can be imported.

@@ -1,13 +1,11 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
-import { useQueryClient } from '@tanstack/react-query';
 import { commandOf } from '../../api/copies.ts';
 import { IMPORT_JOB, isUnderWay, stopImport, useImportJob } from '../../import/import-job.ts';
 import type { ImportJob } from '../../import/import-job.ts';
+import { ActionButton } from '../../parts/action-button.tsx';
 import { Failure } from '../../parts/failure.tsx';
 import { PageHead } from '../../parts/page-head.tsx';
-import { Question } from '../../parts/question.tsx';
-import { say } from '../../parts/said.tsx';
 import { Wait } from '../../parts/wait.tsx';
 import { moment } from '../../words/time.ts';
 import { Hold } from './hold.tsx';
@@ -88,29 +86,25 @@ function Step({ job, begun }: { readonly job: ImportJob; readonly begun: () => v
 }
 
 function Stop({ job, stopped }: { readonly job: ImportJob; readonly stopped: () => void }): ReactElement {
-  const queries = useQueryClient();
-  const [isAsking, setAsking] = useState(false);
   const stop = async (): Promise<void> => {
     await stopImport();
     stopped();
-    say('Stopped.');
-    await queries.invalidateQueries({ queryKey: ['import-job'] });
   };
+  const kept =
+    job.state === 'running' && !job.dry_run
+      ? 'Imported data is kept. To resume later, provide the source again.'
+      : 'Nothing was changed yet.';
   return (
-    <>
-      <button type="button" className="button" onClick={() => setAsking(true)}>
-        Stop
-      </button>
-      {isAsking && (
-        <Question title="Stop the import?" action="Stop" takesAway act={stop} close={() => setAsking(false)}>
-          <p>
-            {job.state === 'running' && !job.dry_run
-              ? 'Imported data is kept. To resume later, provide the source again.'
-              : 'Nothing was changed yet.'}{' '}
-            The snapshot, the keys and the token of the source server are discarded.
-          </p>
-        </Question>
-      )}
-    </>
+    <ActionButton
+      verb="Stop"
+      of="the import"
+      label="Stop"
+      className="button"
+      takesAway
+      act={stop}
+      done="Stopped."
+      failed="Not stopped."
+      confirm={`${kept} The snapshot, the keys and the token of the source server are discarded.`}
+    />
   );
 }

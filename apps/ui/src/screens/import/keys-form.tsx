@@ -1,8 +1,8 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
-import { useQueryClient } from '@tanstack/react-query';
-import { sentenceOf } from '../../api/api-error.ts';
 import { giveKeys } from '../../import/import-job.ts';
+import { FormFailure } from '../../parts/form-failure.tsx';
+import { useAction } from '../../parts/use-action.ts';
 
 interface KeysFormProps {
   readonly needed: number;
@@ -12,27 +12,19 @@ interface KeysFormProps {
 
 /** Takes the unseal keys of the other server. */
 export function KeysForm({ needed, failure }: KeysFormProps): ReactElement {
-  const queries = useQueryClient();
   const [keys, setKeys] = useState<readonly string[]>([]);
-  const [refusal, setRefusal] = useState('');
+  const { run, isBusy, failure: refusal } = useAction();
   const places = Array.from({ length: needed }, (_, at) => at);
-  const give = async (): Promise<void> => {
+  const give = (): Promise<void> => {
     setKeys([]);
-    setRefusal('');
-    try {
-      await giveKeys(places.map((at) => keys[at] ?? ''));
-    } catch (error) {
-      setRefusal(sentenceOf(error));
-    }
-    await queries.invalidateQueries({ queryKey: ['import-job'] });
+    return giveKeys(places.map((at) => keys[at] ?? ''));
   };
-  const wrong = refusal || (failure && `Could not open the snapshot: ${failure}.`);
   return (
     <form
       className="import-source"
       onSubmit={(event) => {
         event.preventDefault();
-        void give();
+        run({ act: give, failed: 'Not opened.' });
       }}
     >
       {places.map((at) => (
@@ -49,13 +41,16 @@ export function KeysForm({ needed, failure }: KeysFormProps): ReactElement {
         </label>
       ))}
       <p className="hint">The keys are never stored, and are discarded when the import ends.</p>
-      {wrong !== '' && (
+      <FormFailure {...refusal} />
+      {refusal.error === undefined && failure !== '' && (
         <p className="refused" role="alert">
-          {wrong}
+          Could not open the snapshot: {failure}.
         </p>
       )}
       <p>
-        <button className="button primary">Open the snapshot</button>
+        <button className="button primary" disabled={isBusy}>
+          Open the snapshot
+        </button>
       </p>
     </form>
   );

@@ -1,9 +1,8 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
-import { useQueryClient } from '@tanstack/react-query';
-import { sentenceOf } from '../../api/api-error.ts';
 import { dryRun, takeOver } from '../../import/import-job.ts';
 import type { ImportPart, ReportTable } from '../../import/import-job.ts';
+import { ActionButton } from '../../parts/action-button.tsx';
 import { Question } from '../../parts/question.tsx';
 import { ago } from '../../words/time.ts';
 import { Table } from './table.tsx';
@@ -59,11 +58,7 @@ export function Report({ parts, isOld, isComplete }: ReportProps): ReactElement 
 
 /** Starts the import or a dry run, or says why neither can start. */
 export function Start({ parts }: { readonly parts: readonly ImportPart[] }): ReactElement {
-  const queries = useQueryClient();
   const [isAsking, setAsking] = useState(false);
-  const refresh = (): Promise<void> => queries.invalidateQueries({ queryKey: ['import-job'] });
-  const [failure, setFailure] = useState('');
-  const tryOut = (): void => void dryRun().then(refresh, (error: unknown) => setFailure(sentenceOf(error)));
   const conflicts = parts.flatMap((part) => (part.conflicts ?? []).map(({ object, reason }) => [object, reason]));
   if (conflicts.length > 0)
     return (
@@ -80,21 +75,16 @@ export function Start({ parts }: { readonly parts: readonly ImportPart[] }): Rea
       <button type="button" className="button primary" onClick={() => setAsking(true)}>
         Start import
       </button>
-      <button type="button" className="button" onClick={tryOut}>
-        Dry run
-      </button>
-      {failure !== '' && (
-        <span className="refused" role="alert">
-          {failure}
-        </span>
-      )}
+      <ActionButton
+        verb="Dry run"
+        of="the import"
+        label="Dry run"
+        className="button"
+        act={dryRun}
+        failed="The dry run did not start."
+      />
       {isAsking && (
-        <Question
-          title="Start the import?"
-          action="Import"
-          act={() => takeOver().then(refresh)}
-          close={() => setAsking(false)}
-        >
+        <Question title="Start the import?" action="Import" act={takeOver} close={() => setAsking(false)}>
           <p>
             Objects of an earlier import are updated or deleted to match the source. Its tokens become valid here too,
             including any that may have leaked.

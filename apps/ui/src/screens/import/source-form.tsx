@@ -1,10 +1,11 @@
 import { useState } from 'react';
 import type { ReactElement, ReactNode } from 'react';
 import { useQueryClient } from '@tanstack/react-query';
-import { sentenceOf } from '../../api/api-error.ts';
 import { readServer, sendSnapshot, verifyAuditLog, verifyServer } from '../../import/import-job.ts';
 import type { ImportJob, OldServer } from '../../import/import-job.ts';
 import { ChoiceBar } from '../../parts/choice-bar.tsx';
+import { FormFailure } from '../../parts/form-failure.tsx';
+import { useAction } from '../../parts/use-action.ts';
 
 const KINDS = ['Snapshot', 'Running server'] as const;
 const CHECKS = ['Compare servers', 'Audit log'] as const;
@@ -16,30 +17,25 @@ interface SourceFormProps {
 }
 
 /** Starts a job, and gives the message for one that did not start. */
-function useBegin(begun: () => void): readonly [FormProps['begin'], ReactElement | false] {
+function useBegin(begun: () => void): readonly [FormProps['begin'], ReactElement] {
   const queries = useQueryClient();
-  const [failure, setFailure] = useState('');
-  const begin = async (work: () => Promise<unknown>): Promise<void> => {
-    setFailure('');
+  const { run, failure } = useAction();
+  const act = async (work: () => Promise<unknown>): Promise<void> => {
     begun();
     // The progress and the result appear at the top.
     window.scrollTo(0, 0);
-    const look = (): Promise<void> => queries.invalidateQueries({ queryKey: ['import-job'] });
+    // The job is under way while its file is sent, so the page shows it before the write ends.
+    const look = (): Promise<void> => queries.refetchQueries({ queryKey: ['import-job'] });
     try {
       await Promise.all([work(), look()]);
-      await look();
     } catch (error) {
       await look();
       // The head of the page says what the node found in the source.
-      if (queries.getQueryData<ImportJob>(['import-job'])?.state !== 'failed')
-        setFailure(`The import did not start. ${sentenceOf(error)}`);
+      if (queries.getQueryData<ImportJob>(['import-job'])?.state !== 'failed') throw error;
     }
   };
-  const message = failure !== '' && (
-    <p className="refused" role="alert">
-      {failure}
-    </p>
-  );
+  const begin: FormProps['begin'] = (work) => run({ act: () => act(work), failed: 'The import did not start.' });
+  const message = <FormFailure {...failure} />;
   return [begin, message];
 }
 
@@ -102,7 +98,7 @@ interface FormProps<T = unknown> {
   readonly action: string;
   /** The hint. */
   readonly children: ReactNode;
-  readonly begin: (work: () => Promise<unknown>) => Promise<void>;
+  readonly begin: (work: () => Promise<unknown>) => void;
 }
 
 function FileForm({
@@ -117,7 +113,7 @@ function FileForm({
     <form
       onSubmit={(event) => {
         event.preventDefault();
-        if (file) void begin(() => send(file));
+        if (file) begin(() => send(file));
       }}
     >
       <p className="hint">{children}</p>
@@ -141,7 +137,7 @@ function ServerForm({ begin, send, action, children }: FormProps<OldServer>): Re
       onSubmit={(event) => {
         event.preventDefault();
         setToken('');
-        void begin(() => send({ address: address.trim(), token: token.trim(), caCert: caCert.trim() }));
+        begin(() => send({ address: address.trim(), token: token.trim(), caCert: caCert.trim() }));
       }}
     >
       <p className="hint">{children}</p>

@@ -1,24 +1,29 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
-import { useQueryClient } from '@tanstack/react-query';
 import { useNavigate } from '@tanstack/react-router';
 import { ApiError } from '../../api/api-error.ts';
 import { useCapabilities, useMayTry } from '../../api/capabilities.ts';
+import { useDraftGuard } from '../../editor/drafts.ts';
+import { ActionButton } from '../../parts/action-button.tsx';
+import { UNCHANGED } from '../../parts/action.ts';
 import { CopyAs } from '../../parts/copy-as.tsx';
 import { Failure } from '../../parts/failure.tsx';
+import { FormFailure } from '../../parts/form-failure.tsx';
 import { Needs } from '../../parts/needs.tsx';
-import { notDone } from '../../parts/not-done.ts';
-import { Question } from '../../parts/question.tsx';
-import { say } from '../../parts/said.tsx';
 import { Wait } from '../../parts/wait.tsx';
 import { copiesOfPolicy } from '../../policies/copies-of-policy.ts';
 import { Dependents } from '../../parts/dependents.tsx';
-import { deletePolicy, policyPath, readPolicy, savePolicy, usePolicy } from '../../policies/policy-api.ts';
+import { deletePolicy, policyPath, usePolicy } from '../../policies/policy-api.ts';
 import type { Policy } from '../../policies/policy-api.ts';
+import { exists, missingPolicy } from '../../policies/policy-draft.ts';
+import type { PolicyDraft } from '../../policies/policy-draft.ts';
 import { PolicyTools } from '../usage/policy-tools.tsx';
 import { Impact } from './impact.tsx';
+import { IncomingChange } from './incoming-change.tsx';
 import { PolicyText } from './policy-text.tsx';
 import { RuleTable } from './rule-table.tsx';
+import { NAME_LABEL, usePolicySave } from './use-policy-save.ts';
+import type { SetDraft } from './use-policy-save.ts';
 
 const BUILT_IN: ReadonlySet<string> = new Set(['root', 'response-wrapping', 'control-group']);
 
@@ -32,10 +37,12 @@ interface PolicyEditorProps {
 export function PolicyEditor({ name, isNew }: PolicyEditorProps): ReactElement {
   const mayRead = useMayTry(policyPath(name), 'read');
   const { data, error, isPending } = usePolicy(name, !isNew && mayRead === true);
-  // An answer that fails later takes away nothing that somebody types.
-  if (data) return <Writing policy={data} />;
-  if (isNew || (error instanceof ApiError && error.status === 404))
-    return <Writing policy={{ name, policy: '', version: -1 }} />;
+  // It is kept here, so that no failed or repeated read takes it away.
+  const [draft, setDraft] = useState<PolicyDraft>();
+  const isMissing = (isNew && !data) || (error instanceof ApiError && error.status === 404);
+  const stored = isMissing ? missingPolicy(name) : data;
+  const shown = draft ?? (stored && { base: stored, text: stored.policy });
+  if (shown) return <Writing draft={shown} setDraft={setDraft} />;
   if (mayRead === false)
     return (
       <div>
@@ -47,99 +54,102 @@ export function PolicyEditor({ name, isNew }: PolicyEditorProps): ReactElement {
 }
 
 /** The text, the same as a table, and who would gain and lose by it. */
-function Writing({ policy }: { readonly policy: Policy }): ReactElement {
+function Writing({ draft, setDraft }: { readonly draft: PolicyDraft; readonly setDraft: SetDraft }): ReactElement {
+  const { base, text } = draft;
   const [typedName, setTypedName] = useState('');
-  const isNamed = policy.name !== '';
-  const name = isNamed ? policy.name : typedName.trim().toLowerCase();
-  const queries = useQueryClient();
-  const navigate = useNavigate();
-  const [saved, setSaved] = useState(policy);
-  const [text, setText] = useState(policy.policy);
-  const [failure, setFailure] = useState('');
-  const [isLeaving, setLeaving] = useState(false);
+  const isNamed = base.name !== '';
+  const name = isNamed ? base.name : typedName.trim().toLowerCase();
   const path = policyPath(isNamed ? name : '*');
   const { may } = useCapabilities([path]);
-  const mayWrite = may(path, 'update', 'create') && !BUILT_IN.has(policy.name);
-  const isChanged = text !== saved.policy;
-  const save = async (): Promise<void> => {
-    setFailure('');
-    try {
-      await savePolicy(name, text, saved);
-      say(`Saved the policy ${name}.`);
-      await queries.invalidateQueries({ queryKey: ['policies'] });
-      if (isNamed) setSaved(await readPolicy(name));
-      else await navigate({ to: '/policies/$', params: { _splat: name } });
-    } catch (error) {
-      setFailure(`${notDone('Not saved.', error)} Your text is still here.`);
-    }
-  };
-  const remove = async (): Promise<void> => {
-    await deletePolicy(name);
-    say(`Deleted the policy ${name}.`);
-    await queries.invalidateQueries({ queryKey: ['policies'] });
-    await navigate({ to: '/policies' });
+  const mayWrite = may(path, 'update', 'create') && !BUILT_IN.has(base.name);
+  const isChanged = text !== base.policy;
+  const release = useDraftGuard(isChanged);
+  const { save, isBusy, failure, reset } = usePolicySave(name, draft, setDraft, release);
+  // Without changes, the editor follows what is stored.
+  const type = (next: string): void =>
+    setDraft(next === base.policy && draft.original === undefined && !isBusy ? undefined : { ...draft, text: next });
+  const edit = mayWrite ? type : undefined;
+  const discard = (): void => {
+    release();
+    reset();
+    setDraft(undefined);
   };
   return (
     <>
-      <div>
+      <div data-form>
         {isNamed ? <h2>{name}</h2> : <NameInput value={typedName} type={setTypedName} />}
-        {isNamed && saved.version === -1 && (
+        {isNamed && !exists(base) && (
           <p className="read warn">
             This policy does not exist, so it grants nothing.
             {mayWrite && ' Add a rule and save to create it.'}
           </p>
         )}
-        {isNamed && !BUILT_IN.has(name) && (
-          <PolicyTools saved={saved} text={text} edit={mayWrite ? setText : undefined} setSaved={setSaved} />
-        )}
-        <RuleTable text={text} change={mayWrite ? setText : undefined} />
-        <PolicyText name={name} text={text} saved={saved.policy} change={mayWrite ? setText : undefined} />
+        {isNamed && !BUILT_IN.has(name) && <PolicyTools saved={base} text={text} edit={edit} discard={discard} />}
+        <RuleTable text={text} change={edit} />
+        <PolicyText name={name} text={text} saved={base.policy} change={edit} />
+        <IncomingChange draft={draft} />
         {mayWrite && (
-          <p className="row write-foot">
+          <div className="row write-foot">
             <button
               type="button"
               className="button primary"
-              disabled={!isChanged || name === ''}
-              onClick={() => void save()}
+              disabled={isBusy || !isChanged || name === ''}
+              onClick={save}
             >
               Save policy
             </button>
-            <button type="button" className="button" disabled={!isChanged} onClick={() => setText(saved.policy)}>
+            <button
+              type="button"
+              className="button"
+              disabled={!isChanged && draft.original === undefined}
+              onClick={discard}
+            >
               Discard changes
             </button>
-            {may(path, 'delete') && saved.version !== -1 && name !== 'default' && (
-              <button type="button" className="link danger" onClick={() => setLeaving(true)}>
-                Delete
-              </button>
+            {may(path, 'delete') && exists(base) && name !== 'default' && (
+              <DeletePolicy policy={base} deleted={discard} />
             )}
-          </p>
+          </div>
         )}
-        <p className="refused" role="alert">
-          {failure}
-        </p>
+        <FormFailure {...failure} />
       </div>
-      <Impact name={name} text={text} saved={saved.policy} isChanged={isChanged && mayWrite} />
-      {saved.version !== -1 && <CopyAs forms={copiesOfPolicy(saved)} />}
-      {isLeaving && (
-        <Question
-          title={`Delete the policy ${name}?`}
-          action="Delete"
-          takesAway
-          act={remove}
-          close={() => setLeaving(false)}
-        >
-          <Impact name={name} text="" saved={saved.policy} isChanged />
-          <Dependents path={policyPath(name)} />
-        </Question>
-      )}
+      <Impact name={name} text={text} saved={base.policy} isChanged={isChanged && mayWrite} />
+      {exists(base) && <CopyAs forms={copiesOfPolicy(base)} />}
     </>
+  );
+}
+
+function DeletePolicy({ policy, deleted }: { readonly policy: Policy; readonly deleted: () => void }): ReactElement {
+  const { name } = policy;
+  const navigate = useNavigate();
+  const remove = async (): Promise<void> => {
+    await deletePolicy(name);
+    deleted();
+    await navigate({ to: '/policies' });
+  };
+  return (
+    <ActionButton
+      verb="Delete"
+      of={`the policy ${name}`}
+      label="Delete"
+      takesAway
+      act={remove}
+      done={`Deleted the policy ${name}.`}
+      failed={UNCHANGED}
+      confirm={
+        <>
+          <Impact name={name} text="" saved={policy.policy} isChanged />
+          <Dependents path={policyPath(name)} />
+        </>
+      }
+    />
   );
 }
 
 function NameInput({ value, type }: { readonly value: string; readonly type: (name: string) => void }): ReactElement {
   return (
     <label className="field policy-name">
-      Name of the new policy
+      {NAME_LABEL}
       <input
         required
         autoFocus

@@ -1,9 +1,11 @@
 import { useEffect, useState } from 'react';
 import type { ReactElement } from 'react';
+import { compareValues } from '@coffer/secret-files';
+import type { KeyChange } from '@coffer/secret-files';
 import { sentenceOf } from '../../api/api-error.ts';
 import { Wait } from '../../parts/wait.tsx';
 import { Well } from '../../parts/well.tsx';
-import { changedNames } from '../../secrets/store.ts';
+import { readValues } from '../../secrets/store.ts';
 import type { Place } from '../../secrets/store.ts';
 import { count } from '../../words/time.ts';
 import { readValue } from './keys.tsx';
@@ -14,17 +16,15 @@ interface ComparisonProps {
   readonly to: number;
 }
 
-interface Found {
-  readonly changed: readonly string[];
-  readonly same: number;
-}
+const isChanged = ({ change }: KeyChange): boolean => change !== 'unchanged';
 
 /** Which keys a version changed; both values stay in their wells. */
 export function Comparison({ place, from, to }: ComparisonProps): ReactElement {
-  const [found, setFound] = useState<Found | string>();
+  const [found, setFound] = useState<readonly KeyChange[] | string>();
   useEffect(() => {
-    changedNames(place, from, to).then(setFound, (error: unknown) =>
-      setFound(`Comparison failed. ${sentenceOf(error)}`),
+    Promise.all([readValues(place, from), readValues(place, to)]).then(
+      ([before, after]) => setFound(compareValues(before, after)),
+      (error: unknown) => setFound(`Comparison failed. ${sentenceOf(error)}`),
     );
     // The place is the same for as long as this is shown.
     // eslint-disable-next-line react-hooks/exhaustive-deps
@@ -38,8 +38,8 @@ export function Comparison({ place, from, to }: ComparisonProps): ReactElement {
           <p className="refused">{found}</p>
         ) : (
           <>
-            <Changed place={place} names={found.changed} from={from} to={to} />
-            <p className="foot">{count(found.same, 'other key')} did not change.</p>
+            <Changed place={place} changes={found.filter(isChanged)} from={from} to={to} />
+            <p className="foot">{count(found.filter((key) => !isChanged(key)).length, 'other key')} did not change.</p>
           </>
         )}
       </td>
@@ -49,12 +49,12 @@ export function Comparison({ place, from, to }: ComparisonProps): ReactElement {
 
 interface ChangedProps {
   readonly place: Place;
-  readonly names: readonly string[];
+  readonly changes: readonly KeyChange[];
   readonly from: number;
   readonly to: number;
 }
 
-const Changed = ({ place, names, from, to }: ChangedProps): ReactElement => (
+const Changed = ({ place, changes, from, to }: ChangedProps): ReactElement => (
   <table>
     <thead>
       <tr>
@@ -64,16 +64,18 @@ const Changed = ({ place, names, from, to }: ChangedProps): ReactElement => (
       </tr>
     </thead>
     <tbody>
-      {names.map((name) => (
-        <tr key={name}>
-          <th scope="row">{name}</th>
-          {[from, to].map((version) => (
-            <td key={version}>
-              <Well label={`${name} in version ${String(version)}`} read={() => readValue(place, name, version)} />
-            </td>
-          ))}
-        </tr>
-      ))}
+      {changes.map(({ key, change }) => {
+        const well = (version: number): ReactElement => (
+          <Well label={`${key} in version ${String(version)}`} read={() => readValue(place, key, version)} />
+        );
+        return (
+          <tr key={key}>
+            <th scope="row">{key}</th>
+            <td>{change === 'added' ? `Added in version ${String(to)}` : well(from)}</td>
+            <td>{change === 'removed' ? 'Removed' : well(to)}</td>
+          </tr>
+        );
+      })}
     </tbody>
   </table>
 );

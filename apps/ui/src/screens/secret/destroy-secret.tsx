@@ -1,11 +1,9 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
-import { useQueryClient } from '@tanstack/react-query';
 import { useNavigate } from '@tanstack/react-router';
 import { Dependents } from '../../parts/dependents.tsx';
 import { Question } from '../../parts/question.tsx';
-import { say } from '../../parts/said.tsx';
-import { destroySecret, forgetSecret, metadataPath } from '../../secrets/store.ts';
+import { destroySecret, metadataPath } from '../../secrets/store.ts';
 import type { Metadata, Place } from '../../secrets/store.ts';
 import { count } from '../../words/time.ts';
 
@@ -17,17 +15,14 @@ interface DestroySecretProps {
 
 /** Takes a secret away for good. */
 export function DestroySecret({ place, metadata }: DestroySecretProps): ReactElement {
-  const queries = useQueryClient();
   const navigate = useNavigate();
   const [isAsked, setAsked] = useState(false);
   const path = place.mount.path + place.path;
   const act = async (): Promise<void> => {
     await destroySecret(place);
-    say(`Destroyed ${path}.`);
     await (place.mount.type === 'kv'
       ? navigate({ to: '/secrets' })
       : navigate({ to: '/tools', search: { tool: 'cubbyhole' } }));
-    await forgetSecret(queries, place);
   };
   return (
     <>
@@ -37,7 +32,14 @@ export function DestroySecret({ place, metadata }: DestroySecretProps): ReactEle
         </button>
       </p>
       {isAsked && (
-        <Question title={`Destroy ${path}?`} action="Destroy" takesAway act={act} close={() => setAsked(false)}>
+        <Question
+          title={`Destroy ${path}?`}
+          action="Destroy"
+          takesAway
+          act={act}
+          done={`Destroyed ${path}.`}
+          close={() => setAsked(false)}
+        >
           <p>
             {metadata
               ? `Its ${count(Object.keys(metadata.versions).length, 'version')} and its metadata are removed permanently. This cannot be undone.`

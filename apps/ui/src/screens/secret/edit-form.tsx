@@ -1,120 +1,106 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
-import { hasDuplicateKey, textOf } from '@coffer/secret-files';
-import { keepsVersions } from '../../api/mounts.ts';
-import { FOR_DISPLAY, readLatest, readValues } from '../../secrets/store.ts';
-import type { Place, Values } from '../../secrets/store.ts';
 import { readFailure } from '../../api/api-error.ts';
+import { keepsVersions } from '../../api/mounts.ts';
+import { outdated } from '../../api/writes.ts';
 import { CodeEditor } from '../../editor/code-editor.tsx';
+import { useDraftGuard } from '../../editor/drafts.ts';
+import type { ActionFailure } from '../../parts/action.ts';
 import { ChoiceBar } from '../../parts/choice-bar.tsx';
+import { isInDoubt, notDone } from '../../parts/not-done.ts';
 import { say } from '../../parts/said.tsx';
+import { useAction } from '../../parts/use-action.ts';
+import { loadValues, saveDraft } from '../../secrets/save-draft.ts';
+import type { SaveResult } from '../../secrets/save-draft.ts';
+import { beginDraft, jsonOf, jsonProblem, withJson } from '../../secrets/secret-draft.ts';
+import type { Snapshot } from '../../secrets/secret-draft.ts';
+import { dataPath } from '../../secrets/store.ts';
+import type { Place } from '../../secrets/store.ts';
 import { KeyInputs } from './key-inputs.tsx';
-import { OverwriteBar } from './overwrite-bar.tsx';
 import { SaveBar } from './save-bar.tsx';
-import type { Draft } from './draft.ts';
-import { changesIn, objectIn, withForm } from './json-form.ts';
-import type { TextChanges } from './json-form.ts';
+import { storeOf } from './secret-store.ts';
 import type { Known } from './use-secret.ts';
+
+const JSON_TAB = 'JSON (shows values)';
 
 interface EditFormProps {
   readonly place: Place;
   readonly secret: Known;
-  readonly names: readonly string[];
-  /** The newest one, when editing began. */
-  readonly version: number;
-  /** The newest version was deleted: there is nothing to begin with. */
-  readonly isDeleted: boolean;
+  /** The secret when editing began. */
+  readonly base: Snapshot;
   readonly close: () => void;
 }
 
-/** The secret as JSON, beside what is stored. */
-interface Whole {
-  readonly before: Values;
-  readonly json: string;
-}
-
-/**
- * A secret as a form, of which only what is filled is written, or whole as JSON. Each shows what was typed into the
- * other.
- */
-export function EditForm({ place, secret, names, version, isDeleted, close }: EditFormProps): ReactElement {
-  const [changes, setChanges] = useState<TextChanges>(new Map());
-  const [whole, setWhole] = useState<Whole>();
+/** Edits a secret key by key, or whole as JSON. Both tabs show the same draft. */
+export function EditForm({ place, secret, base, close }: EditFormProps): ReactElement {
+  const [draft, setDraft] = useState(() => beginDraft(base));
+  const [newKey, setNewKey] = useState('');
   const [isJson, setJson] = useState(false);
-  const [begun] = useState(version);
+  const [isLoading, setLoading] = useState(false);
+  const [wasInDoubt, setInDoubt] = useState(false);
+  const { run, isBusy, failure, reset } = useAction();
+  useDraftGuard(draft.edits.size > 0 || draft.json !== undefined || newKey !== '');
+  const store = storeOf(place, secret);
+  const invalid = draft.json === undefined ? undefined : jsonProblem(draft.json);
   const showJson = async (): Promise<void> => {
-    if (!whole) {
-      const latest = await readLatest(place, FOR_DISPLAY);
-      const before = latest.version === begun ? latest.values : await readValues(place, begun);
-      setWhole({ before, json: textOf(withForm(before, before, new Map(), changes)) });
-    }
+    setLoading(true);
+    setDraft(await loadValues(draft, store).finally(() => setLoading(false)));
     setJson(true);
   };
-  const showForm = (): void => {
-    if (whole && draftOf(whole.json).kind === 'wrong') say('The form view is available only for a JSON object.');
-    else setJson(false);
+  const choose = (tab: string): void => {
+    if (isBusy || isLoading) return;
+    if (tab === JSON_TAB) showJson().catch((error: unknown) => say(readFailure(error)));
+    else if (invalid === undefined) setJson(false);
+    else say('The form view is available only for a JSON object.');
   };
-  const draft: Draft = whole ? draftOf(whole.json) : { kind: 'changes', changes };
+  const saved = (result: SaveResult): void => {
+    if ('rebased' in result) {
+      setDraft(result.rebased);
+      // After "Discard my changes", the page must show the other user's version.
+      return outdated.set({ path: dataPath(place) });
+    }
+    say(keepsVersions(place.mount) ? `Saved as version ${String(result.version)}.` : 'Saved.');
+    close();
+  };
+  const onFailure = ({ error }: ActionFailure): void => setInDoubt(wasInDoubt || isInDoubt(error));
+  const save = (): void => run({ act: () => saveDraft(draft, store), failed: 'Not saved.', after: saved, onFailure });
+  const edit: typeof setDraft = (next) => {
+    reset();
+    setDraft(next);
+  };
+  const unadded = newKey.trim() === '' ? undefined : `Add the key ${newKey.trim()} in the form, or clear its name.`;
   return (
     <>
       <ChoiceBar
         label="Edit as"
         keepsDrafts
-        choices={secret.mayRead && !isDeleted ? ['Form', 'JSON (shows values)'] : ['Form']}
-        chosen={isJson ? 'JSON (shows values)' : 'Form'}
-        choose={(form) =>
-          form === 'Form' ? showForm() : void showJson().catch((error: unknown) => say(readFailure(error)))
-        }
+        choices={secret.mayRead && base.exists ? ['Form', JSON_TAB] : ['Form']}
+        chosen={isJson ? JSON_TAB : 'Form'}
+        choose={choose}
       />
-      {whole && isJson ? (
-        <CodeEditor
-          label="The secret as JSON"
-          language="json"
-          text={whole.json}
-          change={(json) => setWhole({ ...whole, json })}
-        />
-      ) : whole ? (
-        <WholeInputs whole={whole} change={setWhole} />
-      ) : (
-        <KeyInputs names={names} changes={changes} change={setChanges} />
-      )}
-      {keepsVersions(place.mount) ? (
-        <SaveBar place={place} secret={secret} draft={draft} version={begun} isDeleted={isDeleted} close={close} />
-      ) : (
-        <OverwriteBar place={place} draft={draft} before={whole?.before} close={close} />
-      )}
+      {/* A request works on the draft that it started with, so nothing may be typed meanwhile. */}
+      <div inert={isBusy || isLoading}>
+        {isJson && draft.base.values ? (
+          <CodeEditor
+            label="The secret as JSON"
+            language="json"
+            text={jsonOf(draft)}
+            change={(json) => edit(withJson(draft, json))}
+          />
+        ) : (
+          <KeyInputs draft={draft} change={edit} newKey={newKey} setNewKey={setNewKey} />
+        )}
+      </div>
+      <SaveBar
+        place={place}
+        draft={draft}
+        problem={invalid ?? unadded}
+        failure={failure.error === undefined ? undefined : notDone(failure.what, failure.error)}
+        isPerhapsOwn={wasInDoubt}
+        isBusy={isBusy || isLoading}
+        save={save}
+        close={close}
+      />
     </>
   );
-}
-
-function WholeInputs({
-  whole,
-  change,
-}: {
-  readonly whole: Whole;
-  readonly change: (next: Whole) => void;
-}): ReactElement {
-  const { before, json } = whole;
-  const now = objectIn(json);
-  const shown = changesIn(before, now);
-  return (
-    <KeyInputs
-      names={[...new Set([...Object.keys(before), ...Object.keys(now)])]}
-      changes={shown}
-      change={(next) => change({ before, json: textOf(withForm(before, now, shown, next)) })}
-    />
-  );
-}
-
-function draftOf(json: string): Draft {
-  try {
-    objectIn(json);
-    if (hasDuplicateKey(json)) return { kind: 'wrong', reason: 'A key is defined twice.' };
-    return { kind: 'whole', json };
-  } catch (error) {
-    if (error instanceof TypeError) return { kind: 'wrong', reason: 'Expected an object: { "key": "value" }.' };
-    // The engine's message may quote what was typed: only the place is told.
-    const place = error instanceof SyntaxError ? /line \d+ column \d+/.exec(error.message)?.[0] : undefined;
-    return { kind: 'wrong', reason: `Invalid JSON${place === undefined ? '' : `: check ${place}`}.` };
-  }
 }

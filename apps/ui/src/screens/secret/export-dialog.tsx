@@ -13,6 +13,8 @@ interface ExportDialogProps {
   /** The file name, without an extension. */
   readonly name: string;
   readonly values: Values;
+  /** What the user should know about these values. */
+  readonly warnings?: readonly string[];
   readonly close: () => void;
 }
 
@@ -32,14 +34,14 @@ const FILES: Readonly<Record<FileTarget, { readonly label: string; readonly exte
 };
 
 /** Downloads or copies all keys of a secret, without showing a value. */
-export function ExportDialog({ name, values, close }: ExportDialogProps): ReactElement {
+export function ExportDialog({ name, values, warnings: given = [], close }: ExportDialogProps): ReactElement {
   const [target, setTarget] = useState<FileTarget>('json');
   const { label, extension } = FILES[target];
   const { text, errors, warnings } = exportValues(values, target);
   const notes =
     text === undefined
-      ? [...errors, ...warnings, 'Choose another target.']
-      : [...warnings, ...reimportWarnings(values, target)];
+      ? [...given, ...errors, ...warnings, 'Choose another target.']
+      : [...given, ...warnings, ...reimportWarnings(values, target)];
   const file = `${name}.${extension}`;
   const download = async (): Promise<void> => {
     if (text === undefined) return;

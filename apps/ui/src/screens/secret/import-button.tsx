@@ -2,28 +2,40 @@ import { Suspense, lazy, useState } from 'react';
 import type { ReactElement } from 'react';
 import { readFailure } from '../../api/api-error.ts';
 import { say } from '../../parts/said.tsx';
-import { FOR_DISPLAY, readLatest } from '../../secrets/store.ts';
-import type { Place, Values } from '../../secrets/store.ts';
+import type { Snapshot } from '../../secrets/secret-draft.ts';
+import type { Place } from '../../secrets/store.ts';
+import { readSnapshot } from './secret-store.ts';
+import type { Known } from './use-secret.ts';
 
 // The YAML parser is large, and loads with the dialog.
 const ImportKeys = lazy(async () => ({ default: (await import('./import-keys.tsx')).ImportKeys }));
 
-/** Reads the secret, for the preview, and opens the import dialog. */
-export function ImportButton({ place, saved }: { readonly place: Place; readonly saved: () => void }): ReactElement {
-  const [original, setOriginal] = useState<Values>();
-  const open = (): void =>
-    void readLatest(place, FOR_DISPLAY).then(
-      ({ values }) => setOriginal(values),
-      (error: unknown) => say(readFailure(error)),
-    );
+interface ImportButtonProps {
+  readonly place: Place;
+  readonly secret: Known;
+  /** What the page knows of the latest state. A user who may not read the secret starts from it. */
+  readonly head: Snapshot | undefined;
+  /** An open dialog stays without the button, so that its text outlives a deletion of the secret. */
+  readonly isOffered: boolean;
+}
+
+/** Opens the import dialog. It first reads the secret for the preview, if the user may. */
+export function ImportButton({ place, secret, head, isOffered }: ImportButtonProps): ReactElement {
+  const [base, setBase] = useState<Snapshot>();
+  const open = (): void => {
+    if (secret.mayRead) readSnapshot(place).then(setBase, (error: unknown) => say(readFailure(error)));
+    else setBase(head);
+  };
   return (
     <>
-      <button type="button" className="button" onClick={open}>
-        Import keys
-      </button>
-      {original && (
+      {isOffered && (
+        <button type="button" className="button" onClick={open}>
+          Import keys
+        </button>
+      )}
+      {base && (
         <Suspense>
-          <ImportKeys place={place} original={original} saved={saved} close={() => setOriginal(undefined)} />
+          <ImportKeys place={place} secret={secret} base={base} close={() => setBase(undefined)} />
         </Suspense>
       )}
     </>

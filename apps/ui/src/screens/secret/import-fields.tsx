@@ -12,6 +12,7 @@ import {
 } from '@coffer/secret-files';
 import type { Format } from '@coffer/secret-files';
 import { Warnings } from '../engines/settings/warnings.tsx';
+import type { Snapshot } from '../../secrets/secret-draft.ts';
 import type { Values } from '../../secrets/store.ts';
 import { count } from '../../words/time.ts';
 import './import.css';
@@ -42,10 +43,10 @@ function parse({ text, fileName, failure }: Source, format: Format): Parsed {
 /**
  * Inputs for pasted text or a file, with a preview. Nothing leaves the browser before the caller saves.
  *
- * @param stored the values that the keys are merged into
+ * @param stored the secret that the keys are merged into
  */
 export function useImportFields(
-  stored: Values,
+  stored: Snapshot,
   hasPreview = true,
 ): { values: Values | undefined; fields: ReactElement } {
   const [source, setSource] = useState<Source>({ text: '' });
@@ -116,12 +117,19 @@ function shapeOf(value: unknown): string {
 
 interface PreviewProps {
   readonly values: Values;
-  readonly stored: Values;
+  readonly stored: Snapshot;
+}
+
+/** What an import does to a key, as far as the user may know it. */
+function changeOf(key: string, value: unknown, { names, values }: Snapshot): ReactElement | string {
+  if (!names) return <b className="warn">Added or replaced</b>;
+  if (!names.includes(key)) return 'New';
+  const isSame = values && differing({ value: values[key] }, { value }).length === 0;
+  return isSame ? 'Unchanged' : <b className="warn">Replaced</b>;
 }
 
 function Preview({ values, stored }: PreviewProps): ReactElement {
   const [isShown, setShown] = useState(false);
-  const changed = new Set(differing(stored, values));
   const keys = Object.keys(values);
   return (
     <>
@@ -142,15 +150,7 @@ function Preview({ values, stored }: PreviewProps): ReactElement {
             <tr key={key}>
               <th scope="row">{key}</th>
               <td>{isShown ? <code>{textOf(values[key])}</code> : shapeOf(values[key])}</td>
-              <td>
-                {!Object.hasOwn(stored, key) ? (
-                  'New'
-                ) : changed.has(key) ? (
-                  <b className="warn">Replaced</b>
-                ) : (
-                  'Unchanged'
-                )}
-              </td>
+              <td>{changeOf(key, values[key], stored)}</td>
             </tr>
           ))}
         </tbody>

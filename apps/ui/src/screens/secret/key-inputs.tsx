@@ -1,31 +1,38 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
+import { textOf } from '@coffer/secret-files';
+import type { ApiError } from '../../api/api-error.ts';
+import { fieldError } from '../../parts/field-error.ts';
+import { FormFailure } from '../../parts/form-failure.tsx';
 import { LinesInput } from '../../parts/lines-input.tsx';
+import { editedKeys, withEdit, withoutEdit } from '../../secrets/secret-draft.ts';
+import type { SecretDraft } from '../../secrets/secret-draft.ts';
 
-type Changes = ReadonlyMap<string, string | null>;
+const NEW_KEY = 'Name of a new key';
 
-interface KeyInputsProps {
-  readonly names: readonly string[];
-  readonly changes: Changes;
-  readonly change: (changes: Changes) => void;
+interface DraftProps {
+  readonly draft: SecretDraft;
+  readonly change: (draft: SecretDraft) => void;
 }
 
-/** An input for each key, and a row for a new one. What stays empty stays as it is. */
-export function KeyInputs({ names, changes, change }: KeyInputsProps): ReactElement {
-  const [added, setAdded] = useState<readonly string[]>([]);
-  const [name, setName] = useState('');
-  const set = (key: string, value: string | null): void => {
-    const next = new Map(changes);
-    if (value === '') next.delete(key);
-    else next.set(key, value);
-    change(next);
-  };
-  // A new key is among the names as soon as it has a value. It stays where it is typed.
-  const keys = [...names.filter((key) => !added.includes(key)), ...added];
+interface KeyInputsProps extends DraftProps {
+  /** A name that is typed and not yet added. */
+  readonly newKey: string;
+  readonly setNewKey: (name: string) => void;
+}
+
+/** An input for each key, and a row for a new one. A stored key whose input stays empty keeps its value. */
+export function KeyInputs({ draft, change, newKey, setNewKey }: KeyInputsProps): ReactElement {
+  const keys = [...new Set([...(draft.base.names ?? []), ...editedKeys(draft)])];
+  const [focused, setFocused] = useState(keys[0]);
+  const [error, setError] = useState<ApiError>();
   const add = (): void => {
-    if (name === '' || names.includes(name) || added.includes(name)) return;
-    setAdded([...added, name]);
-    setName('');
+    const name = newKey.trim();
+    if (name === '') return;
+    if (keys.includes(name)) return setError(fieldError(NEW_KEY, `the secret already has the key "${name}"`));
+    change(withEdit(draft, name, ''));
+    setFocused(name);
+    setNewKey('');
   };
   return (
     <table className="keys">
@@ -39,37 +46,9 @@ export function KeyInputs({ names, changes, change }: KeyInputsProps): ReactElem
         </tr>
       </thead>
       <tbody>
-        {keys.map((key, at) => {
-          const value = changes.get(key);
-          return (
-            <tr key={key}>
-              <th scope="row">{key}</th>
-              <td>
-                <LinesInput
-                  className="well-edit"
-                  aria-label={`New value of ${key}`}
-                  placeholder={value === null ? 'Will be removed' : added.includes(key) ? 'New' : 'Unchanged'}
-                  autoFocus={at === (added.length > 0 ? keys.length - 1 : 0)}
-                  disabled={value === null}
-                  value={value ?? ''}
-                  type={(text) => set(key, text)}
-                />
-              </td>
-              <td className="n">
-                {names.includes(key) && (
-                  <button
-                    type="button"
-                    className={value === null ? 'link' : 'link danger'}
-                    aria-label={`${value === null ? 'Keep' : 'Remove'} ${key}`}
-                    onClick={() => set(key, value === null ? '' : null)}
-                  >
-                    {value === null ? 'Keep' : 'Remove'}
-                  </button>
-                )}
-              </td>
-            </tr>
-          );
-        })}
+        {keys.map((key) => (
+          <KeyRow key={key} name={key} draft={draft} change={change} autoFocus={key === focused} />
+        ))}
         <tr>
           <td colSpan={3}>
             <form
@@ -81,18 +60,57 @@ export function KeyInputs({ names, changes, change }: KeyInputsProps): ReactElem
             >
               <input
                 className="well-edit new-key"
-                aria-label="Name of a new key"
+                aria-label={NEW_KEY}
                 placeholder="Another key"
                 autoComplete="off"
                 spellCheck={false}
-                value={name}
-                onChange={(event) => setName(event.target.value)}
+                value={newKey}
+                onChange={(event) => {
+                  setError(undefined);
+                  setNewKey(event.target.value);
+                }}
               />
               <button className="button small">Add key</button>
+              {error && <FormFailure what="Not added." error={error} />}
             </form>
           </td>
         </tr>
       </tbody>
     </table>
+  );
+}
+
+function KeyRow(props: DraftProps & { readonly name: string; readonly autoFocus: boolean }): ReactElement {
+  const { name, draft, change, autoFocus } = props;
+  const isStored = draft.base.names?.includes(name) ?? false;
+  const isEdited = draft.edits.has(name);
+  const value = draft.edits.get(name);
+  const isRemoved = isEdited && value === undefined;
+  const verb = isRemoved ? 'Keep' : 'Remove';
+  return (
+    <tr>
+      <th scope="row">{name}</th>
+      <td>
+        <LinesInput
+          className="well-edit"
+          aria-label={`New value of ${name}`}
+          placeholder={isRemoved ? 'Will be removed' : isEdited ? 'Will be empty' : 'Unchanged'}
+          autoFocus={autoFocus}
+          disabled={isRemoved}
+          value={value === undefined ? '' : textOf(value)}
+          type={(text) => change(isStored && text === '' ? withoutEdit(draft, name) : withEdit(draft, name, text))}
+        />
+      </td>
+      <td className="n">
+        <button
+          type="button"
+          className={isRemoved ? 'link' : 'link danger'}
+          aria-label={`${verb} ${name}`}
+          onClick={() => change(isStored && !isRemoved ? withEdit(draft, name, undefined) : withoutEdit(draft, name))}
+        >
+          {verb}
+        </button>
+      </td>
+    </tr>
   );
 }

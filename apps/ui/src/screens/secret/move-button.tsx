@@ -6,10 +6,10 @@ import { ask } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
 import { mountOf, mountsQuery } from '../../api/mounts.ts';
 import { Question } from '../../parts/question.tsx';
-import { say } from '../../parts/said.tsx';
 import { count } from '../../words/time.ts';
 import { useDialog } from '../admin/actions.tsx';
 import { FormDialog } from '../admin/form-dialog.tsx';
+import { pathOf } from '../admin/form-values.ts';
 import { Warnings } from '../engines/settings/warnings.tsx';
 import { folderSearch } from '../secrets/crumbs.tsx';
 
@@ -25,17 +25,14 @@ export function MoveButton({ from }: { readonly from: string }): ReactElement | 
   const isFolder = from.endsWith('/');
   const move = async (to: string): Promise<void> => {
     await ask('POST sys/secrets/move', { from, to });
-    say(`Moved ${from} to ${to}.`);
-    for (const key of ['layout', 'listed', 'metadata', 'names', 'exposed'])
-      await queries.invalidateQueries({ queryKey: [key], refetchType: 'none' });
     await (isFolder
       ? navigate({ to: '/secrets', search: folderSearch(to) })
       : navigate({ to: '/secret/$', params: { _splat: to } }));
   };
   const review = async ({ path }: { readonly path: string }): Promise<void> => {
-    const typed = path.trim().replace(/^\/+/, '');
+    const typed = pathOf('New path', path);
     const name = from.slice(from.lastIndexOf('/') + 1);
-    const to = typed.endsWith('/') ? typed + name : isFolder ? `${typed}/` : typed;
+    const to = path.trim().endsWith('/') ? `${typed}/${name}` : isFolder ? `${typed}/` : typed;
     if (!mountOf(await queries.fetchQuery({ ...mountsQuery, staleTime: 0 }), to))
       throw new ApiError(400, `New path: begin with a mount that you have access to, as in ${from}`);
     const { data, warnings } = await ask('POST sys/secrets/move', { from, to, dry_run: true });
@@ -47,6 +44,7 @@ export function MoveButton({ from }: { readonly from: string }): ReactElement | 
         action="Move"
         takesAway
         act={() => move(to)}
+        done={`Moved ${from} to ${to}.`}
         close={close}
       >
         <p className="settings-note">

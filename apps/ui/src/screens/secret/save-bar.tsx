@@ -1,149 +1,140 @@
-import { useState } from 'react';
 import type { ReactElement } from 'react';
-import { useQueryClient } from '@tanstack/react-query';
-import { ApiError } from '../../api/api-error.ts';
-import { isInDoubt, notDone } from '../../parts/not-done.ts';
-import { say } from '../../parts/said.tsx';
-import {
-  changedNames,
-  forgetSecret,
-  patchSecret,
-  readMetadata,
-  replaceSecret,
-  writeSecret,
-} from '../../secrets/store.ts';
+import { displayKey, textOf } from '@coffer/secret-files';
+import { keepsVersions } from '../../api/mounts.ts';
+import { Well } from '../../parts/well.tsx';
+import { conflictingKeys, editedKeys } from '../../secrets/secret-draft.ts';
+import type { SecretDraft } from '../../secrets/secret-draft.ts';
 import type { Place } from '../../secrets/store.ts';
 import { listed } from '../../words/time.ts';
-import { conflictOf } from './draft.ts';
-import type { Conflict, Draft } from './draft.ts';
-import { SaveFoot } from './save-foot.tsx';
-import type { Known } from './use-secret.ts';
 
-interface SaveBarProps {
+interface DraftProps {
   readonly place: Place;
-  readonly secret: Known;
-  readonly draft: Draft;
-  /** The newest one, when editing began. */
-  readonly version: number;
-  /** It was deleted: the next one is written whole. */
-  readonly isDeleted: boolean;
+  readonly draft: SecretDraft;
+}
+
+interface SaveBarProps extends DraftProps {
+  /** Why the draft cannot be saved. */
+  readonly problem: string | undefined;
+  /** Why the last save failed. */
+  readonly failure: string | undefined;
+  /** The response to an earlier save was lost. */
+  readonly isPerhapsOwn: boolean;
+  readonly isBusy: boolean;
+  readonly save: () => void;
   readonly close: () => void;
 }
 
-/** Says what would be written, writes it if nobody else did meanwhile, and offers a merge where somebody did. */
-export function SaveBar({ place, secret, draft, version, isDeleted, close }: SaveBarProps): ReactElement {
-  const queries = useQueryClient();
-  const [state, setState] = useState<{ isBusy: boolean; failure?: string; conflict?: Conflict }>({ isBusy: false });
-  const [wasInDoubt, setInDoubt] = useState(false);
-  const write = (cas: number): Promise<number> => {
-    // After a conflict, the user has chosen to replace the newer version.
-    const writeWhole = (json: string, wasDeleted: boolean): Promise<number> =>
-      secret.mayRead && cas === version ? replaceSecret(place, json, cas, wasDeleted) : writeSecret(place, json, cas);
-    if (draft.kind === 'whole') return writeWhole(draft.json, false);
-    const changes = draft.kind === 'changes' ? draft.changes : new Map<string, string>();
-    if (isDeleted) return writeWhole(JSON.stringify(Object.fromEntries(changes)), true);
-    return patchSecret(place, changes, cas, secret.mayPatch);
-  };
-  const save = async (cas: number): Promise<void> => {
-    setState({ isBusy: true });
-    try {
-      const written = await write(cas);
-      say(`Saved as version ${String(written)}.`);
-      close();
-      await forgetSecret(queries, place);
-    } catch (error) {
-      const conflict = await conflictAfter(error, cas);
-      if (isInDoubt(error)) setInDoubt(true);
-      setState({
-        isBusy: false,
-        ...(conflict ? { conflict } : { failure: `${notDone('Not saved.', error)} What you typed is still here.` }),
-      });
-    }
-  };
-  /** A refusal is a conflict where another version is the newest by now. */
-  const conflictAfter = async (error: unknown, cas: number): Promise<Conflict | undefined> => {
-    if (!(error instanceof ApiError) || error.status !== 400) return undefined;
-    try {
-      const { current_version: newest } = await readMetadata(place, AbortSignal.timeout(10_000));
-      if (newest === cas) return undefined;
-      // A version may be gone by now, or not for this session to read.
-      const compared = secret.mayRead ? await changedNames(place, version, newest).catch(() => undefined) : undefined;
-      return conflictOf(draft, newest, compared?.changed);
-    } catch {
-      return undefined;
-    }
-  };
-  const { conflict } = state;
-  const names = draft.kind === 'changes' ? [...draft.changes.keys()] : [];
-  const isReady = draft.kind === 'whole' || names.length > 0;
-  return (
-    <SaveFoot
-      action={
-        conflict
-          ? `Save ${conflict.both?.length === 0 ? 'both' : 'mine'} as version ${String(conflict.version + 1)}`
-          : 'Save'
-      }
-      isReady={!state.isBusy && isReady}
-      save={() => save(conflict?.version ?? version)}
-      leaving={conflict ? 'Discard my changes' : 'Cancel'}
-      close={close}
-    >
-      {conflict ? (
-        <ConflictText conflict={conflict} isPerhapsOwn={wasInDoubt} />
-      ) : state.failure !== undefined ? (
-        <span className="refused">{state.failure}</span>
-      ) : (
-        <Intent draft={draft} names={names} version={version} />
-      )}
-    </SaveFoot>
-  );
+const Keys = ({ names }: { readonly names: readonly string[] }): ReactElement => (
+  <code>{listed(names.map(displayKey))}</code>
+);
+
+function actionOf({ place, draft }: DraftProps): string {
+  if (draft.incoming === undefined) return 'Save';
+  const keepsTheirs = draft.base.exists && conflictingKeys(draft).length === 0;
+  const action = keepsTheirs ? 'Save both' : 'Save mine';
+  return keepsVersions(place.mount) ? `${action} as version ${String(draft.base.version + 1)}` : action;
 }
 
-function Intent({
-  draft,
-  names,
-  version,
-}: {
-  readonly draft: Draft;
-  readonly names: readonly string[];
-  readonly version: number;
-}): ReactElement {
-  if (draft.kind === 'wrong') return <>{draft.reason}</>;
-  if (draft.kind === 'changes' && names.length === 0) return <>Only the keys that you fill in are written.</>;
+/** Stays in sight below the editor, and says what a save would write and whose changes it would overwrite. */
+export function SaveBar(props: SaveBarProps): ReactElement {
+  const { place, draft, problem, failure, isPerhapsOwn, isBusy, save, close } = props;
+  const isRebased = draft.incoming !== undefined;
+  const isReady = problem === undefined && (draft.json !== undefined || editedKeys(draft).length > 0);
   return (
     <>
-      Writes {draft.kind === 'whole' ? 'the whole secret' : <code>{listed(names)}</code>} as version {version + 1}, if{' '}
-      {version} is still the latest.
+      <TheirValues draft={draft} />
+      <div className="save">
+        <p role="status">
+          {isRebased && <Incoming place={place} draft={draft} isPerhapsOwn={isPerhapsOwn} />}{' '}
+          {failure !== undefined && <span className="refused">{failure} What you typed is still here.</span>}
+          {problem ?? (!isRebased && failure === undefined && <Intent place={place} draft={draft} />)}
+        </p>
+        <button type="button" className="button primary" disabled={isBusy || !isReady} onClick={save}>
+          {actionOf(props)}
+        </button>
+        <button type="button" className="button" onClick={close}>
+          {isRebased ? 'Discard my changes' : 'Cancel'}
+        </button>
+      </div>
     </>
   );
 }
 
-interface ConflictTextProps {
-  readonly conflict: Conflict;
-  /** The answer to an earlier try was lost. */
-  readonly isPerhapsOwn: boolean;
+function Intent({ place, draft }: DraftProps): ReactElement {
+  const names = editedKeys(draft);
+  const { version } = draft.base;
+  if (draft.json === undefined && names.length === 0) return <>Only the keys that you fill in are written.</>;
+  return (
+    <>
+      Writes {draft.json === undefined ? <Keys names={names} /> : 'the whole secret'}
+      {keepsVersions(place.mount)
+        ? ` as version ${String(version + 1)}, if ${String(version)} is still the latest.`
+        : ': this mount keeps no earlier versions.'}
+    </>
+  );
 }
 
-const ConflictText = ({ conflict: { version, theirs, both }, isPerhapsOwn }: ConflictTextProps): ReactElement => (
-  <>
-    <b>
-      {isPerhapsOwn
-        ? `Version ${String(version)} was written in the meantime, possibly by your first attempt.`
-        : `Not saved: someone else wrote version ${String(version)} in the meantime.`}
-    </b>{' '}
-    {theirs !== undefined && theirs.length > 0 && (
+function headline({ place, draft: { base } }: DraftProps, isPerhapsOwn: boolean): string {
+  if (!base.exists) return 'Not saved: someone else deleted this secret in the meantime.';
+  const version = keepsVersions(place.mount) ? String(base.version) : undefined;
+  if (isPerhapsOwn)
+    return `${version ? `Version ${version}` : 'This secret'} was written in the meantime, possibly by your first attempt.`;
+  return `Not saved: someone else ${version ? `wrote version ${version}` : 'changed this secret'} in the meantime.`;
+}
+
+function Incoming(props: DraftProps & { readonly isPerhapsOwn: boolean }): ReactElement {
+  const { base, incoming = [] } = props.draft;
+  const conflicts = conflictingKeys(props.draft);
+  const consequence = (): ReactElement | string => {
+    if (!base.exists) return 'Saving creates it again, with only the keys that you typed.';
+    if (conflicts === 'unknown') return 'The changed keys cannot be determined: saving may overwrite them.';
+    if (conflicts.length === 0) return 'The changes do not conflict.';
+    return (
       <>
-        That changed <code>{listed(theirs)}</code>.{' '}
+        You changed <Keys names={conflicts} /> too: saving overwrites their changes.
       </>
-    )}
-    {both === undefined ? (
-      'The changed keys cannot be determined: saving may overwrite them.'
-    ) : both.length > 0 ? (
-      <>
-        You changed <code>{listed(both)}</code> too: saving overwrites their changes.
-      </>
-    ) : (
-      'The changes do not conflict.'
-    )}
-  </>
-);
+    );
+  };
+  return (
+    <>
+      <b>{headline(props, props.isPerhapsOwn)}</b>{' '}
+      {base.exists && incoming !== 'unknown' && incoming.length > 0 && (
+        <>
+          That changed <Keys names={incoming} />.{' '}
+        </>
+      )}
+      {consequence()}
+    </>
+  );
+}
+
+/** What a save would overwrite. In KV version 1, this is the last chance to see it. */
+function TheirValues({ draft }: Pick<DraftProps, 'draft'>): ReactElement | null {
+  const { exists, values } = draft.base;
+  const conflicts = conflictingKeys(draft);
+  if (!exists || !values || conflicts === 'unknown' || conflicts.length === 0) return null;
+  return (
+    <table className="keys" aria-label="Conflicts">
+      <thead>
+        <tr>
+          <th>Key</th>
+          <th>Their value</th>
+        </tr>
+      </thead>
+      <tbody>
+        {conflicts.map((key) => (
+          <tr key={key}>
+            <th scope="row">{key}</th>
+            <td>
+              {Object.hasOwn(values, key) ? (
+                <Well label={`their value of ${key}`} read={() => Promise.resolve(textOf(values[key]))} />
+              ) : (
+                'Removed'
+              )}
+            </td>
+          </tr>
+        ))}
+      </tbody>
+    </table>
+  );
+}

@@ -31,8 +31,8 @@ export interface Known {
   readonly readNeeds: Condition | undefined;
   readonly mayWrite: boolean;
   readonly mayPatch: boolean;
-  /** An import reads the secret, and writes it whole. */
-  readonly mayImport: boolean;
+  /** Where the latest version can be learnt without a value, an approval or MFA. */
+  readonly headSource: 'subkeys' | 'metadata' | undefined;
   /** A secret, where there is none yet. */
   readonly mayMake: boolean;
   /** The whole of it at once, whatever is there. */
@@ -64,12 +64,15 @@ export function useSecret(place: Place): Known {
   });
   const outline = useQuery({
     queryKey: ['names', place.mount.path, place.path],
-    queryFn: () => (usesSubkeys ? readOutline(place) : learnOutline(place, { isBackground: true })),
+    queryFn: () => (usesSubkeys ? readOutline(place) : learnOutline(place)),
     enabled: usesSubkeys || mayAtOnce(data, 'read'),
     // Each read of the data counts in the audit log and in usage reports.
     refetchOnWindowFocus: usesSubkeys,
     refetchOnReconnect: usesSubkeys,
   });
+  const headSource = (['subkeys', 'metadata'] as const).find((kind) =>
+    mayAtOnce(`${place.mount.path}${kind}/${place.path}`, 'read'),
+  );
   const deletedVersion = deletedVersionOf(outline.error);
   const errors = [metadata.error, outline.error].filter((error) => error !== null);
   return {
@@ -86,7 +89,7 @@ export function useSecret(place: Place): Known {
     mayRead: may(data, 'read'),
     mayWrite: (isVersioned && may(data, 'patch')) || (may(data, 'update') && may(data, 'read')),
     mayPatch: may(data, 'patch'),
-    mayImport: may(data, 'read') && may(data, 'update'),
+    headSource: isVersioned ? headSource : undefined,
     mayMake: may(data, 'create', 'update'),
     mayReplace: isVersioned && may(data, 'update'),
     mayDelete: isVersioned && may(data, 'delete'),

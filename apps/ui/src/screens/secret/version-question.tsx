@@ -1,23 +1,24 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
-import { useQueryClient } from '@tanstack/react-query';
+import { useQuery } from '@tanstack/react-query';
 import { ApiError } from '../../api/api-error.ts';
+import { askData } from '../../api/ask.ts';
+import { useCapabilities } from '../../api/capabilities.ts';
 import { checkedWrite } from '../../api/preconditions.ts';
 import { Dependents } from '../../parts/dependents.tsx';
 import { Question } from '../../parts/question.tsx';
-import { say } from '../../parts/said.tsx';
+import { droppedVersionsText } from '../../secrets/dropped-versions.ts';
 import {
   dataPath,
   deleteNewest,
   destroyPath,
   destroyVersion,
-  forgetSecret,
   isGone,
   readMetadata,
   readValues,
   writeSecret,
 } from '../../secrets/store.ts';
-import type { Place } from '../../secrets/store.ts';
+import type { Metadata, Place } from '../../secrets/store.ts';
 
 /** What somebody wants to do with a version. */
 export interface Asked {
@@ -27,16 +28,29 @@ export interface Asked {
 
 interface VersionQuestionProps {
   readonly place: Place;
-  readonly newest: number;
+  readonly metadata: Metadata;
   readonly asked: Asked;
   readonly close: () => void;
 }
 
+/** How many versions the mount keeps; undefined while that is unknown. */
+function useMountLimit({ mount }: Place, isNeeded: boolean): number | undefined {
+  const path = `${mount.path}config`;
+  const { mayAtOnce } = useCapabilities(isNeeded ? [path] : []);
+  const { data } = useQuery({
+    queryKey: ['kv-config', mount.path],
+    queryFn: ({ signal }) => askData('GET {kv}/config', { kv: mount.path }, { signal }),
+    enabled: isNeeded && mayAtOnce(path, 'read'),
+    gcTime: 0,
+  });
+  return data?.max_versions;
+}
+
 /** Says what becomes of a version before it is done. */
-export function VersionQuestion({ place, newest: shown, asked, close }: VersionQuestionProps): ReactElement {
-  const [newest] = useState(shown);
-  const queries = useQueryClient();
+export function VersionQuestion({ place, metadata, asked, close }: VersionQuestionProps): ReactElement {
+  const [newest] = useState(metadata.current_version);
   const { does, version } = asked;
+  const loss = droppedVersionsText(metadata, useMountLimit(place, does === 'Restore'));
   const name = `version ${String(version)}`;
   const check = async (): Promise<void> => {
     const { current_version: current, versions } = await readMetadata(place);
@@ -60,16 +74,19 @@ export function VersionQuestion({ place, newest: shown, asked, close }: VersionQ
     },
   };
   const follows = {
-    Restore: `Its values are written as version ${String(newest + 1)}, if ${String(newest)} is still the latest. Nothing is lost.`,
+    Restore: `Its values are written as version ${String(newest + 1)}, if ${String(newest)} is still the latest. ${loss}`,
     Delete: 'Reads of the secret then return nothing. You can undelete the version as long as it is kept.',
     Destroy: `Its values are removed permanently. This cannot be undone.${version === newest ? ' Reads of the secret then return nothing.' : ''}`,
   };
-  const act = async (): Promise<void> => {
-    say(await acts[does]());
-    await forgetSecret(queries, place);
-  };
   return (
-    <Question title={`${does} ${name}?`} action={does} takesAway={does !== 'Restore'} act={act} close={close}>
+    <Question
+      title={`${does} ${name}?`}
+      action={does}
+      takesAway={does !== 'Restore'}
+      act={acts[does]}
+      done={(message) => message}
+      close={close}
+    >
       <p>{follows[does]}</p>
       {does === 'Delete' && <Dependents path={dataPath(place)} />}
       {does === 'Destroy' && <Dependents path={destroyPath(place)} data={{ versions: [version] }} />}

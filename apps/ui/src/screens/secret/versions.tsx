@@ -1,9 +1,7 @@
 import { Fragment, useState } from 'react';
 import type { ReactElement } from 'react';
-import { useQueryClient } from '@tanstack/react-query';
-import { notDone } from '../../parts/not-done.ts';
-import { say } from '../../parts/said.tsx';
-import { forgetSecret, isGone, undelete } from '../../secrets/store.ts';
+import { ActionButton } from '../../parts/action-button.tsx';
+import { isGone, undelete } from '../../secrets/store.ts';
 import type { Metadata, Place, VersionInfo } from '../../secrets/store.ts';
 import { moment } from '../../words/time.ts';
 import { Comparison } from './comparison.tsx';
@@ -24,18 +22,12 @@ function stateOf(info: VersionInfo): string {
 }
 
 export function Versions({ place, secret, metadata }: VersionsProps): ReactElement {
-  const queries = useQueryClient();
   const [compared, setCompared] = useState<number>();
   const [asked, setAsked] = useState<Asked>();
   const newest = metadata.current_version;
   const versions = Object.entries(metadata.versions)
     .map(([number, info]) => ({ version: Number(number), info }))
     .sort((a, b) => b.version - a.version);
-  const bringBack = async (version: number): Promise<void> => {
-    await undelete(place, version);
-    say(`Undeleted version ${String(version)}.`);
-    await forgetSecret(queries, place);
-  };
   return (
     <>
       <h2>Versions</h2>
@@ -92,12 +84,12 @@ export function Versions({ place, secret, metadata }: VersionsProps): ReactEleme
                       {act('Restore', secret.mayRead && secret.mayReplace && isKept && version !== newest)}
                       {act('Delete', secret.mayDelete && isKept && version === newest)}
                       {secret.mayUndelete && !isKept && !info.destroyed && (
-                        <Act
-                          name="Undelete"
-                          version={version}
-                          act={() =>
-                            void bringBack(version).catch((error: unknown) => say(notDone('Undelete failed.', error)))
-                          }
+                        <ActionButton
+                          verb="Undelete"
+                          of={`version ${String(version)}`}
+                          act={() => undelete(place, version)}
+                          done={`Undeleted version ${String(version)}.`}
+                          failed="Undelete failed."
                         />
                       )}
                       {act('Destroy', secret.mayDestroy && !info.destroyed)}
@@ -112,7 +104,7 @@ export function Versions({ place, secret, metadata }: VersionsProps): ReactEleme
           })}
         </tbody>
       </table>
-      {asked && <VersionQuestion place={place} newest={newest} asked={asked} close={() => setAsked(undefined)} />}
+      {asked && <VersionQuestion place={place} metadata={metadata} asked={asked} close={() => setAsked(undefined)} />}
     </>
   );
 }
@@ -130,12 +122,12 @@ const By = ({ author }: { readonly author: Metadata['last_updated_by'] }): React
 
 interface ActProps {
   readonly name: string;
-  readonly isDestructive?: boolean;
+  readonly isDestructive: boolean;
   readonly version: number;
   readonly act: () => void;
 }
 
-const Act = ({ name, isDestructive = false, version, act }: ActProps): ReactElement => (
+const Act = ({ name, isDestructive, version, act }: ActProps): ReactElement => (
   <button
     type="button"
     className={isDestructive ? 'link danger' : 'link'}

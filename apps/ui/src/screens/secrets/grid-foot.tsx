@@ -10,6 +10,8 @@ interface GridFootProps {
   /** Undefined: no filter is chosen. */
   readonly filtered: Filtered | undefined;
   readonly query: string;
+  /** The folder with its mount. */
+  readonly searched: string;
   readonly clear: () => void;
 }
 
@@ -23,10 +25,11 @@ function filterText({ shown, checked, unknown, isChecking, checkMore }: Filtered
   return `${found} among ${among}.${unknown > 0 ? ` ${count(unknown, 'secret')} could not be checked.` : ''}`;
 }
 
-function listText({ rows, all, isPartial, isSearching, isLarge }: Grid, query: string): string {
+function listText({ rows, all, isPartial, isSearching, isLarge }: Grid, query: string, searched: string): string {
   if (rows.length === 0 && (isSearching || isPartial)) return 'Searching.';
   // The server does not search owners.
-  if (rows.length === 0) return `No ${isLarge ? 'path' : 'path or owner'} that you may see contains “${query}”.`;
+  if (rows.length === 0)
+    return `No ${isLarge ? 'path' : 'path or owner'} that you may see in ${searched} contains “${query}”.`;
   const rest = isSearching
     ? ' so far; searching'
     : isPartial
@@ -37,9 +40,9 @@ function listText({ rows, all, isPartial, isSearching, isLarge }: Grid, query: s
 }
 
 /** Says how much of the folder the grid shows. */
-export const GridFoot = ({ grid, filtered, query, clear }: GridFootProps): ReactElement => (
+export const GridFoot = ({ grid, filtered, query, searched, clear }: GridFootProps): ReactElement => (
   <p className="foot row" role="status">
-    {filtered ? filterText(filtered) : listText(grid, query)}
+    {filtered ? filterText(filtered) : listText(grid, query, searched)}
     {filtered?.checkMore && (
       <button type="button" className="link" onClick={filtered.checkMore}>
         Check more

@@ -4,6 +4,7 @@ import { useQuery } from '@tanstack/react-query';
 import { useCapabilities } from '../../api/capabilities.ts';
 import { keepsVersions } from '../../api/mounts.ts';
 import { Question } from '../../parts/question.tsx';
+import { absent } from '../../secrets/secret-draft.ts';
 import { metadataPath, metadataQuery } from '../../secrets/store.ts';
 import type { Place } from '../../secrets/store.ts';
 import { useImportFields } from '../secret/import-fields.tsx';
@@ -19,15 +20,16 @@ function useExists(place: Place): boolean {
 
 /** Creates a secret from pasted text or a file. */
 export function ImportSecret({ store, path, close }: NewSecretProps): ReactElement {
-  const { pathField, hasPath, settledPath, create } = useNewSecret(store, path);
+  const { pathField, hasPath, settledPath, create, done } = useNewSecret(store, path);
   const exists = useExists({ mount: store, path: settledPath });
-  const { values, fields } = useImportFields({}, !exists);
+  const { values, fields } = useImportFields(absent(0), !exists);
   return (
     <Question
       title="Import a secret"
       action="Create"
       isReady={hasPath && !exists && values !== undefined}
       act={() => create(values ?? {})}
+      done={done}
       close={close}
     >
       <div className="import-keys">

@@ -3,12 +3,12 @@ import type { ReactElement } from 'react';
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
 import { readFailure } from '../../api/api-error.ts';
+import { outdated } from '../../api/writes.ts';
 import { Wait } from '../../parts/wait.tsx';
 import { compareEnvironments } from '../../secrets/comparison.ts';
 import type { Column, Comparison, Side } from '../../secrets/comparison.ts';
 import { promotionsOf } from '../../secrets/promotion.ts';
 import type { Promotion } from '../../secrets/promotion.ts';
-import { forgetSecret } from '../../secrets/store.ts';
 import { count } from '../../words/time.ts';
 import { KeyTable, hasSource } from './key-table.tsx';
 import { PromoteDialog } from './promote-dialog.tsx';
@@ -40,16 +40,19 @@ export function KeyComparison({ label, columns, hasHeadings = false }: KeyCompar
   });
   const begin = useEffectEvent(() => compare([]));
   useEffect(() => begin(), []);
-  const refresh = async (changed: readonly Column[]): Promise<void> => {
+  const refresh = (): void => {
     setRequested(undefined);
     // The control that had the focus may be gone with the difference.
     compare([], { onSettled: () => section.current?.focus({ preventScroll: true }) });
-    for (const { place } of changed) await forgetSecret(client, place);
-    await client.refetchQueries({ queryKey: ['listed'], type: 'active' });
   };
-  const promoted = ({ to }: Promotion): void => {
+  const compareAgain = (): void => {
+    refresh();
+    // The grid around the comparison shows the same secrets.
+    outdated.set({});
+  };
+  const promoted = (): void => {
     setChosen(new Set());
-    void refresh([to]);
+    refresh();
   };
   const offered = comparison?.keys.length ? promotionsOf(comparison, chosen) : [];
   return (
@@ -83,7 +86,7 @@ export function KeyComparison({ label, columns, hasHeadings = false }: KeyCompar
       )}
       <div className="row">
         <p className="hint">{comparison && summaryOf(comparison)}</p>
-        <button type="button" className="button" onClick={() => void refresh(columns)}>
+        <button type="button" className="button" onClick={compareAgain}>
           Compare again
         </button>
         {comparison && offered.length > 0 && (

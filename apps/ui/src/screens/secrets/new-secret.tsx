@@ -2,13 +2,10 @@ import { useState } from 'react';
 import type { ReactElement } from 'react';
 import { LinesInput } from '../../parts/lines-input.tsx';
 import { Question } from '../../parts/question.tsx';
+import { keyField, valuesOfEntries } from '../../secrets/new-entries.ts';
+import type { Entry } from '../../secrets/new-entries.ts';
 import { useNewSecret } from './use-new-secret.tsx';
 import type { NewSecretProps } from './use-new-secret.tsx';
-
-interface Entry {
-  readonly name: string;
-  readonly value: string;
-}
 
 const EMPTY: Entry = { name: '', value: '' };
 
@@ -19,9 +16,9 @@ export function NewSecret({
   keys = [],
   close,
 }: NewSecretProps & { readonly keys?: readonly string[] }): ReactElement {
-  const { pathField, hasPath, create } = useNewSecret(store, path);
+  const { pathField, hasPath, create, done } = useNewSecret(store, path);
   const [entries, setEntries] = useState<readonly Entry[]>([...keys.map((name) => ({ name, value: '' })), EMPTY]);
-  const filled = entries.filter(({ name, value }, at) => name !== '' && (value !== '' || name !== keys[at]));
+  const isFilled = entries.some(({ name, value }, at) => value !== '' || (name.trim() !== '' && name !== keys[at]));
   const set = (at: number, change: Partial<Entry>): void => {
     const next = entries.map((entry, index) => (index === at ? { ...entry, ...change } : entry));
     setEntries(next.at(-1)?.name === '' ? next : [...next, EMPTY]);
@@ -30,8 +27,9 @@ export function NewSecret({
     <Question
       title="New secret"
       action="Create"
-      isReady={hasPath && filled.length > 0}
-      act={() => create(Object.fromEntries(filled.map(({ name, value }) => [name, value])))}
+      isReady={hasPath && isFilled}
+      act={() => create(valuesOfEntries(entries, keys))}
+      done={done}
       close={close}
     >
       <div className="new-secret">
@@ -48,6 +46,7 @@ export function NewSecret({
                 className="mono"
                 autoComplete="off"
                 spellCheck={false}
+                data-field={keyField(at)}
                 value={name}
                 onChange={(event) => set(at, { name: event.target.value })}
               />

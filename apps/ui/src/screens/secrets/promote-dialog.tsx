@@ -17,7 +17,7 @@ interface PromoteDialogProps {
   /** One for each source and target that can be chosen. */
   readonly plans: readonly Promotion[];
   readonly initial: Promotion;
-  readonly promoted: (plan: Promotion) => void;
+  readonly promoted: () => void;
   /** The write waits for approval. */
   readonly requested: (message: string) => void;
   readonly close: () => void;
@@ -46,7 +46,7 @@ export function PromoteDialog(props: PromoteDialogProps): ReactElement {
     try {
       const version = await promote(plan, values);
       say(`Promoted ${what}${version === undefined ? '' : ` as version ${String(version)}`}.`);
-      promoted(plan);
+      promoted();
     } catch (error) {
       if (!(error instanceof AwaitingApproval)) throw error;
       requested(`Requested approval to promote ${what}.`);

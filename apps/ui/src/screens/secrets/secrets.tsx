@@ -23,6 +23,7 @@ import { useOpenStore } from '../../secrets/use-open-store.ts';
 import { SettingsLink } from '../engines/settings/settings-link.tsx';
 import { UnreadSecrets } from '../usage/secret-usage.tsx';
 import { Crumbs } from './crumbs.tsx';
+import { ExportFolder } from './export-folder.tsx';
 import { GridFoot, NoSecrets } from './grid-foot.tsx';
 import { NewSecret } from './new-secret.tsx';
 import { NoStore } from './no-store.tsx';
@@ -108,6 +109,9 @@ function Store({ store, folder, stores, choose }: StoreProps): ReactElement {
               Compare secrets
             </Link>
             <SettingsLink mount={store.path} />
+            {folder !== '' && grid.all > 0 && (
+              <ExportFolder store={store} folder={folder} environments={environments} ownSecrets={grid.ownSecrets} />
+            )}
             {mayAdd && <SecretsActions store={store} folder={folder} add={add} />}
           </div>
         }
@@ -145,7 +149,13 @@ function Store({ store, folder, stores, choose }: StoreProps): ReactElement {
         (grid.all === 0 && query === '' ? (
           <NoSecrets store={store} folder={folder} mayAdd={mayAdd} />
         ) : (
-          <GridFoot grid={grid} filtered={filter === 'All' ? undefined : filtered} query={query} clear={clear} />
+          <GridFoot
+            grid={grid}
+            filtered={filter === 'All' ? undefined : filtered}
+            query={query}
+            searched={store.path + folder}
+            clear={clear}
+          />
         ))}
       {adding && <NewSecret store={store} {...adding} close={() => setAdding(undefined)} />}
     </>

@@ -1,14 +1,14 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
-import { useQueryClient } from '@tanstack/react-query';
 import { useNavigate } from '@tanstack/react-router';
+import { isValidPath } from '@coffer/secret-files';
 import { useCapabilities } from '../../api/capabilities.ts';
 import { keepsVersions } from '../../api/mounts.ts';
 import type { Mount } from '../../api/mounts.ts';
-import { say } from '../../parts/said.tsx';
 import { useSettled } from '../../parts/use-settled.ts';
-import { dataPath, forgetSecret, makeSecret } from '../../secrets/store.ts';
+import { dataPath, makeSecret } from '../../secrets/store.ts';
 import type { Values } from '../../secrets/store.ts';
+import { pathOf, trimPath } from '../admin/form-values.ts';
 
 export interface NewSecretProps {
   readonly store: Mount;
@@ -24,31 +24,34 @@ interface NewSecretForm {
   readonly settledPath: string;
   /** Writes the secret unless one exists, and opens its page. @throws ApiError */
   readonly create: (values: Values) => Promise<void>;
+  /** The message of success. */
+  readonly done: string;
 }
 
 /** What the dialogs that create a secret have in common. */
 export function useNewSecret(store: Mount, initialPath: string): NewSecretForm {
-  const queries = useQueryClient();
   const navigate = useNavigate();
   const [path, setPath] = useState(initialPath);
-  const place = { mount: store, path: path.replaceAll(/^\/+|\/+$/g, '') };
-  const settled = useSettled(place.path);
-  const apiPath = dataPath({ ...place, path: settled });
+  const label = `Path in ${store.path}`;
+  const typed = trimPath(path);
+  // An invalid path gets its error when the form is sent.
+  const settled = useSettled(isValidPath(typed) ? typed : '');
+  const apiPath = dataPath({ mount: store, path: settled });
   const { may, known } = useCapabilities(settled === '' ? [] : [apiPath]);
   const isDenied = settled !== '' && known && !may(apiPath, 'create', 'update');
   return {
-    hasPath: place.path !== '' && !isDenied,
+    hasPath: typed !== '' && !isDenied,
     settledPath: settled,
     create: async (values) => {
+      const place = { mount: store, path: pathOf(label, path) };
       await makeSecret(place, JSON.stringify(values));
-      say(`Created the secret${keepsVersions(store) ? ', as version 1' : ''}.`);
-      await forgetSecret(queries, place);
       await navigate({ to: '/secret/$', params: { _splat: store.path + place.path } });
     },
+    done: `Created the secret${keepsVersions(store) ? ', as version 1' : ''}.`,
     pathField: (
       <>
         <label className="field">
-          Path in {store.path}
+          {label}
           <input
             className="mono"
             required

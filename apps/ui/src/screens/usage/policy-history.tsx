@@ -1,7 +1,7 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
-import { ApiError, sentenceOf } from '../../api/api-error.ts';
+import { ApiError, detailOf, sentenceOf } from '../../api/api-error.ts';
 import { ask, askData } from '../../api/ask.ts';
 import type { Data } from '@coffer/api-types';
 import { useCapabilities } from '../../api/capabilities.ts';
@@ -24,19 +24,25 @@ interface PolicyHistoryProps {
   /** Its stored text. */
   readonly saved: string;
   /** Called after a rollback; undefined if the session may not write the policy. */
-  readonly reload: (() => Promise<void>) | undefined;
+  readonly rolledBack: (() => void) | undefined;
 }
 
 /** The revisions of a policy, their diffs, and the rollback. */
-export function PolicyHistory({ name, version, saved, reload }: PolicyHistoryProps): ReactElement | null {
+export function PolicyHistory({ name, version, saved, rolledBack }: PolicyHistoryProps): ReactElement | null {
   const [history, rollback] = [`sys/policies/history/acl/${name}`, `sys/policies/rollback/acl/${name}`];
   const { may } = useCapabilities([history, rollback]);
   const [chosen, setChosen] = useState<History>();
   if (!may(history, 'read')) return null;
   const restore = async (revision: number): Promise<void> => {
-    await ask('POST sys/policies/rollback/acl/{name}', { name, revision, cas: version });
+    await ask('POST sys/policies/rollback/acl/{name}', { name, revision, cas: version }).catch((error: unknown) => {
+      if (!detailOf(error, 'cas-mismatch')) throw error;
+      throw new ApiError(
+        409,
+        'Somebody else changed this policy. Discard any unsaved changes to see it, and try again',
+      );
+    });
     say(`Rolled back the policy ${name} to revision ${String(revision)}.`);
-    await reload?.();
+    rolledBack?.();
   };
   return (
     <>
@@ -46,7 +52,7 @@ export function PolicyHistory({ name, version, saved, reload }: PolicyHistoryPro
             close();
             setChosen(shown);
           };
-          return <Revisions name={name} choose={reload && may(rollback, 'update') ? choose : undefined} />;
+          return <Revisions name={name} choose={rolledBack && may(rollback, 'update') ? choose : undefined} />;
         }}
       </DialogButton>
       {chosen && (

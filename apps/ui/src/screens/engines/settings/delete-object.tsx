@@ -1,11 +1,9 @@
-import { useState } from 'react';
 import type { ReactElement } from 'react';
-import { useQueryClient } from '@tanstack/react-query';
 import type { ObjectKind } from '../../../engines/layouts/object-kind.ts';
 import { send } from '../../../engines/stored-object.ts';
+import { ActionButton } from '../../../parts/action-button.tsx';
+import { UNCHANGED } from '../../../parts/action.ts';
 import { Dependents } from '../../../parts/dependents.tsx';
-import { Question } from '../../../parts/question.tsx';
-import { say } from '../../../parts/said.tsx';
 
 interface DeleteObjectProps {
   readonly mount: string;
@@ -17,36 +15,28 @@ interface DeleteObjectProps {
 
 /** Deletes an object of a list, after a confirmation. */
 export function DeleteObject({ mount, kind, name, className, deleted }: DeleteObjectProps): ReactElement {
-  const queries = useQueryClient();
-  const [isConfirming, setConfirming] = useState(false);
+  const path = mount + kind.path + name;
+  const subject = `${kind.noun} ${name}`;
   const remove = async (): Promise<void> => {
-    await send('DELETE', mount + kind.path + name);
-    say(`Deleted the ${kind.noun} ${name}.`);
-    await queries.invalidateQueries({ queryKey: ['names-in', mount + kind.path] });
+    await send('DELETE', path);
     deleted?.();
   };
   return (
-    <>
-      <button
-        type="button"
-        className={className}
-        aria-label={`Delete ${kind.noun} ${name}`}
-        onClick={() => setConfirming(true)}
-      >
-        Delete
-      </button>
-      {isConfirming && (
-        <Question
-          title={`Delete the ${kind.noun} ${name}?`}
-          action="Delete"
-          takesAway
-          act={remove}
-          close={() => setConfirming(false)}
-        >
+    <ActionButton
+      verb="Delete"
+      of={`the ${subject}`}
+      label={`Delete ${subject}`}
+      className={className}
+      takesAway
+      act={remove}
+      done={`Deleted the ${subject}.`}
+      failed={UNCHANGED}
+      confirm={
+        <>
           <p>Clients that depend on it lose access. This cannot be undone.</p>
-          <Dependents path={mount + kind.path + name} />
-        </Question>
-      )}
-    </>
+          <Dependents path={path} />
+        </>
+      }
+    />
   );
 }

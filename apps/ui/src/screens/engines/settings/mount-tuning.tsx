@@ -1,6 +1,5 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
-import { useQueryClient } from '@tanstack/react-query';
 import { useParams } from '@tanstack/react-router';
 import { copiesOf } from '../../../api/copies.ts';
 import { PageHead } from '../../../parts/page-head.tsx';
@@ -32,13 +31,11 @@ export function MountTuning(): ReactElement {
 }
 
 function SettingsSection({ mount, kind, mayEdit }: Editable): ReactElement {
-  const queries = useQueryClient();
   const [isEditing, setEditing] = useState(false);
   const [warnings, setWarnings] = useState<readonly string[]>([]);
   const saved = (_: string, found: readonly string[]): void => {
     setEditing(false);
     setWarnings(found);
-    void queries.invalidateQueries({ queryKey: ['mounts'] });
   };
   return (
     <section aria-label={kind.title}>

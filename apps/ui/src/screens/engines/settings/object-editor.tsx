@@ -1,7 +1,6 @@
 import { useState } from 'react';
 import type { ReactElement, ReactNode } from 'react';
-import { useQueryClient } from '@tanstack/react-query';
-import { sentenceOf } from '../../../api/api-error.ts';
+import { ApiError } from '../../../api/api-error.ts';
 import { useCapabilities } from '../../../api/capabilities.ts';
 import { useDraftGuard } from '../../../editor/drafts.ts';
 import type { FormField } from '../../../engines/api-document.ts';
@@ -12,8 +11,8 @@ import { declaredFields, settingOf } from '../../../engines/setting.ts';
 import { useApiDocument } from '../../../engines/use-api-document.ts';
 import { useStored } from '../../../engines/use-stored.ts';
 import { Failure } from '../../../parts/failure.tsx';
+import { FormFailure } from '../../../parts/form-failure.tsx';
 import { Question } from '../../../parts/question.tsx';
-import { say } from '../../../parts/said.tsx';
 import { Wait } from '../../../parts/wait.tsx';
 import { useStatementTemplate } from '../database/use-statement-template.ts';
 import { ChangeTable } from './change-table.tsx';
@@ -68,7 +67,6 @@ function ObjectForm({
   fields,
   stored,
 }: ObjectFormProps): ReactElement {
-  const queries = useQueryClient();
   const first = { stored, edits: new Map(Object.entries((!stored && suggested) || {})) };
   const { groups, draft, setDraft, changes, body, save } = useDraft(kind, fields, first);
   const statementProblem = useStatementTemplate(mount, kind, draft, setDraft);
@@ -81,26 +79,24 @@ function ObjectForm({
   // Suggested texts are not the user's work.
   const release = useDraftGuard(isEdited && changes.length > 0);
   const [isReviewing, setReviewing] = useState(false);
-  const [problem, setProblem] = useState('');
+  const [problem, setProblem] = useState<unknown>();
   const name = isList(kind) ? (given ?? typedName.trim()) : '';
   const subject = `the ${kind.noun} ${name}`.trim();
   const review = (): void => {
     try {
       body();
       const found = isList(kind) ? (nameProblem(kind, name) ?? statementProblem) : undefined;
-      setProblem(found ?? '');
+      setProblem(found === undefined ? undefined : new ApiError(400, found));
       setReviewing(found === undefined);
     } catch (error) {
-      setProblem(sentenceOf(error));
+      setProblem(error);
     }
   };
-  const commit = async (): Promise<void> => {
+  const commit = async (): Promise<readonly string[]> => {
     const warnings = await save(mount + kind.path + name);
     release();
     setEdited(false);
-    say(`Saved ${subject}.`);
-    for (const key of ['names-in', 'thing']) await queries.invalidateQueries({ queryKey: [key], refetchType: 'none' });
-    saved(name, warnings);
+    return warnings;
   };
   return (
     <>
@@ -118,9 +114,7 @@ function ObjectForm({
         {isList(kind) && given === undefined && <SettingInput setting={NAME} text={typedName} type={setName} />}
         <DraftFields mount={mount} groups={groups} draft={draft} change={edit} canRemoveSecrets={!isList(kind)} />
         {kind.check && <ConnectionTest path={mount + kind.check} body={body} tested={draft} />}
-        <p className="refused" role="alert">
-          {problem}
-        </p>
+        <FormFailure what="Not saved." error={problem} />
         <p className="row">
           <button className="button primary">Review changes</button>
           {children}
@@ -132,6 +126,8 @@ function ObjectForm({
           action="Save"
           isReady={!draft.stored || changes.length > 0}
           act={commit}
+          done={`Saved ${subject}.`}
+          after={(warnings) => saved(name, warnings)}
           close={() => setReviewing(false)}
         >
           <ChangeTable changes={changes} isNew={!draft.stored} />

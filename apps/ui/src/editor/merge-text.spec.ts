@@ -1,0 +1,43 @@
+import { mergeText, overwrites } from './merge-text.ts';
+import { numbers } from './numbers.fixture.ts';
+
+const rule = (path: string, capability = 'read'): string => `path "${path}" {\n  capabilities = ["${capability}"]\n}\n`;
+
+it('keeps the rules that both have appended', () => {
+  const base = rule('a');
+  const merged = mergeText(base, base + rule('mine'), base + rule('theirs'));
+  expect(merged).toBe(base + rule('theirs') + rule('mine'));
+  expect(overwrites(base, base + rule('theirs'), merged)).toBe(false);
+});
+
+it('makes the same change once', () => {
+  expect(mergeText(rule('a'), rule('a') + rule('b'), rule('a') + rule('b'))).toBe(rule('a') + rule('b'));
+});
+
+it('keeps my line where both changed it, and says so', () => {
+  const merged = mergeText(rule('a'), rule('a', 'list'), rule('a', 'deny'));
+  expect(merged).toBe(rule('a', 'list'));
+  expect(overwrites(rule('a'), rule('a', 'deny'), merged)).toBe(true);
+});
+
+it('loses no typed line, and no change of theirs without saying so', () => {
+  const lines = ['0', '1', '2', '3', '4', '5'];
+  for (let seed = 1; seed <= 500; seed++) {
+    const next = numbers(Math.imul(seed, 0x9e3779b1));
+    const edit = (author: string): string[] =>
+      lines.flatMap((line) => [[], [author + line], [line, author + line]][next(9)] ?? [line]);
+    const mine = edit('mine');
+    const theirs = edit('theirs');
+    const text = (some: readonly string[]): string => [...some, ''].join('\n');
+    const merged = mergeText(text(lines), text(mine), text(theirs)).split('\n');
+    const isKept = (edited: readonly string[]): boolean =>
+      edited.every((line) => lines.includes(line) || merged.includes(line)) &&
+      lines.every((line) => edited.includes(line) || !merged.includes(line));
+    const isWarned = overwrites(text(lines), text(theirs), merged.join('\n'));
+    expect({ seed, mine: isKept(mine), theirs: isKept(theirs) || isWarned }).toEqual({
+      seed,
+      mine: true,
+      theirs: true,
+    });
+  }
+});
