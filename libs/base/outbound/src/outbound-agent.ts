@@ -3,7 +3,7 @@ import type { AgentOptions } from 'node:https';
 import { connect, isIP } from 'node:net';
 import type { LookupFunction, Socket, TcpNetConnectOpts } from 'node:net';
 import type { Duplex } from 'node:stream';
-import type { TLSSocket } from 'node:tls';
+import type { SecureContext, SecureContextOptions, TLSSocket } from 'node:tls';
 import { hostAndPort } from './host.ts';
 import { PendingSocket } from './pending-socket.ts';
 import { isNeverProxied, proxyFromEnvironment } from './proxy-settings.ts';
@@ -31,7 +31,7 @@ export interface OutboundAgentOptions extends Omit<AgentOptions, 'lookup' | 'pro
 }
 
 /** What Node gives an agent for each request. */
-interface Target extends TcpNetConnectOpts {
+interface Target extends TcpNetConnectOpts, Pick<SecureContextOptions, 'ca'> {
   readonly host: string;
   readonly socketPath?: string;
   /** Set where the request is addressed to the proxy, with an absolute URL. */
@@ -42,7 +42,7 @@ interface Target extends TcpNetConnectOpts {
 interface AgentHooks {
   addRequest(request: http.ClientRequest, target: Target): void;
   getName(target: Target): string;
-  createConnection(target: Target & { socket?: Duplex }): Duplex;
+  createConnection(target: Target & { socket?: Duplex; secureContext?: SecureContext }): Duplex;
 }
 
 /**
@@ -60,8 +60,9 @@ export function outboundAgent(protocol: 'http:' | 'https:', options: OutboundAge
   const hooks = agent as unknown as AgentHooks;
   const base = Object.getPrototypeOf(agent) as AgentHooks;
   if (isSecure) {
-    hooks.createConnection = (target) => {
-      if (!('ca' in target && target.ca)) applySystemCa();
+    const contextFor = sharedContext((target) => base.getName.call(agent, target));
+    hooks.createConnection = (requested) => {
+      const target = { ...requested, secureContext: contextFor(requested) };
       // Node cannot put TLS on a socket that is still trying the addresses of its host.
       if (!belowTls && router.isDirect(target))
         return base.createConnection.call(agent, lookup ? { ...target, lookup } : target);
@@ -79,6 +80,23 @@ export function outboundAgent(protocol: 'http:' | 'https:', options: OutboundAge
     hooks.addRequest = (request, target) => base.addRequest.call(agent, request, router.forward(request, target));
   }
   return agent;
+}
+
+/**
+ * Returns a function that gives connections with the same TLS options the same context. Node would create one for each
+ * connection, which parses all trust anchors and keys again.
+ *
+ * @param nameOf the agent's name for a target, which contains its TLS options
+ */
+function sharedContext(nameOf: (target: Target) => string): (target: Target) => SecureContext {
+  let last: { readonly name: string; readonly context: SecureContext } | undefined;
+  return (target) => {
+    const name = nameOf(target);
+    if (last?.name === name) return last.context;
+    if (!target.ca) applySystemCa();
+    last = { name, context: process.getBuiltinModule('node:tls').createSecureContext(target) };
+    return last.context;
+  };
 }
 
 class Router {

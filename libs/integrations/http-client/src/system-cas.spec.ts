@@ -1,7 +1,9 @@
 import { once } from 'node:events';
-import { createServer } from 'node:https';
+import type { IncomingMessage } from 'node:http';
+import { createServer, get } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { connect, getCACertificates, setDefaultCACertificates } from 'node:tls';
+import { jest } from '@jest/globals';
 import { DIRECT, boundedRequest, outboundAgent, tlsClientOptions } from '@coffer/outbound';
 import { certify } from '@coffer/testing/certificates';
 import { httpClient } from './http-client.ts';
@@ -46,4 +48,15 @@ it.each(Object.entries(CLIENTS))('%s trusts an issuing CA of the default store, 
 it('does not use the default store beside an explicit CA', async () => {
   setDefaultCACertificates([issuing.certPem]);
   await expect(httpClient({ caPem: sibling.certPem }).send({ url: url() })).rejects.toThrow('issuer certificate');
+});
+
+it('parses its trust anchors once for all connections, and again for others', async () => {
+  const created = jest.spyOn(process.getBuiltinModule('node:tls'), 'createSecureContext');
+  const agent = outboundAgent('https:', { proxy: DIRECT });
+  const send = (ca: string) =>
+    once(get(url(), { agent, ca }), 'response').then(([response]) => (response as IncomingMessage).resume());
+  await send(issuing.certPem);
+  await send(issuing.certPem);
+  expect(created).toHaveBeenCalledTimes(1);
+  await expect(send(sibling.certPem)).rejects.toThrow('issuer certificate');
 });
