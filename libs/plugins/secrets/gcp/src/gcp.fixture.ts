@@ -19,8 +19,11 @@ export class MockedMount extends GoogleIam {
   /** The address that the metadata server reports for this machine. */
   machineAccount = '';
 
+  /** How many HTTP clients the mount has closed. */
+  closedClients = 0;
+
   readonly connect: Connect = () => ({
-    close: () => undefined,
+    close: () => void this.closedClients++,
     send: ({ method = 'GET', headers = {}, body = '', ...rest }) => {
       const url = new URL(rest.url);
       this.asked.push(`${method} ${url.href}`);

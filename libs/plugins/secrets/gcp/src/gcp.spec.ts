@@ -189,6 +189,15 @@ describe('failures', () => {
   });
 });
 
+it('gets each access token anew, over the connections of the last one', async () => {
+  await engine.update('roleset/app', ROLESET);
+  const tokenOfApp = async () => (await engine.read('roleset/app/token'))?.data?.token;
+  const first = await tokenOfApp();
+  const { closedClients } = google;
+  expect(await tokenOfApp()).not.toBe(first);
+  expect(google.closedClients).toBe(closedClients);
+});
+
 describe('keys', () => {
   beforeEach(() => google.bindApp('a', ''));
   const newKey = () => engine.read('static-account/a/key');

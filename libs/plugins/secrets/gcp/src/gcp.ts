@@ -15,6 +15,7 @@ import { GoogleError, failedTo } from './google-error.ts';
 export const PROPAGATION_MS = 3 * 60_000;
 /** Shorter than a client's default timeout, so that it learns the cause. */
 const RETRY_MS = 50_000;
+const ISSUERS_MAX = 64;
 
 /** One mount, with its client for Google Cloud. */
 export class Gcp {
@@ -30,6 +31,8 @@ export class Gcp {
   readonly #former: Config | undefined;
   readonly #connect: Connect;
   readonly #client = new ClientCache<CloudClient>();
+  /** The clients that issue tokens, with their parsed keys and connections. Idle connections close by themselves. */
+  readonly #issuers = new BoundedCache<string, CloudClient>(ISSUERS_MAX);
   #serverAccount: string | undefined;
 
   /** @param former a copy of a configuration, to use in place of the stored one */
@@ -76,11 +79,10 @@ export class Gcp {
   /** A new access token for the key of a configuration. */
   async token(config: Config, scope: string, signal: AbortSignal): Promise<AccessToken> {
     this.#rejectIfPaused();
-    const client = this.#open(config, scope);
-    return client
-      .issueToken(signal)
-      .catch(failedTo('get an access token'))
-      .finally(() => client.close());
+    const settings = JSON.stringify([config, scope, this.mount.system.nodeIdentity()]);
+    const issuer = this.#issuers.get(settings) ?? this.#open(config, scope);
+    this.#issuers.set(settings, issuer);
+    return issuer.issueToken(signal).catch(failedTo('get an access token'));
   }
 
   /** The service account of a mount without credentials; '' if it has none. @throws RequestError */
@@ -102,6 +104,8 @@ export class Gcp {
 
   close(): void {
     this.#client.close();
+    for (const issuer of this.#issuers.values()) issuer.close();
+    this.#issuers.clear();
   }
 
   #rejectIfPaused(): void {
