@@ -161,9 +161,12 @@ export class MysqlDriver implements DatabaseDriver {
   }
 }
 
-/** A subquery with two rows is an error only where it is needed. */
+/**
+ * A subquery with two rows is an error only where it is needed. The client library compiles a parser for each new
+ * column name, so the name must not contain the time.
+ */
 const failAfter = (latest: number): string =>
-  `SELECT IF(UNIX_TIMESTAMP(NOW(6)) < ${latest.toFixed(3)}, 1, (SELECT 1 UNION SELECT 2))`;
+  `SELECT IF(UNIX_TIMESTAMP(NOW(6)) < ${latest.toFixed(3)}, 1, (SELECT 1 UNION SELECT 2)) AS in_time`;
 
 function filledAll(statements: readonly string[], values: StatementValues): readonly string[] {
   const budget = statementBudget();
