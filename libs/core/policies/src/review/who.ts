@@ -65,10 +65,10 @@ async function addClients(
   const writers = new Set<Client>();
   for (const home of homes)
     for await (const client of clientsOf(await report.inventory(home), filter)) {
-      const { mayMatch, mayEscalate } = await filter.of(client);
+      const { mayMatch, mayEscalate, targets: matched } = await filter.of(client);
       if (
         mayMatch &&
-        (await addRows(report, filter.narrowed(client), () => targets, false)) &&
+        (await addRows(report, filter.narrowed(client), () => matched, false)) &&
         report.showsClient(client)
       )
         escalations.add(client);
