@@ -75,8 +75,8 @@ describe('a change during an MFA dialog', () => {
     await write('secret/data/destroyed', { data: { LEAKED: '1' } });
     await open('secret/secret/destroyed');
     await press('Edit');
-    await page.getByText('JSON (shows values)').click();
     await passMfa();
+    await page.getByText('JSON (shows values)').click();
     await page.getByLabel('The secret as JSON').fill('{"LEAKED":"1","NEW":"2"}');
     await press('Save');
     await passMfa(() => write('secret/destroy/destroyed', { versions: [1] }));
