@@ -171,6 +171,16 @@ describe('events', () => {
   });
 
   describe('webhooks', () => {
+    it('warns of each namespace that does not exist, and of no pattern', async () => {
+      const namespaces = ['team', '/team/', 'taem', 'team/sub', 'later-*'];
+      const { text } = await ask('update', 'sys/events/webhooks/typo', { url: 'https://example.com/', namespaces });
+      await ask('delete', 'sys/events/webhooks/typo');
+      expect((JSON.parse(text) as Data).warnings).toEqual([
+        expect.stringContaining('no namespace "taem"'),
+        expect.stringContaining('no namespace "team/sub"'),
+      ]);
+    });
+
     it('are written, shown without their secret, listed and deleted', async () => {
       const made = await write('sys/events/webhooks/a', { url: 'https://example.com/hook', event_types: 'kv*' });
       expect(made).toEqual({ secret: expect.stringMatching(/^whsec_/) });

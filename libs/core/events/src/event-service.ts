@@ -1,7 +1,15 @@
 import { isPromise, whenReady } from '@coffer/kernel';
 import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
 import { encodeJson } from '@coffer/core-records';
-import type { ActiveNode, EventSender, EventOrigin, OwnedObject, Owners, SecretsSync } from '@coffer/core-api';
+import type {
+  ActiveNode,
+  EventSender,
+  EventOrigin,
+  Namespaces,
+  OwnedObject,
+  Owners,
+  SecretsSync,
+} from '@coffer/core-api';
 import { isOwnedBy } from '@coffer/core-authorizer';
 import type { MountEvent, NamespaceRef } from '@coffer/sdk';
 import type { ParsingBackend, Transaction, Transactor } from '@coffer/storage';
@@ -24,6 +32,7 @@ export interface EventServiceDeps extends SubscribersDeps {
   readonly activeNode: ActiveNode;
   readonly sync: () => Pick<SecretsSync, 'markChanged'>;
   readonly owners: () => Owners;
+  readonly namespaces: () => Namespaces;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
@@ -43,6 +52,7 @@ export class EventService implements EventSender {
   readonly webhooks: WebhookService;
   readonly random: Random;
   readonly owners: () => Owners;
+  readonly namespaces: () => Namespaces;
   readonly #deps: EventServiceDeps;
   readonly #log: EventLog;
   readonly #subscribers: Subscribers;
@@ -53,6 +63,7 @@ export class EventService implements EventSender {
     this.#deps = deps;
     this.random = deps.random;
     this.owners = deps.owners;
+    this.namespaces = deps.namespaces;
     this.#subscribers = new Subscribers(deps);
     this.#log = new EventLog({
       ...deps,

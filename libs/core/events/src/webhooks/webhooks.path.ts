@@ -1,9 +1,11 @@
 import { isIP } from 'node:net';
 import { TAKE_OVER } from '@coffer/core-api';
+import type { Namespaces } from '@coffer/core-api';
 import { coreContext, detailedList, detailedListFields, shownOwner } from '@coffer/core-authorizer';
-import { parseUrl } from '@coffer/kernel';
+import { isNowhere } from '@coffer/core-router';
+import { parseUrl, withoutEndSlashes } from '@coffer/kernel';
 import { RequestError, badRequest, definePath, field, isOpenAddress, parseCidr, returns } from '@coffer/sdk';
-import type { Infer, PathDeclaration, ResponseOf } from '@coffer/sdk';
+import type { Infer, NamespaceRef, PathDeclaration, ResponseOf } from '@coffer/sdk';
 import type { EventService } from '../event-service.ts';
 import { readListeners } from '../listeners.ts';
 import { Selection } from '../selection.ts';
@@ -74,6 +76,17 @@ function refusePrivate(url: string, allowed: readonly string[]): void {
     );
 }
 
+/** The full paths of the patterns without a wildcard that name no namespace. It may be created later. */
+async function unknownNamespaces(tree: Namespaces, home: NamespaceRef, patterns: readonly string[]): Promise<string[]> {
+  const unknown = [];
+  for (const pattern of patterns.filter((each) => !each.includes('*'))) {
+    const path = withoutEndSlashes(home.path + pattern.replace(/^\/+/, ''));
+    const { namespace } = await tree.resolve(path, '');
+    if (isNowhere(namespace) || withoutEndSlashes(namespace.path) !== path) unknown.push(path);
+  }
+  return unknown;
+}
+
 /** `sys/events/webhooks`. Who writes them hears of all that happens in the namespace: they take `sudo`. */
 export const webhookPaths: readonly PathDeclaration<EventService>[] = [
   definePath('events/webhooks', {
@@ -128,7 +141,7 @@ export const webhookPaths: readonly PathDeclaration<EventService>[] = [
     update: {
       summary: 'Create or update a webhook; omitted fields are unchanged',
       response: secretResponse,
-      handler: async ({ webhooks, random, owners }: EventService, fields, context) => {
+      handler: async ({ webhooks, random, owners, namespaces }: EventService, fields, context) => {
         const { transaction } = coreContext(context);
         const { namespace } = context.request;
         const before = await webhooks.get(transaction, namespace, fields.name);
@@ -142,6 +155,8 @@ export const webhookPaths: readonly PathDeclaration<EventService>[] = [
         refusePrivate(url, (await readListeners(transaction)).allowedAddresses);
         if (wish.types.length === 0) throw badRequest('event_types cannot be empty');
         void new Selection(namespace, wish);
+        for (const path of await unknownNamespaces(namespaces(), namespace, fields.namespaces ?? []))
+          context.warn(`namespaces: there is no namespace "${path}", so the webhook gets no events from it yet`);
         if (fields.secret) checkSecret(fields.secret);
         const secret = (fields.secret || before?.secret) ?? newSecret(random);
         if (fields.ca_pem && !fields.ca_pem.includes('-----BEGIN CERTIFICATE-----'))
