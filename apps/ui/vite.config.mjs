@@ -1,10 +1,12 @@
 import { defaultClientConditions, defineConfig } from 'vite';
+import { remUnits } from './rem-units.mjs';
 
 export default defineConfig({
   root: import.meta.dirname,
   base: '/ui/',
   logLevel: 'warn',
   resolve: { conditions: ['@coffer/source', ...defaultClientConditions] },
+  css: { postcss: { plugins: [remUnits] } },
   build: {
     outDir: 'dist/site',
     emptyOutDir: true,

@@ -18,7 +18,7 @@ const wavy = (colour: string): Readonly<Record<string, string>> => ({
 });
 
 export const theme = EditorView.theme({
-  '&': { color: 'var(--ink)', font: '12.5px/21px var(--mono)', minHeight: 'inherit', maxHeight: 'inherit' },
+  '&': { color: 'var(--ink)', font: '0.78125rem/1.68 var(--mono)', minHeight: 'inherit', maxHeight: 'inherit' },
   '&.cm-focused': { outline: 'none' },
   '.cm-scroller': { font: 'inherit', minHeight: 'inherit' },
   '.cm-content': { padding: '12px 0', caretColor: 'var(--ink)' },
@@ -40,7 +40,7 @@ export const theme = EditorView.theme({
   '.cm-diagnostic': { maxWidth: '480px', padding: '6px 10px', font: 'var(--small)', whiteSpace: 'normal' },
   '.cm-diagnostic-error': { borderLeft: '3px solid var(--bad)' },
   '.cm-diagnostic-warning': { borderLeft: '3px solid var(--warn)' },
-  '.cm-tooltip.cm-tooltip-autocomplete > ul': { font: '12px/20px var(--mono)' },
+  '.cm-tooltip.cm-tooltip-autocomplete > ul': { font: '0.75rem/1.6667 var(--mono)' },
   '.cm-tooltip-autocomplete ul li[aria-selected]': { background: 'var(--fill)', color: 'var(--on-fill)' },
   '.cm-completionDetail': { color: 'inherit' },
 });

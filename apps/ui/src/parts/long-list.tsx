@@ -24,7 +24,13 @@ export function LongList({ names, row }: LongListProps): ReactElement {
         {virtual.getVirtualItems().map(({ index, start }) => {
           const name = names[index] ?? '';
           return (
-            <li key={name} style={{ transform: `translateY(${String(start)}px)` }} title={name}>
+            <li
+              key={name}
+              ref={virtual.measureElement}
+              data-index={index}
+              style={{ transform: `translateY(${String(start)}px)` }}
+              title={name}
+            >
               {row(name)}
             </li>
           );

@@ -56,6 +56,8 @@ export function EntryList({ entries, open, choose, nearEnd }: EntryListProps): R
           found && (
             <li
               key={`${found.node_id} ${found.entry.request.id}`}
+              ref={virtual.measureElement}
+              data-index={index}
               aria-setsize={entries.length}
               aria-posinset={index + 1}
               style={{ transform: `translateY(${String(start - virtual.options.scrollMargin)}px)` }}
