@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
@@ -192,7 +192,9 @@ const TASKS = {
     await press(`Delete the quota of ${own}`);
     await submit('Delete');
     await press('New tenant quota');
-    await fill({ Namespace: `${own}/`, Tokens: '500' });
+    await fill({ Namespace: `${own}/` });
+    await press('Continue');
+    await fill({ Tokens: '500' });
     await submit('Save');
     const quota = await api('GET', `sys/quotas/tenant/${own}`);
     assert.deepEqual([quota.max_mounts, quota.max_tokens], [-1, 500]);
@@ -341,6 +343,58 @@ describe('the administration screens', () => {
       assert.equal(await page.getByLabel('Custom metadata').inputValue(), 'a=b');
     }
     assert.deepEqual((await api('GET', 'sys/namespaces/shop')).custom_metadata, {});
+  });
+
+  it("edit a new namespace's default quota in place of a new one, and show a tenant that it is full", async () => {
+    const { visit, press, fill, submit, see } = tab;
+    await api('POST', 'sys/namespaces/tenant', {});
+    await api('POST', 'tenant/sys/mounts/kv', { type: 'kv' });
+    const before = await api('GET', 'sys/quotas/tenant/tenant');
+    await visit('quotas');
+    await press('New tenant quota');
+    await fill({ Namespace: 'tenant ' });
+    await press('Continue');
+    await fill({ Mounts: String(before.usage.mounts) });
+    await submit('Save');
+    const { max_mounts: mounts, max_tokens: tokens } = await api('GET', 'sys/quotas/tenant/tenant');
+    assert.deepEqual([mounts, tokens], [before.usage.mounts, before.max_tokens]);
+    await visit('?namespace=tenant');
+    await see(`The quota of tenant/ is full. Mounts: ${mounts} of ${mounts}.`);
+    await visit('?namespace=root');
+  });
+
+  it('warn of a webhook with an unknown namespace', async (test) => {
+    const { visit, press, fill, submit, see } = tab;
+    test.after(() => api('DELETE', 'sys/events/webhooks/typo'));
+    await visit('webhooks');
+    await press('New webhook');
+    await fill({
+      Name: 'typo',
+      URL: 'https://hook.invalid',
+      'Event types': 'none/*',
+      'Child namespaces': 'shop, shpo',
+    });
+    await submit('Save');
+    await see('there is no namespace "shpo"');
+  });
+
+  it('mark the audit device that fails', async (test) => {
+    const { page, visit } = tab;
+    const folder = join(server.folder, 'lost');
+    mkdirSync(folder);
+    for (const [name, path] of [
+      ['lost', join(folder, 'audit.log')],
+      ['kept', join(server.folder, 'kept.log')],
+    ]) {
+      await api('POST', `sys/audit/${name}`, { type: 'file', options: { file_path: path } });
+      test.after(() => api('DELETE', `sys/audit/${name}`));
+    }
+    rmSync(folder, { recursive: true });
+    writeFileSync(folder, '');
+    server.process.signal('SIGHUP');
+    await visit('audit-devices');
+    await page.getByRole('rowheader', { name: /^lost Failing/ }).waitFor();
+    await page.getByRole('rowheader', { name: 'kept', exact: true }).waitFor();
   });
 
   it('report a concurrent edit, and then keep the changes of both', async () => {

@@ -56,6 +56,8 @@ const asked = (told) => ({
   'LIST sys/storage/raft/snapshot-auto/config': () => ({}),
   'GET sys/storage/raft/snapshot-auto/config/{name}': () => ({ name: 'daily' }),
   'GET sys/storage/raft/snapshot-auto/status/{name}': () => ({ name: 'daily' }),
+  'GET sys/storage/raft/restore-hold': () => ({}),
+  'DELETE sys/storage/raft/restore-leftovers/{id}': () => ({ id: 'all' }),
   'DELETE sys/storage/raft/snapshot-auto/config/{name}': () => ({ name: 'daily' }),
   'POST {kv}/data/{path}': () => ({ ...IN_KV, data: { key: 'value' }, options: { cas: 0 } }),
   'PATCH {kv}/data/{path}': () => ({ ...IN_KV, data: { key: 'other' }, options: { cas: 1 } }),
@@ -81,6 +83,8 @@ const asked = (told) => ({
   'LIST {pki}/certs': () => ({ pki: 'pki', limit: 10 }),
   'GET {pki}/cert/{serial}': () => ({ pki: 'pki', serial: told['LIST {pki}/certs'].data.keys[0] }),
   'POST {pki}/revoke': () => ({ pki: 'pki', serial_number: told['POST {pki}/issue/{role}'].data.serial_number }),
+  'LIST {pki}/certs/revoked': () => ({ pki: 'pki', limit: 10 }),
+  'GET {pki}/issuer/{issuer_ref}/crl': () => ({ pki: 'pki', issuer_ref: 'default' }),
   'POST auth/{userpass}/login/{username}': () => ({ userpass: 'userpass', username: 'ann', password: 'wonderland' }),
   'POST auth/{passkey}/login/options': () => ({ passkey: 'passkey' }),
   'GET {transit}/keys/{name}': () => SHOP_KEY,
@@ -145,6 +149,8 @@ const leaseOf = (told) => `${ANN.path}/${told['LIST sys/leases/lookup/{prefix}']
  * page use their answers.
  */
 const ELSEWHERE = [
+  'DELETE sys/storage/raft/restore-hold',
+  'LIST sys/storage/raft/restore-leftovers',
   'GET {database}/config/{name}',
   'GET {database}/creds/{name}',
   'GET {database}/roles/{name}',

@@ -5,6 +5,7 @@ import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { runPostgresqlWithPasswords } from '../../libs/testing/dist/databases/index.js';
 import { openChromium, openPage } from '../harness/chromium.mjs';
 import { Cluster } from '../harness/cluster.mjs';
 import { coffer } from '../harness/program.mjs';
@@ -64,10 +65,10 @@ describe('an operator with snapshots at the web interface', () => {
   it('has the cluster take them by itself, and sees how the last one went', async () => {
     await page.getByRole('button', { name: 'New schedule' }).click();
     await page.getByLabel('Name', { exact: true }).fill('hourly');
-    await page.getByLabel('interval').fill('1h');
-    await page.getByLabel('retain').fill('3');
-    await page.getByLabel('storage_type').selectOption('local');
-    await page.getByLabel('path_prefix').fill(join(folder, 'own'));
+    await page.getByLabel(/^Interval/).fill('1h');
+    await page.getByLabel(/^Snapshots to keep/).fill('3');
+    await page.getByLabel(/^Storage type/).selectOption('local');
+    await page.getByLabel(/^Folder or key prefix/).fill(join(folder, 'own'));
     await page.getByRole('button', { name: 'Create schedule' }).click();
     await said('Created the schedule hourly.');
     await page.getByRole('row', { name: /^hourly taken and verified/ }).waitFor();
@@ -96,6 +97,36 @@ describe('an operator with snapshots at the web interface', () => {
     assert.equal(answer.status, 404);
   });
 
+  it('lists the database user that a restore leaves behind, until it is dismissed', async (t) => {
+    const postgresql = await runPostgresqlWithPasswords();
+    t.after(() => postgresql.program.remove());
+    postgresql.run("CREATE ROLE keeper SUPERUSER LOGIN PASSWORD 'first'");
+    await ask('POST', 'sys/mounts/database', { type: 'database' });
+    await ask('POST', 'database/config/shop', {
+      plugin_name: 'postgresql-database-plugin',
+      connection_url: `postgresql://{{username}}:{{password}}@127.0.0.1:${postgresql.port}/postgres?sslmode=disable`,
+      username: 'keeper',
+      password: 'first',
+      allowed_roles: '*',
+    });
+    await ask('POST', 'database/roles/app', { db_name: 'shop', creation_statements: 'CREATE ROLE "{{name}}" LOGIN' });
+    const earlier = join(folder, 'earlier.snap');
+    writeFileSync(earlier, await save(cluster, cluster.nodes[0]));
+    const { username } = await ask('GET', 'database/creds/app');
+    await page.getByLabel('Snapshot file').setInputFiles(earlier);
+    await page.getByRole('button', { name: 'Restore' }).click();
+    await page.getByRole('dialog').getByRole('button', { name: 'Restore' }).click();
+    const list = page.getByRole('region', { name: 'Clean up after the restore' });
+    await list.getByRole('rowheader', { name: username }).waitFor();
+    await page.goto(`${cluster.nodes[0].url}/ui/`);
+    await page.getByRole('link', { name: 'View snapshots' }).first().click();
+    await list.getByRole('button', { name: username }).click();
+    await page.getByRole('dialog').getByRole('button', { name: 'Dismiss' }).click();
+    await list.waitFor({ state: 'detached' });
+    const listed = await cluster.request(cluster.nodes[0], 'GET', 'sys/storage/raft/restore-leftovers?list=true');
+    assert.equal(listed.status, 404);
+  });
+
   it("shows the server's warning about a saved one", async () => {
     const headers = { 'x-coffer-warning': 'Some records do not decrypt.' };
     await page.route('**/sys/storage/raft/snapshot', (route) => route.fulfill({ headers, path: file }), { times: 1 });
@@ -117,10 +148,15 @@ describe('an operator with snapshots at the web interface', () => {
       await confirm.click();
     };
     await restoreOnHold(foreign);
-    await page.getByText(/Nothing was changed.*could not unseal/).waitFor();
+    await page.getByText(/Nothing was changed.*could not unseal.*select "Force" and "Skip the seal check"/).waitFor();
     await restoreOnHold(file);
-    await said('The cluster is in quarantine');
-    const { body } = await cluster.request(cluster.nodes[0], 'GET', 'sys/storage/raft/restore-hold');
-    assert.equal(body.data.held, true);
+    await page.getByRole('heading', { name: 'This cluster is in quarantine' }).waitFor();
+    const isHeld = async () =>
+      (await cluster.request(cluster.nodes[0], 'GET', 'sys/storage/raft/restore-hold')).body.data.held;
+    assert.equal(await isHeld(), true);
+    await page.getByRole('button', { name: 'Take over' }).click();
+    await page.getByRole('dialog').getByRole('button', { name: 'Take over' }).click();
+    await said('This cluster has taken over.');
+    assert.equal(await isHeld(), false);
   });
 });

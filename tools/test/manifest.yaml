@@ -670,6 +670,7 @@ tasks:
   interface/api: { tier: core, seconds: 32 }
   interface/attacks: { tier: rotating, seconds: 31, needs: [chromium, netns] }
   interface/audit: { tier: rotating, seconds: 33, needs: [chromium, netns] }
+  interface/certificates: { tier: rotating, seconds: 20, needs: [chromium, netns] }
   interface/concurrent-edits: { tier: rotating, seconds: 35, needs: [chromium, netns, oathtool] }
   interface/conditions: { tier: rotating, seconds: 30, needs: [chromium, netns] }
   interface/copies: { tier: rotating, seconds: 102, needs: [chromium, curl, netns] }
@@ -710,7 +711,7 @@ tasks:
   interface/sessions: { tier: rotating, seconds: 8, needs: [chromium, netns] }
   interface/settings: { tier: rotating, seconds: 29, needs: [chromium, netns] }
   interface/setup: { tier: rotating, seconds: 68, needs: [chromium, netns, postgresql, slapd] }
-  interface/snapshots: { tier: rotating, seconds: 14, needs: [chromium, curl, netns] }
+  interface/snapshots: { tier: rotating, seconds: 25, needs: [chromium, curl, netns, postgresql] }
   interface/start-page: { tier: rotating, seconds: 50, needs: [chromium, netns, postgresql] }
   interface/tabs: { tier: rotating, seconds: 23, needs: [chromium, netns] }
   interface/tasks: { tier: core, seconds: 106, needs: [chromium, curl, netns] }

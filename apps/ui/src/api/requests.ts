@@ -20,6 +20,8 @@ export interface Requests {
   'DELETE sys/quotas/lease-count/{name}': { name: string };
   'DELETE sys/quotas/rate-limit/{name}': { name: string };
   'DELETE sys/quotas/tenant/{path}': { path: string };
+  'DELETE sys/storage/raft/restore-hold': Record<string, never>;
+  'DELETE sys/storage/raft/restore-leftovers/{id}': { id: string };
   'DELETE sys/storage/raft/snapshot-auto/config/{name}': { name: string };
   'DELETE {kv1}/{path}': { kv1: string; path: string };
   'DELETE {kv}/data/{path}': { kv: string; path: string };
@@ -107,6 +109,7 @@ export interface Requests {
     limit?: number;
   };
   'GET sys/storage/raft/autopilot/state': { dr_operation_token?: string };
+  'GET sys/storage/raft/restore-hold': Record<string, never>;
   'GET sys/storage/raft/snapshot-auto/config/{name}': { name: string };
   'GET sys/storage/raft/snapshot-auto/status/{name}': { name: string };
   'GET sys/sync/associations/destinations': { mount?: string; secret_name?: string };
@@ -138,6 +141,7 @@ export interface Requests {
   };
   'GET {kv}/subkeys/{path}': { kv: string; path: string; version?: number; depth?: number };
   'GET {pki}/cert/{serial}': { pki: string; serial: string };
+  'GET {pki}/issuer/{issuer_ref}/crl': { pki: string; issuer_ref: string };
   'GET {pki}/issuer/{issuer_ref}/json': { pki: string; issuer_ref: string };
   'GET {ssh}/public_key': { ssh: string };
   'GET {totp}/code/{name}': { totp: string; name: string };
@@ -193,6 +197,7 @@ export interface Requests {
   'LIST sys/quotas/lease-count': { after?: string; limit?: number; detailed?: boolean };
   'LIST sys/quotas/rate-limit': { after?: string; limit?: number; detailed?: boolean };
   'LIST sys/quotas/tenant': { after?: string; limit?: number; detailed?: boolean };
+  'LIST sys/storage/raft/restore-leftovers': Record<string, never>;
   'LIST sys/storage/raft/snapshot-auto/config': Record<string, never>;
   'LIST sys/sync/destinations': Record<string, never>;
   'LIST {kv1}/{path}': { kv1: string; path: string; after?: unknown; limit?: unknown };
@@ -212,6 +217,7 @@ export interface Requests {
     within?: string | number;
     last?: boolean;
   };
+  'LIST {pki}/certs/revoked': { pki: string; after?: string; limit?: number };
   'LIST {pki}/issuers': { pki: string };
   'PATCH {kv}/data/{path}': { kv: string; path: string; data?: unknown; options?: object };
   'POST auth/token/create': {

@@ -9,6 +9,8 @@ export interface Authority extends CertificateFacts {
   /** As people call it here; it may be empty. */
   readonly ownName: string;
   readonly isDefault: boolean;
+  /** Without its key, the mount signs no CRL for it. */
+  readonly hasKey: boolean;
   readonly serial: string;
   readonly certificate: string;
 }
@@ -22,7 +24,16 @@ async function readAuthorities(pki: string, signal: AbortSignal): Promise<readon
       const { issuer_name: ownName = '', is_default: isDefault = false, serial_number: serial = '' } = info[id] ?? {};
       // The overview loads the parser only if there is an issuer.
       const { factsOf } = await import('./certificate.ts');
-      return { ...factsOf(certificate), mount: pki, id, ownName, isDefault, serial, certificate };
+      return {
+        ...factsOf(certificate),
+        mount: pki,
+        id,
+        ownName,
+        isDefault,
+        hasKey: Boolean(info[id]?.key_id),
+        serial,
+        certificate,
+      };
     }),
   );
 }

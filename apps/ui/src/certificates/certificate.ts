@@ -1,10 +1,12 @@
 import { AsnConvert } from '@peculiar/asn1-schema';
 import {
   BasicConstraints,
+  CRLDistributionPoints,
   Certificate,
   NameConstraints,
   SubjectAlternativeName,
   id_ce_basicConstraints,
+  id_ce_cRLDistributionPoints,
   id_ce_nameConstraints,
   id_ce_subjectAltName,
 } from '@peculiar/asn1-x509';
@@ -65,6 +67,14 @@ export function factsOf(pem: string): CertificateFacts {
 
 /** All its DNS names, email addresses, URIs and IP addresses. @throws as `factsOf` */
 export const alternativeNamesOf = (pem: string): readonly string[] => alternativeNames(parse(pem));
+
+/** Where clients fetch the CRL that would list it. @throws as `factsOf` */
+export function crlAddressesOf(pem: string): readonly string[] {
+  const value = extensionOf(parse(pem), id_ce_cRLDistributionPoints);
+  const points = value ? [...AsnConvert.parse(value, CRLDistributionPoints)] : [];
+  const names = points.flatMap(({ distributionPoint }) => distributionPoint?.fullName ?? []);
+  return names.flatMap((name) => name.uniformResourceIdentifier ?? []);
+}
 
 /** What a CA may certify. */
 export interface Constraints {

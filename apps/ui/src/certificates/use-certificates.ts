@@ -1,11 +1,13 @@
 import { queryOptions, useQueries } from '@tanstack/react-query';
+import { ApiError } from '../api/api-error.ts';
 import { askData, askList, askNames } from '../api/ask.ts';
 import { useCapabilities } from '../api/capabilities.ts';
 import { useMounts } from '../api/mounts.ts';
 import { nowMs } from '../clock.ts';
+import { commonNameOf } from './names.ts';
 import type { KeyInfo } from '@coffer/api-types';
 
-/** A certificate that was given out, and is good. */
+/** A certificate that was issued. */
 export interface Certificate {
   readonly mount: string;
   readonly serial: string;
@@ -15,6 +17,8 @@ export interface Certificate {
   readonly fromMs: number;
   readonly toMs: number;
   readonly isCa: boolean;
+  /** Absent unless it is revoked. */
+  readonly revokedMs?: number;
 }
 
 /** What a list says of a certificate. */
@@ -29,7 +33,7 @@ const certificateOf = (mount: string, serial: string, told: Overview): Certifica
   mount,
   serial,
   name: told.common_name || (told.dns_names?.[0] ?? serial),
-  issuer: /(?:^|,)CN=([^,]*)/.exec(told.issuer)?.[1] ?? told.issuer,
+  issuer: commonNameOf(told.issuer) ?? told.issuer,
   fromMs: Date.parse(told.not_before),
   toMs: Date.parse(told.not_after),
   isCa: told.is_ca,
@@ -56,17 +60,47 @@ const READ_MAX = 50;
 
 type Listing = Pick<CertificateList, 'certificates' | 'isPartial'>;
 
-/** For policies written for Vault, which grant only the list of serial numbers. Anybody may read a certificate. */
+/** Anybody may read a certificate. @returns undefined if the mount does not have it @throws ApiError */
+export async function readCertificate(
+  mount: string,
+  serial: string,
+  signal: AbortSignal,
+): Promise<Certificate | undefined> {
+  try {
+    const stored = await askData('GET {pki}/cert/{serial}', { pki: mount, serial }, { signal });
+    const { factsOf } = await import('./certificate.ts');
+    const facts = factsOf(stored.certificate);
+    const revocation = stored.revocation_time ? { revokedMs: stored.revocation_time * 1000 } : {};
+    return { ...facts, ...revocation, name: facts.name || serial, mount, serial };
+  } catch (error) {
+    if (error instanceof ApiError && error.status === 404) return undefined;
+    throw error;
+  }
+}
+
+/** Reads the first `READ_MAX` of some serial numbers. @throws ApiError */
+async function readEach(mount: string, serials: readonly string[], signal: AbortSignal): Promise<Listing> {
+  const read = await Promise.all(serials.slice(0, READ_MAX).map((serial) => readCertificate(mount, serial, signal)));
+  const certificates = read.filter((one) => one !== undefined);
+  return { certificates, isPartial: certificates.length < serials.length };
+}
+
+/** For policies written for Vault, which grant only the list of serial numbers. */
 async function readCertificates(mount: string, signal: AbortSignal): Promise<Listing> {
   const serials = await askNames('LIST {pki}/certs', { pki: mount, limit: READ_MAX + 1 }, { signal });
-  const { factsOf } = await import('./certificate.ts');
-  const read = serials.slice(0, READ_MAX).map(async (serial) => {
-    const stored = await askData('GET {pki}/cert/{serial}', { pki: mount, serial }, { signal });
-    const facts = factsOf(stored.certificate);
-    return stored.revocation_time ? [] : [{ ...facts, name: facts.name || serial, mount, serial }];
-  });
-  return { certificates: (await Promise.all(read)).flat(), isPartial: serials.length > READ_MAX };
+  const { certificates, isPartial } = await readEach(mount, serials, signal);
+  return { certificates: certificates.filter(({ revokedMs }) => revokedMs === undefined), isPartial };
 }
+
+const revokedQuery = (mount: string) =>
+  queryOptions({
+    queryKey: ['certificates', mount, 'revoked'],
+    queryFn: async ({ signal }): Promise<Listing> => {
+      const serials = await askNames('LIST {pki}/certs/revoked', { pki: mount, limit: READ_MAX + 1 }, { signal });
+      return readEach(mount, serials, signal);
+    },
+    staleTime: 60_000,
+  });
 
 const certificatesQuery = (mount: string, isIndexed: boolean) =>
   queryOptions({
@@ -105,6 +139,7 @@ export const renewalsQuery = (mount: string, isIndexed: boolean) =>
 export interface CertificateList {
   /** What ends first comes first. */
   readonly certificates: readonly Certificate[];
+  readonly mounts: readonly string[];
   /** The paths that were listed, one for each mount. */
   readonly sources: readonly string[];
   /** Mounts whose certificates the session may not list. */
@@ -115,24 +150,33 @@ export interface CertificateList {
   readonly error: Error | null;
 }
 
-/** The valid certificates of one PKI mount or of all, as far as the session may list them. */
-export function useCertificates(only?: string): CertificateList {
+export const STATUSES = ['Valid', 'Revoked'] as const;
+export type Status = (typeof STATUSES)[number];
+
+/** The certificates of one PKI mount or of all, as far as the session may list them. */
+export function useCertificates(status: Status, only?: string): CertificateList {
   const { data: all = [], isPending, error } = useMounts();
   const mounts = all.filter(({ type, path }) => type === 'pki' && path === (only ?? path)).map(({ path }) => path);
-  const listPaths = (mount: string): readonly string[] => [`${listPath(mount)}/`, `${mount}certs/`];
+  const listPaths = (mount: string): readonly string[] =>
+    status === 'Valid' ? [`${listPath(mount)}/`, `${mount}certs/`] : [`${mount}certs/revoked/`];
   const access = useCapabilities(mounts.flatMap(listPaths));
   const sourceOf = (mount: string): string | undefined =>
     listPaths(mount)
       .find((path) => access.may(path, 'list'))
       ?.slice(0, -1);
   const lists = useQueries({
-    queries: mounts.filter(sourceOf).map((mount) => certificatesQuery(mount, sourceOf(mount) === listPath(mount))),
+    queries: mounts
+      .filter(sourceOf)
+      .map((mount) =>
+        status === 'Valid' ? certificatesQuery(mount, sourceOf(mount) === listPath(mount)) : revokedQuery(mount),
+      ),
   });
   return {
     certificates: lists
       .flatMap(({ data }) => data?.certificates ?? [])
-      .filter(({ toMs }) => toMs > nowMs())
+      .filter(({ toMs }) => status === 'Revoked' || toMs > nowMs())
       .sort((a, b) => a.toMs - b.toMs),
+    mounts,
     sources: mounts.flatMap((mount) => sourceOf(mount) ?? []),
     unlisted: mounts.filter((mount) => !sourceOf(mount)),
     isPartial: lists.some(({ data }) => data?.isPartial),

@@ -6,7 +6,7 @@ const SCREENS: readonly (readonly [pattern: RegExp, label: string, page: string]
   [/^\S+ sys\/sync\/destinations\/([^/]+\/[^/]+)/, 'View the destination', 'sync?destination='],
   [/^sync-/, 'View sync', 'sync'],
   [/^webhook-/, 'View webhooks', 'webhooks'],
-  [/^(?:snapshot|backup)\b/, 'View snapshots', 'snapshots'],
+  [/^(?:snapshot|backup|restore|takeover)\b/, 'View snapshots', 'snapshots'],
   [/^audit\b/, 'View audit devices', 'audit-devices'],
   [/^\S*quota/, 'View quotas', 'quotas'],
   [/^(?:replication|dr|primary|secondary)-/, 'View replication', 'replication'],

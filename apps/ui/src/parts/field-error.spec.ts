@@ -2,10 +2,11 @@ import { ApiError } from '../api/api-error.ts';
 import { fieldError, locateError } from './field-error.ts';
 
 const FIELDS = [
-  { label: 'Name' },
-  { label: 'Common name' },
+  { label: 'Name', value: 'same' },
+  { label: 'Common name', value: 'same, a b' },
   { label: 'Lifetime', name: 'ttl' },
   { label: 'Max lease TTL' },
+  { label: 'CA certificates', name: 'caPem' },
 ];
 
 const locate = (error: unknown): unknown => {
@@ -24,6 +25,8 @@ it("finds the field by the error's code, whatever its text says", () => {
 
 it.each([
   ['ttl: too long', 'Lifetime', 'Lifetime: too long'],
+  ['ca_pem: expected PEM', 'CA certificates', 'CA certificates: expected PEM'],
+  ['"a b" is invalid', 'Common name', '"a b" is invalid'],
   ['ttl must not exceed max_lease_ttl', 'Lifetime', 'Lifetime must not exceed Max lease TTL'],
   ['the mount has no max_lease_ttl', 'Max lease TTL', 'the mount has no Max lease TTL'],
   ['common name a.example not allowed', 'Common name', 'common name a.example not allowed'],
@@ -35,6 +38,7 @@ it.each([
 it.each([
   new ApiError(400, 'a role with this name exists'),
   new ApiError(400, 'no handler for pki/common_name'),
+  new ApiError(400, '"same" is invalid'),
   new ApiError(403, 'name: denied'),
   fieldError('Rate', 'expected a number'),
   new Error('name: a fault of the page'),

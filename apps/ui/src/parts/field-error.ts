@@ -10,6 +10,8 @@ export interface NamedField {
   readonly label: string;
   /** Its name in the API. Without it, the field stands for the name whose label it has. */
   readonly name?: string | undefined;
+  /** What the user has typed. */
+  readonly value?: string;
 }
 
 /** A word that may be a name of the API. */
@@ -17,7 +19,10 @@ const API_NAME = /(?<![\w/.-])[a-z][a-z0-9_]*(?![\w/-])/g;
 
 function findField<F extends NamedField>(fields: readonly F[], word: string): F | undefined {
   const labels = [word, labelOf(word)].map((label) => label.toLowerCase());
-  return fields.find(({ name }) => name === word) ?? fields.find(({ label }) => labels.includes(label.toLowerCase()));
+  // A form may spell `max_leases` as `maxLeases`.
+  const plain = (name = ''): string => name.replaceAll('_', '').toLowerCase();
+  const named = fields.find(({ name }) => plain(name) === plain(word));
+  return named ?? fields.find(({ label }) => labels.includes(label.toLowerCase()));
 }
 
 /**
@@ -33,6 +38,13 @@ function fieldNamedIn<F extends NamedField>(fields: readonly F[], message: strin
     if (field) return field;
   }
   return fields.find(({ label }) => start.startsWith(`${label.toLowerCase()} `));
+}
+
+/** Finds the only field that holds a value which the message quotes, alone or in a list. */
+function fieldQuotedIn<F extends NamedField>(fields: readonly F[], message: string): F | undefined {
+  const isQuoted = (item: string): boolean => item.trim() !== '' && message.includes(`"${item.trim()}"`);
+  const [first, ...others] = fields.filter(({ value = '' }) => value.split(/[,\n]/).some(isQuoted));
+  return others.length === 0 ? first : undefined;
 }
 
 /** Puts labels in the place of the API's names. Quoted text is the user's own, and stays as it is. */
@@ -51,7 +63,9 @@ export function locateError<F extends NamedField>(
 ): { readonly field: F; readonly error: ApiError } | undefined {
   if (!(error instanceof ApiError) || error.status !== 400) return undefined;
   const detail = detailOf(error, 'invalid-field');
-  const field = detail ? findField(fields, detail.field) : fieldNamedIn(fields, error.message);
+  const field = detail
+    ? findField(fields, detail.field)
+    : (fieldNamedIn(fields, error.message) ?? fieldQuotedIn(fields, error.message));
   if (!field) return undefined;
   const message = detail ? `${field.label}: ${detail.reason}` : withLabels(fields, error.message);
   return { field, error: new ApiError(error.status, message, error.details) };

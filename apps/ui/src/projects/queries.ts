@@ -20,7 +20,7 @@ import { ifMatch } from '../api/preconditions.ts';
 import { accessTo } from '../secrets/access.ts';
 import { useSession } from '../session/session.ts';
 import type { Session } from '../session/session.ts';
-import { inFormWords } from './form-words.ts';
+import { inFormWords } from '../words/form-words.ts';
 
 const CAPABILITIES = { GET: 'read', LIST: 'list', POST: 'update', DELETE: 'delete' } as const;
 /** These need no rule of their own. */

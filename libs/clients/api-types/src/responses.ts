@@ -20,6 +20,8 @@ export interface Responses {
   'DELETE sys/quotas/lease-count/{name}': EmptyResult | undefined;
   'DELETE sys/quotas/rate-limit/{name}': EmptyResult | undefined;
   'DELETE sys/quotas/tenant/{path}': EmptyResult | undefined;
+  'DELETE sys/storage/raft/restore-hold': EmptyResult | undefined;
+  'DELETE sys/storage/raft/restore-leftovers/{id}': EmptyResult | undefined;
   'DELETE sys/storage/raft/snapshot-auto/config/{name}': EmptyResult | undefined;
   'DELETE {kv1}/{path}': EmptyResult | undefined;
   'DELETE {kv}/data/{path}': EmptyResult | undefined;
@@ -80,6 +82,7 @@ export interface Responses {
   'GET sys/secrets/search': SysReadSecretsSearchResult;
   'GET sys/storage/raft/autopilot/state': SysReadStorageRaftAutopilotStateResult;
   'GET sys/storage/raft/configuration': SysReadStorageRaftConfigurationResult;
+  'GET sys/storage/raft/restore-hold': SysReadStorageRaftRestoreHoldResult;
   'GET sys/storage/raft/snapshot-auto/config/{name}': SysReadStorageRaftSnapshotAutoConfigByNameResult;
   'GET sys/storage/raft/snapshot-auto/status/{name}': SysReadStorageRaftSnapshotAutoStatusByNameResult;
   'GET sys/storage/raft/status': SysReadStorageRaftStatusResult;
@@ -100,6 +103,7 @@ export interface Responses {
   'GET {kv}/metadata/{path}': KvReadMetadataByPathResult;
   'GET {kv}/subkeys/{path}': KvReadSubkeysByPathResult;
   'GET {pki}/cert/{serial}': PkiReadCertBySerialResult;
+  'GET {pki}/issuer/{issuer_ref}/crl': PkiReadIssuerByIssuerRefCrlResult;
   'GET {pki}/issuer/{issuer_ref}/json': PkiReadIssuerByIssuerRefJsonResult;
   'GET {ssh}/public_key': string;
   'GET {totp}/code/{name}': TotpReadCodeByNameResult;
@@ -125,6 +129,7 @@ export interface Responses {
   'LIST sys/quotas/lease-count': SysListQuotasLeaseCountResult;
   'LIST sys/quotas/rate-limit': SysListQuotasRateLimitResult;
   'LIST sys/quotas/tenant': SysListQuotasTenantResult;
+  'LIST sys/storage/raft/restore-leftovers': SysListStorageRaftRestoreLeftoversResult;
   'LIST sys/storage/raft/snapshot-auto/config': ListResult;
   'LIST sys/sync/destinations': SysListSyncDestinationsResult;
   'LIST sys/version-history': SysListVersionHistoryResult;
@@ -132,6 +137,7 @@ export interface Responses {
   'LIST {kv}/metadata/{path}': ListResult;
   'LIST {pki}/certs': ListResult;
   'LIST {pki}/certs/expiring': PkiListCertsDetailedResult;
+  'LIST {pki}/certs/revoked': ListResult;
   'LIST {pki}/issuers': PkiListIssuersResult;
   'PATCH {kv}/data/{path}': KvWriteDataByPathResult;
   'POST auth/token/create': AuthResult;
@@ -1019,6 +1025,8 @@ type PkiReadCertBySerialResult = Envelope & {
   readonly auth: null;
 };
 
+type PkiReadIssuerByIssuerRefCrlResult = Envelope & { readonly data: { readonly crl: string }; readonly auth: null };
+
 type PkiReadIssuerByIssuerRefJsonResult = Envelope & {
   readonly data: {
     readonly issuer_id: string;
@@ -1288,6 +1296,28 @@ type SysListQuotasTenantResult = Envelope & {
           readonly max_namespaces: number;
           readonly max_tokens: number;
           readonly max_plugin_processes: number;
+        }
+      >
+    >;
+  };
+  readonly auth: null;
+};
+
+type SysListStorageRaftRestoreLeftoversResult = Envelope & {
+  readonly data: {
+    readonly keys: readonly string[];
+    readonly key_info?: Readonly<
+      Record<
+        string,
+        {
+          readonly type: string;
+          readonly change: string;
+          readonly namespace: string;
+          readonly mount: string;
+          readonly name: string;
+          readonly details: Readonly<Record<string, unknown>>;
+          readonly remedy: string;
+          readonly restore_time: string;
         }
       >
     >;
@@ -2431,6 +2461,15 @@ type SysReadStorageRaftConfigurationResult = Envelope & {
         readonly voter: boolean;
       }[];
     };
+  };
+  readonly auth: null;
+};
+
+type SysReadStorageRaftRestoreHoldResult = Envelope & {
+  readonly data: {
+    readonly held: boolean;
+    readonly takeover_pending: boolean;
+    readonly can_repeat_revocations: boolean;
   };
   readonly auth: null;
 };

@@ -3,7 +3,6 @@ import { ask } from '../../api/ask.ts';
 import { FormDialog } from './form-dialog.tsx';
 import type { Field } from './form-field.tsx';
 import { pairsOf, segmentOf } from './form-values.ts';
-import { useDone } from './use-done.ts';
 
 const NEW_DEVICE = {
   type: 'file',
@@ -84,12 +83,10 @@ function optionsOf(values: DeviceValues): Record<string, string> {
 
 /** The server rejects a name that is in use, so no device is overwritten. */
 export function EnableAuditDevice({ close }: { readonly close: () => void }): ReactElement {
-  const done = useDone('audit-devices');
   const save = async (values: DeviceValues): Promise<void> => {
     const { type, description } = values;
     const path = segmentOf('Name', values.name);
     await ask('POST sys/audit/{path}', { path, type, description, options: optionsOf(values) });
-    done(`Enabled the audit device ${path}.`);
   };
   return (
     <FormDialog
@@ -98,6 +95,7 @@ export function EnableAuditDevice({ close }: { readonly close: () => void }): Re
       fields={FIELDS}
       initial={NEW_DEVICE}
       save={save}
+      done={({ name }) => `Enabled the audit device ${name}.`}
       close={close}
     >
       <p>Requests fail while no enabled device can record them. Options cannot be changed later.</p>

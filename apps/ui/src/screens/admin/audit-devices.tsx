@@ -4,8 +4,12 @@ import { ask, askData } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
 import { copiesOf } from '../../api/copies.ts';
 import { namespace } from '../../api/namespace.ts';
+import { ConditionList } from '../../conditions/findings.tsx';
+import { useConditions } from '../../conditions/use-conditions.ts';
+import type { Condition } from '../../conditions/use-conditions.ts';
 import { PageHead } from '../../parts/page-head.tsx';
 import { Question } from '../../parts/question.tsx';
+import { listed } from '../../words/time.ts';
 import { NewButton, RowAction, useDialog } from './actions.tsx';
 import type { Open } from './actions.tsx';
 import { EnableAuditDevice } from './audit-device-form.tsx';
@@ -13,7 +17,6 @@ import { Loaded, Permitted, RootNamespaceOnly } from './loaded.tsx';
 import { ADMIN_PATHS } from './paths.ts';
 import { Table } from './table.tsx';
 import type { Column } from './table.tsx';
-import { useDone } from './use-done.ts';
 import type { Data } from '@coffer/api-types';
 
 type AuditDevice = Data<'GET sys/audit'>[string];
@@ -46,12 +49,20 @@ export function AuditDevices(): ReactElement {
   );
 }
 
-const COLUMNS: readonly Column<AuditDevice>[] = [
+/** Says on which nodes a device fails. */
+function failureOf(device: AuditDevice, failures: readonly Condition[]): string | undefined {
+  const own = failures.filter(({ path }) => path === `${DEVICES}/${device.path}`);
+  if (own.length === 0) return undefined;
+  const nodes = own.flatMap(({ node }) => node || []);
+  return nodes.length > 0 ? `Failing on ${listed(nodes)}` : 'Failing';
+}
+
+const columnsOf = (failures: readonly Condition[]): readonly Column<AuditDevice>[] => [
   {
     title: 'Name',
     cell: (device) => (
       <>
-        {nameOf(device)}
+        {nameOf(device)} <b className="bad">{failureOf(device, failures)}</b>
         <small>{device.description}</small>
       </>
     ),
@@ -75,20 +86,17 @@ const readDevices = async (): Promise<readonly AuditDevice[]> => Object.values(a
 function DeviceList({ open }: { readonly open: Open }): ReactElement {
   const query = useQuery({ queryKey: ['audit-devices', 'list'], queryFn: readDevices });
   const devices = query.data ?? [];
+  const failures = useConditions().conditions.filter(({ code }) => code === 'audit-device-failing');
   const pathOf = (device: AuditDevice): string => `${DEVICES}/${nameOf(device)}`;
   const { may } = useCapabilities(devices.map(pathOf));
-  const done = useDone('audit-devices');
-  const disable = async (path: string): Promise<void> => {
-    await ask('DELETE sys/audit/{path}', { path });
-    done(`Disabled the audit device ${path}.`);
-  };
   const confirm = (name: string): void =>
     open((close) => (
       <Question
         title={`Disable the audit device ${name}?`}
         action="Disable"
         takesAway
-        act={() => disable(name)}
+        act={() => ask('DELETE sys/audit/{path}', { path: name })}
+        done={`Disabled the audit device ${name}.`}
         close={close}
       >
         {devices.length === 1 && <p className="trouble">This is the only device. No request will be audited.</p>}
@@ -106,13 +114,16 @@ function DeviceList({ open }: { readonly open: Open }): ReactElement {
   return (
     <Loaded query={query} path={DEVICES}>
       {() => (
-        <Table
-          rows={devices}
-          keyOf={nameOf}
-          columns={COLUMNS}
-          actions={actions}
-          empty="No audit device is enabled, so requests are not audited."
-        />
+        <>
+          {failures.length > 0 && <ConditionList conditions={failures} />}
+          <Table
+            rows={devices}
+            keyOf={nameOf}
+            columns={columnsOf(failures)}
+            actions={actions}
+            empty="No audit device is enabled, so requests are not audited."
+          />
+        </>
       )}
     </Loaded>
   );

@@ -27,13 +27,15 @@ interface FormDialogProps<V extends Values> {
   readonly isEdit?: boolean;
   readonly stored?: Stored<V>;
   readonly save: (values: V) => unknown;
+  /** Announced once `save` has succeeded, and the page shows the change. */
+  readonly done?: (values: V) => string;
   readonly close: () => void;
   readonly children?: ReactNode;
 }
 
 /** A form that keeps its input after a rejected save, and does not overwrite a concurrent edit unasked. */
 export function FormDialog<V extends Values>(props: FormDialogProps<V>): ReactElement {
-  const { title, action, fields, initial, isEdit = false, stored, save, close, children } = props;
+  const { title, action, fields, initial, isEdit = false, stored, save, done, close, children } = props;
   const queries = useQueryClient();
   const labelOf = (name: string): string => `"${fields.find((field) => field.name === name)?.label ?? name}"`;
   const draft = useFormDraft<Values>(initial, { isNew: !isEdit, canRecreate: true, labelOf });
@@ -50,7 +52,13 @@ export function FormDialog<V extends Values>(props: FormDialogProps<V>): ReactEl
     );
   };
   return (
-    <Question title={title} action={action} act={act} close={close}>
+    <Question
+      title={title}
+      action={action}
+      act={act}
+      done={done && (() => done(trimmed(fields, values)))}
+      close={close}
+    >
       {children}
       <div className="form admin-fields">
         {fields

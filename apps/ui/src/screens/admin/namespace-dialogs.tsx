@@ -1,5 +1,6 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
+import { ApiError } from '../../api/api-error.ts';
 import { ask, askData } from '../../api/ask.ts';
 import { Dependents } from '../../parts/dependents.tsx';
 import { Question } from '../../parts/question.tsx';
@@ -9,7 +10,6 @@ import { pairsOf, segmentOf, unlessMissing } from './form-values.ts';
 import { fullPath } from './namespace-api.ts';
 import type { NamespaceInfo, NamespaceLocation } from './namespace-api.ts';
 import type { OneTimeSecret } from './shown-once.tsx';
-import { useDone } from './use-done.ts';
 
 type NamespaceValues = Readonly<Record<'name' | 'metadata', string>>;
 
@@ -39,7 +39,6 @@ interface NamespaceFormProps {
 }
 
 export function NamespaceForm({ parent, edited, close }: NamespaceFormProps): ReactElement {
-  const done = useDone('namespaces');
   const inParent = { namespace: fullPath(parent) };
   const read = async ({ name }: NamespaceValues): Promise<NamespaceValues | undefined> => {
     const info = await unlessMissing(askData('GET sys/namespaces/{path}', { path: segmentOf('Name', name) }, inParent));
@@ -48,7 +47,6 @@ export function NamespaceForm({ parent, edited, close }: NamespaceFormProps): Re
   const save = async ({ name, metadata }: NamespaceValues): Promise<void> => {
     const fields = { path: segmentOf('Name', name), custom_metadata: pairsOf('Custom metadata', metadata) };
     await askData('POST sys/namespaces/{path}', fields, inParent);
-    done(`${edited ? 'Saved' : 'Created'} the namespace ${parent}${fields.path}.`);
   };
   return (
     <FormDialog
@@ -59,6 +57,7 @@ export function NamespaceForm({ parent, edited, close }: NamespaceFormProps): Re
       isEdit={edited !== undefined}
       stored={{ path: ({ name }) => `${parent}sys/namespaces/${name.trim()}`, read }}
       save={save}
+      done={({ name }) => `${edited ? 'Saved' : 'Created'} the namespace ${parent}${name}.`}
       close={close}
     />
   );
@@ -74,7 +73,6 @@ export function LockNamespace({
   close,
   show,
 }: DialogProps & { readonly show: (key: OneTimeSecret) => void }): ReactElement {
-  const done = useDone('namespaces');
   const lock = async (): Promise<void> => {
     const { unlock_key: value } = await askData(
       'POST sys/namespaces/api-lock/lock/{path}',
@@ -82,17 +80,22 @@ export function LockNamespace({
       { namespace: fullPath(at.parent) },
     );
     show({ label: 'unlock key', of: at.relativePath, value });
-    done(`Locked ${at.relativePath}.`);
   };
   return (
-    <Question title={`Lock ${at.relativePath}?`} action="Lock namespace" takesAway act={lock} close={close}>
+    <Question
+      title={`Lock ${at.relativePath}?`}
+      action="Lock namespace"
+      takesAway
+      act={lock}
+      done={`Locked ${at.relativePath}.`}
+      close={close}
+    >
       <p>All requests to it and its child namespaces fail until it is unlocked. Leases continue to expire.</p>
     </Question>
   );
 }
 
 export function UnlockNamespace({ at, close, hasSudo }: DialogProps & { readonly hasSudo: boolean }): ReactElement {
-  const done = useDone('namespaces');
   const hint = hasSudo ? 'Optional, because your token has sudo.' : 'It was shown when the namespace was locked.';
   const unlock = async ({ key }: { readonly key: string }): Promise<void> => {
     await ask(
@@ -100,7 +103,6 @@ export function UnlockNamespace({ at, close, hasSudo }: DialogProps & { readonly
       { path: at.name, unlock_key: key.trim() },
       { namespace: fullPath(at.parent) },
     );
-    done(`Unlocked ${at.relativePath}.`);
   };
   return (
     <FormDialog
@@ -109,17 +111,17 @@ export function UnlockNamespace({ at, close, hasSudo }: DialogProps & { readonly
       fields={[{ name: 'key', label: 'Unlock key', hint, isSecret: true, isRequired: !hasSudo }]}
       initial={{ key: '' }}
       save={unlock}
+      done={() => `Unlocked ${at.relativePath}.`}
       close={close}
     />
   );
 }
 
 export function DeleteNamespace({ at, close }: DialogProps): ReactElement {
-  const done = useDone('namespaces');
   const [typed, setTyped] = useState('');
   const remove = async (): Promise<void> => {
     const response = await ask('DELETE sys/namespaces/{path}', { path: at.name }, { namespace: fullPath(at.parent) });
-    done(response?.data ? `Deleting ${at.relativePath}.` : (response?.warnings ?? []).join(' '));
+    if (!response?.data) throw new ApiError(409, response?.warnings?.join(' ') || 'The namespace does not exist');
   };
   return (
     <Question
@@ -128,6 +130,7 @@ export function DeleteNamespace({ at, close }: DialogProps): ReactElement {
       takesAway
       isReady={typed === at.name}
       act={remove}
+      done={`Deleting ${at.relativePath}.`}
       close={close}
     >
       <p>

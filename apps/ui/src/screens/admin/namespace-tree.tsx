@@ -6,6 +6,7 @@ import { useCapabilities } from '../../api/capabilities.ts';
 import type { May } from '../../api/capabilities.ts';
 import { Icon } from '../../parts/icon.tsx';
 import { say } from '../../parts/said.tsx';
+import { noMatch } from '../../words/searched.ts';
 import { switchNamespace } from '../../shell/switch-namespace.ts';
 import { RowAction } from './actions.tsx';
 import type { Open } from './actions.tsx';
@@ -53,7 +54,9 @@ export function NamespaceTree({ parent, search = '', isScan = false, host }: Tre
     <Loaded query={query} path={`${parent}sys/namespaces/`}>
       {() => (
         <>
-          {rows.length === 0 && <p className="read">{search ? 'No namespace matches.' : 'No child namespaces.'}</p>}
+          {rows.length === 0 && (
+            <p className="read">{search ? noMatch('namespaces', search) : 'No child namespaces.'}</p>
+          )}
           <ul className="admin-tree">
             {rows.map(
               ({ key, info }) =>

@@ -11,7 +11,6 @@ import { itemsOf, linesOf, segmentOf } from './form-values.ts';
 import { ADMIN_PATHS } from './paths.ts';
 import { PLUGIN_TYPES, labelOf, pinnedVersion, readCatalog, readPins } from './plugin-api.ts';
 import type { Plugin } from './plugin-api.ts';
-import { useDone } from './use-done.ts';
 
 const NEW_PLUGIN = {
   type: 'secret',
@@ -46,7 +45,6 @@ async function readRegistered(values: PluginValues): Promise<PluginValues | unde
 }
 
 export function RegisterPlugin({ close }: { readonly close: () => void }): ReactElement {
-  const done = useDone('plugins');
   const save = async (values: PluginValues): Promise<void> => {
     await ask('POST sys/plugins/catalog/{type}/{name}', {
       type: values.type,
@@ -58,7 +56,6 @@ export function RegisterPlugin({ close }: { readonly close: () => void }): React
       env: linesOf(values.env),
       allowed_namespaces: itemsOf(values.namespaces),
     });
-    done(`Registered ${values.name} ${values.version}.`);
   };
   const stored = { path: () => ADMIN_PATHS.catalog, read: readRegistered };
   return (
@@ -69,6 +66,7 @@ export function RegisterPlugin({ close }: { readonly close: () => void }): React
       initial={NEW_PLUGIN}
       stored={stored}
       save={save}
+      done={({ name, version }) => `Registered ${name} ${version}.`}
       close={close}
     />
   );
@@ -85,7 +83,6 @@ export function PinPlugin({
   pinned,
   close,
 }: DialogProps & { readonly pinned: string | undefined }): ReactElement {
-  const done = useDone('plugins');
   const { type, name, version } = plugin;
   const isUnpin = pinned === version;
   const [known, setKnown] = useState(pinned);
@@ -99,11 +96,17 @@ export function PinPlugin({
       if (isUnpin) await ask('DELETE sys/plugins/pins/{type}/{name}', { type, name });
       else await ask('POST sys/plugins/pins/{type}/{name}', { type, name, version });
     });
-    done(isUnpin ? `Unpinned ${name}.` : `Pinned ${labelOf(plugin)}. Reload it to apply the pin.`);
   };
+  const done = isUnpin ? `Unpinned ${name}.` : `Pinned ${labelOf(plugin)}. Reload it to apply the pin.`;
   const action = isUnpin ? 'Unpin' : 'Pin';
   return (
-    <Question title={`${action} ${isUnpin ? name : labelOf(plugin)}?`} action={action} act={act} close={close}>
+    <Question
+      title={`${action} ${isUnpin ? name : labelOf(plugin)}?`}
+      action={action}
+      act={act}
+      done={done}
+      close={close}
+    >
       <p>
         From its next start or reload, every mount of {name} runs {isUnpin ? 'its own configured version' : version}.
         The pinned version is now: {known ?? 'none'}.
@@ -113,28 +116,34 @@ export function PinPlugin({
 }
 
 export function ReloadPlugin({ plugin: { type, name }, close }: DialogProps): ReactElement {
-  const done = useDone('plugins');
-  const reload = async (): Promise<void> => {
-    const { warnings } = await ask('POST sys/plugins/reload/{type}/{name}', { type, name });
-    done(warnings?.length ? `${name}: ${warnings.join('; ')}.` : `Reloaded ${name}.`);
-  };
   return (
-    <Question title={`Reload ${name}?`} action="Reload" act={reload} close={close}>
+    <Question
+      title={`Reload ${name}?`}
+      action="Reload"
+      act={() => ask('POST sys/plugins/reload/{type}/{name}', { type, name })}
+      done={({ warnings }) => (warnings?.length ? `The reload of ${name} has a warning.` : `Reloaded ${name}.`)}
+      close={close}
+    >
       <p>Its mounts restart on the active node, and requests to them wait meanwhile. Their stored data is kept.</p>
     </Question>
   );
 }
 
 export function DeregisterPlugin({ plugin, close }: DialogProps): ReactElement {
-  const done = useDone('plugins');
   const { type, name, version } = plugin;
   const remove = async (): Promise<void> => {
     // The OpenAPI document has no query parameters for this request, so `ask` cannot send the version.
     await callText('DELETE', `${ADMIN_PATHS.catalog}/${type}/${name}`, { query: { version } });
-    done(`Deregistered ${labelOf(plugin)}.`);
   };
   return (
-    <Question title={`Deregister ${labelOf(plugin)}?`} action="Deregister" takesAway act={remove} close={close}>
+    <Question
+      title={`Deregister ${labelOf(plugin)}?`}
+      action="Deregister"
+      takesAway
+      act={remove}
+      done={`Deregistered ${labelOf(plugin)}.`}
+      close={close}
+    >
       <p>
         Mounts that run this version keep it, but no new mount can choose it. The file stays in the plugin directory.
       </p>

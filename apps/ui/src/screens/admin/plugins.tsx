@@ -11,6 +11,7 @@ import { PageHead } from '../../parts/page-head.tsx';
 import { Search } from '../../parts/search.tsx';
 import { useSettled } from '../../parts/use-settled.ts';
 import { Wait } from '../../parts/wait.tsx';
+import { noMatch } from '../../words/searched.ts';
 import { NewButton, RowAction, useDialog } from './actions.tsx';
 import type { Open } from './actions.tsx';
 import { Loaded } from './loaded.tsx';
@@ -75,7 +76,7 @@ function Catalog({ open }: { readonly open: Open }): ReactElement {
               countOf={(each) => matching(each).length}
             />
           </div>
-          <PluginTable plugins={matching(origin).slice(0, ROWS_MAX)} open={open} />
+          <PluginTable plugins={matching(origin).slice(0, ROWS_MAX)} search={search} open={open} />
           {matching(origin).length > ROWS_MAX && (
             <p className="foot">The first {ROWS_MAX} are shown. Search for others.</p>
           )}
@@ -88,7 +89,13 @@ function Catalog({ open }: { readonly open: Open }): ReactElement {
 const pathOf = (kind: 'catalog' | 'pins' | 'reload', { type, name }: Plugin): string =>
   `sys/plugins/${kind}/${type}/${name}`;
 
-function PluginTable({ plugins, open }: { readonly plugins: readonly Plugin[]; readonly open: Open }): ReactElement {
+interface PluginTableProps {
+  readonly plugins: readonly Plugin[];
+  readonly search: string;
+  readonly open: Open;
+}
+
+function PluginTable({ plugins, search, open }: PluginTableProps): ReactElement {
   const mayReadPins = useMayTry(PINS, 'read');
   const { data: pins, error } = useQuery({
     queryKey: ['plugins', 'pins'],
@@ -160,7 +167,7 @@ function PluginTable({ plugins, open }: { readonly plugins: readonly Plugin[]; r
         keyOf={({ type, name, version }) => [type, name, version].join()}
         columns={columns}
         actions={actions}
-        empty="No plugins found."
+        empty={search ? noMatch('plugins', search) : 'No plugins found.'}
       />
     </>
   );

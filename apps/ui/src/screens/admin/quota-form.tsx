@@ -3,7 +3,6 @@ import { FormDialog } from './form-dialog.tsx';
 import type { Field } from './form-field.tsx';
 import { NEW_QUOTA, groupsByEntity, isAlwaysInherited, readQuota, valuesOf, writeQuota } from './quota-api.ts';
 import type { Quota, QuotaType, QuotaValues } from './quota-api.ts';
-import { useDone } from './use-done.ts';
 
 export const QUOTA_NAMES = { 'rate-limit': 'rate limit quota', 'lease-count': 'lease count quota' } as const;
 
@@ -51,11 +50,6 @@ interface QuotaFormProps {
 }
 
 export function QuotaForm({ type, quota, close }: QuotaFormProps): ReactElement {
-  const done = useDone('quotas');
-  const save = async (values: QuotaValues): Promise<void> => {
-    await writeQuota(type, values);
-    done(`Saved the quota ${values.name}.`);
-  };
   return (
     <FormDialog
       title={quota ? `Edit ${quota.name}` : `New ${QUOTA_NAMES[type]}`}
@@ -65,7 +59,8 @@ export function QuotaForm({ type, quota, close }: QuotaFormProps): ReactElement 
       initial={quota ? valuesOf(quota) : { ...NEW_QUOTA, inheritable: type === 'rate-limit' }}
       isEdit={quota !== undefined}
       stored={{ path: ({ name }) => `sys/quotas/${type}/${name.trim()}`, read: ({ name }) => readQuota(type, name) }}
-      save={save}
+      save={(values) => writeQuota(type, values)}
+      done={({ name }) => `Saved the quota ${name}.`}
       close={close}
     />
   );

@@ -4,10 +4,11 @@ import { useCapabilities } from '../../api/capabilities.ts';
 import type { Access } from '../../api/capabilities.ts';
 import { copiesOf } from '../../api/copies.ts';
 import { namespace } from '../../api/namespace.ts';
+import { ActionButton } from '../../parts/action-button.tsx';
+import { UNCHANGED } from '../../parts/action.ts';
 import { PageHead } from '../../parts/page-head.tsx';
-import { Question } from '../../parts/question.tsx';
 import { count } from '../../words/time.ts';
-import { EditAction, NewButton, RowAction, useDialog } from './actions.tsx';
+import { EditAction, NewButton, useDialog } from './actions.tsx';
 import { Loaded, Permitted } from './loaded.tsx';
 import { usePages } from './pages.tsx';
 import type { Row } from './pages.tsx';
@@ -21,7 +22,6 @@ import type { Column } from './table.tsx';
 import { TenantQuotas } from './tenant-quotas.tsx';
 import { TenantUsage } from './tenant-usage.tsx';
 import { unreadReason } from './unread-reason.ts';
-import { useDone } from './use-done.ts';
 
 export const Quotas = (): ReactElement => (namespace() === '' ? <AllQuotas /> : <NamespaceQuotas />);
 
@@ -88,18 +88,7 @@ function QuotaList({ type }: { readonly type: QuotaType }): ReactElement {
   const mayCreate = useCapabilities([`${folder}*`]).may(`${folder}*`, 'update');
   const access = useCapabilities(rows.map(({ key }) => folder + key));
   const { may } = access;
-  const done = useDone('quotas');
   const [dialog, open] = useDialog();
-  const remove = async (name: string): Promise<void> => {
-    await ask(`DELETE sys/quotas/${type}/{name}`, { name });
-    done(`Deleted the quota ${name}.`);
-  };
-  const confirm = (name: string): void =>
-    open((close) => (
-      <Question title={`Delete the quota ${name}?`} action="Delete" takesAway act={() => remove(name)} close={close}>
-        <p>Its limit ends immediately. A less specific quota applies in its place, if there is one.</p>
-      </Question>
-    ));
   const actions = ({ key, info }: Row<Quota>): ReactElement => (
     <>
       {may(folder + key, 'read') && may(folder + key, 'update') && (
@@ -109,7 +98,18 @@ function QuotaList({ type }: { readonly type: QuotaType }): ReactElement {
           edit={(quota) => open((close) => <QuotaForm type={type} quota={quota} close={close} />)}
         />
       )}
-      {may(folder + key, 'delete') && <RowAction verb="Delete" of={key} isDestructive run={() => confirm(key)} />}
+      {may(folder + key, 'delete') && (
+        <ActionButton
+          verb="Delete"
+          of={`the quota ${key}`}
+          label={`Delete ${key}`}
+          takesAway
+          confirm="Its limit ends immediately. A less specific quota applies in its place, if there is one."
+          act={() => ask(`DELETE sys/quotas/${type}/{name}`, { name: key })}
+          done={`Deleted the quota ${key}.`}
+          failed={UNCHANGED}
+        />
+      )}
     </>
   );
   return (

@@ -1,9 +1,8 @@
 import type { ReactElement } from 'react';
 import { useCapabilities } from '../../api/capabilities.ts';
 import type { Condition } from '../../conditions/use-conditions.ts';
-import { notDone } from '../../parts/not-done.ts';
+import { ActionButton } from '../../parts/action-button.tsx';
 import { Question } from '../../parts/question.tsx';
-import { say } from '../../parts/said.tsx';
 import { RowAction } from './actions.tsx';
 import type { Open } from './actions.tsx';
 import { FOLDER } from './sync-status.ts';
@@ -13,9 +12,11 @@ import { useSyncWrites } from './use-sync-writes.ts';
 export function Retry({ id }: { readonly id: string }): ReactElement | false {
   const { may } = useCapabilities([FOLDER + id]);
   const { update } = useSyncWrites();
-  const run = (): void =>
-    void update(id, {}, `Retrying ${id}.`).catch((error: unknown) => say(notDone('Not retried.', error)));
-  return may(FOLDER + id, 'update', 'patch') && <RowAction verb="Retry" of={id} run={run} />;
+  return (
+    may(FOLDER + id, 'update', 'patch') && (
+      <ActionButton verb="Retry" of={id} act={() => update(id, {})} done={`Retrying ${id}.`} failed="Not retried." />
+    )
+  );
 }
 
 export function LostOwner({ id, lost, open }: Readonly<{ id: string; lost: Condition; open: Open }>): ReactElement {
@@ -24,10 +25,9 @@ export function LostOwner({ id, lost, open }: Readonly<{ id: string; lost: Condi
   const { may } = useCapabilities([FOLDER + path]);
   const { send, update } = useSyncWrites();
   const body = { take_over: true };
-  const done = `Took over ${what}.`;
-  const act = (): Promise<void> => (path === id ? update(id, body, done) : send('POST', path, { body }, done));
+  const act = (): Promise<void> => (path === id ? update(id, body) : send('POST', path, { body }));
   const question = (close: () => void): ReactElement => (
-    <Question title={`Take over ${what}?`} action="Take over" act={act} close={close}>
+    <Question title={`Take over ${what}?`} action="Take over" act={act} done={`Took over ${what}.`} close={close}>
       <p>You become the owner. Check the target first, and replace credentials that the former owner knew.</p>
     </Question>
   );

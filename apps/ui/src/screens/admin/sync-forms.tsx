@@ -1,8 +1,8 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
-import { ApiError } from '../../api/api-error.ts';
 import { mountOf, useMounts } from '../../api/mounts.ts';
 import { Dependents } from '../../parts/dependents.tsx';
+import { fieldError } from '../../parts/field-error.ts';
 import { Question } from '../../parts/question.tsx';
 import { FormDialog } from './form-dialog.tsx';
 import { FormField } from './form-field.tsx';
@@ -46,10 +46,11 @@ export function NewDestination({ close, show }: Pick<Props, 'close'> & { show: (
     for (const { name, isShown } of fields)
       if (values[name] && isShown(values) && !['type', 'name', 'others'].includes(name))
         body[name] = values[name].trim();
-    await send('POST', idOf(values), { body }, `Added ${idOf(values)}.`);
+    await send('POST', idOf(values), { body });
     show(idOf(values));
   };
-  const form = { fields, save, close, stored: { path: (values: Texts) => FOLDER + idOf(values), read } };
+  const done = (values: Texts): string => `Added ${idOf(values)}.`;
+  const form = { fields, save, done, close, stored: { path: (values: Texts) => FOLDER + idOf(values), read } };
   return <FormDialog<Texts> title="Add a destination" action="Add" initial={{ type: 'gh' }} {...form} />;
 }
 
@@ -57,9 +58,10 @@ export function ReplaceCredentials({ id, close }: Props): ReactElement {
   const { update } = useSyncWrites();
   const secrets = FIELDS.filter(({ type, isSecret }) => isSecret && type === id.split('/')[0]);
   const fields = secrets.map((field) => ({ ...field, isRequired: true }));
-  const save = (values: Texts): Promise<void> => update(id, values, `Replaced the credentials of ${id}.`);
+  const save = (values: Texts): Promise<void> => update(id, values);
+  const done = (): string => `Replaced the credentials of ${id}.`;
   return (
-    <FormDialog<Texts> title={`Credentials of ${id}`} action="Replace" initial={{}} {...{ fields, save, close }}>
+    <FormDialog<Texts> title={`Credentials of ${id}`} action="Replace" initial={{}} {...{ fields, save, done, close }}>
       <p>You become the owner of the destination, and its secrets are synced with the new credentials.</p>
     </FormDialog>
   );
@@ -76,13 +78,14 @@ export function SyncSecret({ id, copy, close }: Props): ReactElement {
   ] as const;
   const save = ({ path, adopt }: typeof initial): Promise<void> => {
     const mount = mountOf(mounts.data ?? [], path)?.path;
-    if (!mount) throw mounts.error ?? new ApiError(400, 'Secret: expected a path in a mount that you may use');
+    if (!mount) throw mounts.error ?? fieldError('Secret', 'expected a path in a mount that you may use');
     // Policies forbid adoption by not allowing the parameter, so it is left out unless chosen.
     const body = { mount: mount.slice(0, -1), secret_name: path.slice(mount.length), ...(adopt && { adopt }) };
-    return send('POST', `${id}/associations/set`, { body }, `Requested the sync of ${path}.`);
+    return send('POST', `${id}/associations/set`, { body });
   };
+  const done = ({ path }: typeof initial): string => `Requested the sync of ${path}.`;
   return (
-    <FormDialog title={`Sync a secret to ${id}`} action="Sync" {...{ fields, initial, save, close }}>
+    <FormDialog title={`Sync a secret to ${id}`} action="Sync" {...{ fields, initial, save, done, close }}>
       <p>Its current value and each later one overwrite its copies.</p>
       {copy && <p>This also cancels a removal, and applies a changed name template. Either makes you the owner.</p>}
     </FormDialog>
@@ -97,10 +100,9 @@ export function StopSync({ id, copy, close }: Props): ReactElement {
   const path = copy ? `${id}/associations/remove` : id;
   const query = { [purges ? 'purge' : 'force_delete']: true };
   const body = copy && { mount: copy.mount, secret_name: copy.secret_name, ...(!purges && { keep_remote: true }) };
-  const act = (): Promise<void> =>
-    send(body ? 'POST' : 'DELETE', path, body ? { body } : { query }, `Removing ${name}.`);
+  const act = (): Promise<void> => send(body ? 'POST' : 'DELETE', path, body ? { body } : { query });
   return (
-    <Question title={`Remove ${name}?`} action="Remove" takesAway act={act} close={close}>
+    <Question title={`Remove ${name}?`} action="Remove" takesAway act={act} done={`Removing ${name}.`} close={close}>
       <FormField field={{ name: 'purge', label: 'Also delete the copies' }} value={purges} change={setPurges} />
       <Dependents path={FOLDER + path} operation={body ? 'update' : 'delete'} data={body ?? query} />
     </Question>

@@ -1,4 +1,4 @@
-import { ApiError } from '../../api/api-error.ts';
+import { fieldError } from '../../parts/field-error.ts';
 import { sizeOf } from '../../words/size.ts';
 import type { Field } from './form-field.tsx';
 import type { Data } from '@coffer/api-types';
@@ -37,7 +37,7 @@ export function limitValues(limits?: Limits): LimitValues {
 export function limitsOf(values: LimitValues): Limits {
   const limits = LIMIT_FIELDS.map(({ name, label }) => {
     const text = values[name].trim();
-    if (!/^\d{0,15}$/.test(text)) throw new ApiError(400, `${label}: expected a whole number, or nothing for no limit`);
+    if (!/^\d{0,15}$/.test(text)) throw fieldError(label, 'expected a whole number, or nothing for no limit');
     return [`max_${name}`, text === '' ? -1 : Number(text)] as const;
   });
   return Object.fromEntries(limits) as Limits;

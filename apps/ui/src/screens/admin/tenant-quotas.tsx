@@ -1,12 +1,15 @@
 import type { ReactElement } from 'react';
+import { useQueryClient } from '@tanstack/react-query';
 import { ask, askData, askList } from '../../api/ask.ts';
-import { useCapabilities } from '../../api/capabilities.ts';
+import { lacks, useCapabilities } from '../../api/capabilities.ts';
+import { ActionButton } from '../../parts/action-button.tsx';
+import { UNCHANGED } from '../../parts/action.ts';
 import { Needs } from '../../parts/needs.tsx';
-import { Question } from '../../parts/question.tsx';
 import { NewButton, RowAction, useDialog } from './actions.tsx';
+import type { Open } from './actions.tsx';
 import { FormDialog } from './form-dialog.tsx';
 import type { Field } from './form-field.tsx';
-import { segmentOf, unlessMissing } from './form-values.ts';
+import { pathOf, unlessMissing } from './form-values.ts';
 import { Loaded } from './loaded.tsx';
 import { usePages } from './pages.tsx';
 import type { Row } from './pages.tsx';
@@ -17,27 +20,18 @@ import { Table } from './table.tsx';
 import type { Column } from './table.tsx';
 import { LIMIT_FIELDS, RESOURCES, RESOURCE_LABELS, amountOf, limitValues, limitsOf } from './tenant-quota-api.ts';
 import type { LimitValues, Resource, TenantQuota } from './tenant-quota-api.ts';
-import { useDone } from './use-done.ts';
 
 const FOLDER = ADMIN_PATHS.tenantQuotas;
 
 type QuotaValues = Readonly<Record<Resource | 'path', string>>;
 
-const FIELDS: readonly Field<QuotaValues>[] = [
-  { name: 'path', label: 'Namespace', isKey: true, isRequired: true },
-  ...LIMIT_FIELDS,
-];
+const PATH_FIELD = { name: 'path', label: 'Namespace', isKey: true, isRequired: true } as const;
+const FIELDS: readonly Field<QuotaValues>[] = [PATH_FIELD, ...LIMIT_FIELDS];
 
 const valuesOf = (quota?: TenantQuota): QuotaValues => ({ path: quota?.path ?? '', ...limitValues(quota) });
 
 /** @throws ApiError 400 */
-const pathOf = ({ path }: QuotaValues): string =>
-  path
-    .trim()
-    .replace(/^\/|\/$/g, '')
-    .split('/')
-    .map((name) => segmentOf('Namespace', name))
-    .join('/');
+const namespaceOf = ({ path }: Pick<QuotaValues, 'path'>): string => pathOf('Namespace', path);
 
 function usageCell(quota: TenantQuota, resource: Resource): ReactElement {
   const [used, limit] = [quota.usage[resource], quota[`max_${resource}`]];
@@ -62,31 +56,56 @@ const COLUMNS: readonly Column<Row<TenantQuota>>[] = [
 
 interface FormProps {
   /** Undefined for a new one. */
-  readonly quota?: TenantQuota;
+  readonly quota?: TenantQuota | undefined;
+  /** The namespace of a new one. */
+  readonly path?: string;
   readonly close: () => void;
 }
 
-function TenantQuotaForm({ quota, close }: FormProps): ReactElement {
-  const done = useDone('quotas');
+function TenantQuotaForm({ quota, path = '', close }: FormProps): ReactElement {
   const read = async (values: QuotaValues): Promise<QuotaValues | undefined> => {
-    const stored = await unlessMissing(askData('GET sys/quotas/tenant/{path}', { path: pathOf(values) }));
+    const stored = await unlessMissing(askData('GET sys/quotas/tenant/{path}', { path: namespaceOf(values) }));
     return stored && valuesOf(stored);
   };
   const save = async (values: QuotaValues): Promise<void> => {
-    await ask('POST sys/quotas/tenant/{path}', { path: pathOf(values), ...limitsOf(values) });
-    done(`Saved the quota of ${pathOf(values)}.`);
+    await ask('POST sys/quotas/tenant/{path}', { path: namespaceOf(values), ...limitsOf(values) });
   };
   return (
     <FormDialog
       title={quota ? `Edit the quota of ${quota.path}` : 'New tenant quota'}
       action="Save"
       fields={FIELDS}
-      initial={valuesOf(quota)}
+      initial={quota ? valuesOf(quota) : { ...valuesOf(), path }}
       isEdit={quota !== undefined}
-      stored={{ path: (values) => FOLDER + pathOf(values), read, needsSudo: true }}
+      stored={{ path: (values) => FOLDER + namespaceOf(values), read, needsSudo: true }}
       save={save}
+      done={(values) => `Saved the quota of ${namespaceOf(values)}.`}
       close={close}
     />
+  );
+}
+
+/** Asks for the namespace first. Most have a quota already, from the limits of new namespaces, which is then edited. */
+function ChooseNamespace({ open, close }: { readonly open: Open; readonly close: () => void }): ReactElement {
+  const queries = useQueryClient();
+  const next = async (values: Pick<QuotaValues, 'path'>): Promise<void> => {
+    const path = namespaceOf(values);
+    const quota = (await lacks(queries, FOLDER + path, 'read', 'sudo'))
+      ? undefined
+      : await unlessMissing(askData('GET sys/quotas/tenant/{path}', { path }));
+    open((closeForm) => <TenantQuotaForm quota={quota} path={path} close={closeForm} />);
+  };
+  return (
+    <FormDialog
+      title="New tenant quota"
+      action="Continue"
+      fields={[PATH_FIELD]}
+      initial={{ path: '' }}
+      save={next}
+      close={close}
+    >
+      <p>If the namespace has a quota already, you edit that one.</p>
+    </FormDialog>
   );
 }
 
@@ -98,18 +117,7 @@ function TenantQuotaList(): ReactElement {
   const { may } = useCapabilities(['*', ...rows.map(({ key }) => key)].map((key) => FOLDER + key));
   const mayDo = (key: string, operation: 'update' | 'delete'): boolean =>
     may(FOLDER + key, operation) && may(FOLDER + key, 'sudo');
-  const done = useDone('quotas');
   const [dialog, open] = useDialog();
-  const remove = async (path: string): Promise<void> => {
-    await ask('DELETE sys/quotas/tenant/{path}', { path });
-    done(`Deleted the quota of ${path}.`);
-  };
-  const confirm = (path: string): void =>
-    open((close) => (
-      <Question title={`Delete the quota of ${path}?`} action="Delete" takesAway act={() => remove(path)} close={close}>
-        <p>Its limits end immediately. Those of its parent namespaces still apply.</p>
-      </Question>
-    ));
   const actions = ({ key, info }: Row<TenantQuota>): ReactElement => (
     <>
       {info && mayDo(key, 'update') && (
@@ -120,7 +128,15 @@ function TenantQuotaList(): ReactElement {
         />
       )}
       {mayDo(key, 'delete') && (
-        <RowAction verb="Delete" of={`the quota of ${key}`} isDestructive run={() => confirm(key)} />
+        <ActionButton
+          verb="Delete"
+          of={`the quota of ${key}`}
+          takesAway
+          confirm="Its limits end immediately. Those of its parent namespaces still apply."
+          act={() => ask('DELETE sys/quotas/tenant/{path}', { path: key })}
+          done={`Deleted the quota of ${key}.`}
+          failed={UNCHANGED}
+        />
       )}
     </>
   );
@@ -133,7 +149,10 @@ function TenantQuotaList(): ReactElement {
       {pager}
       {mayDo('*', 'update') && (
         <p className="row admin-pager">
-          <NewButton label="New tenant quota" run={() => open((close) => <TenantQuotaForm close={close} />)} />
+          <NewButton
+            label="New tenant quota"
+            run={() => open((close) => <ChooseNamespace open={open} close={close} />)}
+          />
         </p>
       )}
       {dialog}

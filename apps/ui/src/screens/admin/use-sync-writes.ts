@@ -3,35 +3,30 @@ import { callText } from '../../api/call.ts';
 import type { CallOptions } from '../../api/call.ts';
 import { readAccess } from '../../api/capabilities.ts';
 import { checkedWrite } from '../../api/preconditions.ts';
-import { showWarnings } from '../../api/site-warnings.ts';
 import { FOLDER, readDestination } from './sync-status.ts';
-import { useDone } from './use-done.ts';
 
 /** The server syncs in the background, and usually has a result by then. */
 const RESULT_MS = 2500;
 
 interface SyncWrites {
   /** @param path below `sys/sync/destinations/` */
-  readonly send: (method: 'POST' | 'PATCH' | 'DELETE', path: string, sent: CallOptions, done: string) => Promise<void>;
+  readonly send: (method: 'POST' | 'PATCH' | 'DELETE', path: string, sent: CallOptions) => Promise<void>;
   /** Changes only these fields of a destination. Without any, the server just retries its secrets. */
-  readonly update: (id: string, body: object, done: string) => Promise<void>;
+  readonly update: (id: string, body: object) => Promise<void>;
 }
 
 export function useSyncWrites(): SyncWrites {
   const queries = useQueryClient();
-  const report = useDone('sync');
-  const send: SyncWrites['send'] = async (method, path, sent, done) => {
-    const text = await callText(method, FOLDER + path, { ...sent, template: `${FOLDER}{path}` });
-    showWarnings((JSON.parse(text || '{}') as { warnings?: string[] | null }).warnings ?? []);
-    report(done);
-    setTimeout(() => void queries.invalidateQueries({ queryKey: ['sync'] }), RESULT_MS);
+  const send: SyncWrites['send'] = async (method, path, sent) => {
+    await callText(method, FOLDER + path, { ...sent, template: `${FOLDER}{path}` });
+    setTimeout(() => void queries.refetchQueries({ queryKey: ['sync'], type: 'active' }), RESULT_MS);
   };
-  const update: SyncWrites['update'] = async (id, body, done) => {
+  const update: SyncWrites['update'] = async (id, body) => {
     const { may } = await readAccess(queries, [FOLDER + id]);
-    if (may(FOLDER + id, 'patch')) return send('PATCH', id, { body }, done);
+    if (may(FOLDER + id, 'patch')) return send('PATCH', id, { body });
     // A POST would recreate a destination that somebody has just deleted.
     const exists = async (): Promise<unknown> => may(FOLDER + id, 'read') && readDestination(id);
-    return checkedWrite(exists, () => send('POST', id, { body }, done));
+    return checkedWrite(exists, () => send('POST', id, { body }));
   };
   return { send, update };
 }

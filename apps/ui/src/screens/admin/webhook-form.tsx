@@ -1,13 +1,13 @@
 import type { ReactElement } from 'react';
-import { ApiError, detailOf } from '../../api/api-error.ts';
+import { detailOf } from '../../api/api-error.ts';
 import { ask, askData } from '../../api/ask.ts';
 import { namespace } from '../../api/namespace.ts';
+import { fieldError } from '../../parts/field-error.ts';
 import { FormDialog } from './form-dialog.tsx';
 import type { Field } from './form-field.tsx';
 import { itemsOf, segmentOf, unlessMissing } from './form-values.ts';
 import { ADMIN_PATHS } from './paths.ts';
 import type { OneTimeSecret } from './shown-once.tsx';
-import { useDone } from './use-done.ts';
 import type { Data } from '@coffer/api-types';
 
 export type Webhook = Data<'GET sys/events/webhooks/{name}'>;
@@ -46,7 +46,7 @@ function nameSetting(error: unknown): never {
   const address = detailOf(error, 'private-address');
   if (!address) throw error;
   const setting = `"Allowed private addresses", under "Webhook settings" on this page${namespace() === '' ? '' : ' in the root namespace'}`;
-  throw new ApiError(400, `url: ${address.host} is a private address: expected a public one, or one within ${setting}`);
+  throw fieldError('URL', `${address.host} is a private address: expected a public one, or one within ${setting}`);
 }
 
 interface WebhookFormProps {
@@ -57,7 +57,6 @@ interface WebhookFormProps {
 }
 
 export function WebhookForm({ webhook, show, close }: WebhookFormProps): ReactElement {
-  const done = useDone('webhooks');
   const save = async (values: WebhookValues): Promise<void> => {
     const name = segmentOf('Name', values.name);
     const response = await ask('POST sys/events/webhooks/{name}', {
@@ -70,7 +69,6 @@ export function WebhookForm({ webhook, show, close }: WebhookFormProps): ReactEl
       ca_pem: values.caPem,
     }).catch(nameSetting);
     if (response?.data) show({ label: 'signing secret', of: name, value: response.data.secret });
-    done(`Saved the webhook ${name}.`);
   };
   return (
     <FormDialog
@@ -81,6 +79,7 @@ export function WebhookForm({ webhook, show, close }: WebhookFormProps): ReactEl
       isEdit={webhook !== undefined}
       stored={{ path: ({ name }) => ADMIN_PATHS.webhooks + name.trim(), read, needsSudo: true }}
       save={save}
+      done={({ name }) => `Saved the webhook ${name}.`}
       close={close}
     />
   );

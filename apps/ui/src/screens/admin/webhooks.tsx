@@ -1,14 +1,14 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
-import { sentenceOf } from '../../api/api-error.ts';
+import { ApiError } from '../../api/api-error.ts';
 import { ask, askData, askList } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
 import type { Access, Capability } from '../../api/capabilities.ts';
 import { copiesOf } from '../../api/copies.ts';
 import { namespace } from '../../api/namespace.ts';
+import { ActionButton } from '../../parts/action-button.tsx';
+import { UNCHANGED } from '../../parts/action.ts';
 import { PageHead } from '../../parts/page-head.tsx';
-import { Question } from '../../parts/question.tsx';
-import { say } from '../../parts/said.tsx';
 import { ago, count } from '../../words/time.ts';
 import { EditAction, NewButton, RowAction, useDialog } from './actions.tsx';
 import type { Open } from './actions.tsx';
@@ -21,7 +21,6 @@ import type { OneTimeSecret } from './shown-once.tsx';
 import { Table } from './table.tsx';
 import type { Column } from './table.tsx';
 import { unreadReason } from './unread-reason.ts';
-import { useDone } from './use-done.ts';
 import { WebhookDeliveries } from './webhook-deliveries.tsx';
 import { WebhookForm } from './webhook-form.tsx';
 import type { Webhook } from './webhook-form.tsx';
@@ -90,14 +89,10 @@ const columnsOf = (access: Access): readonly Column<Row<Webhook>>[] => [
   { title: 'Status', cell: ({ key, info }) => (info ? <Status webhook={info} /> : unreadReason(access, FOLDER + key)) },
 ];
 
+/** @throws ApiError, also if the receiver has not accepted the message */
 async function sendTest(name: string): Promise<void> {
-  say(`Sending a test message to ${name}.`);
-  try {
-    const { delivered, error } = await askData('POST sys/events/webhooks/{name}/test', { name });
-    say(delivered ? `${name} accepted the test message.` : `The test of ${name} failed: ${error}`);
-  } catch (error) {
-    say(`The test of ${name} failed. ${sentenceOf(error)}`);
-  }
+  const { delivered, error } = await askData('POST sys/events/webhooks/{name}/test', { name });
+  if (!delivered) throw new ApiError(400, error);
 }
 
 function WebhookList({
@@ -117,25 +112,21 @@ function WebhookList({
   );
   const maySudo = (path: string, capability: Capability): boolean =>
     access.may(FOLDER + path, capability) && access.may(FOLDER + path, 'sudo');
-  const done = useDone('webhooks');
   const [chosen, setChosen] = useState('');
-  const remove = async (name: string): Promise<void> => {
-    await ask('DELETE sys/events/webhooks/{name}', { name });
-    setChosen('');
-    done(`Deleted the webhook ${name}.`);
-  };
-  const confirm = (name: string): void =>
-    open((close) => (
-      <Question title={`Delete the webhook ${name}?`} action="Delete" takesAway act={() => remove(name)} close={close}>
-        <p>It receives no more events. Its signing secret and its queued events are discarded.</p>
-      </Question>
-    ));
   const actions = ({ key, info }: Row<Webhook>): ReactElement => (
     <>
       {maySudo(`${key}/deliveries`, 'read') && (
         <RowAction verb="Deliveries" of={`of ${key}`} run={() => setChosen(key)} />
       )}
-      {maySudo(`${key}/test`, 'update') && <RowAction verb="Test" of={key} run={() => void sendTest(key)} />}
+      {maySudo(`${key}/test`, 'update') && (
+        <ActionButton
+          verb="Test"
+          of={key}
+          act={() => sendTest(key)}
+          done={`${key} accepted the test message.`}
+          failed={`The test of ${key} failed.`}
+        />
+      )}
       {maySudo(key, 'read') && maySudo(key, 'update') && (
         <EditAction<Webhook>
           row={{ key, info }}
@@ -143,7 +134,19 @@ function WebhookList({
           edit={(webhook) => open((close) => <WebhookForm webhook={webhook} show={show} close={close} />)}
         />
       )}
-      {maySudo(key, 'delete') && <RowAction verb="Delete" of={key} isDestructive run={() => confirm(key)} />}
+      {maySudo(key, 'delete') && (
+        <ActionButton
+          verb="Delete"
+          of={`the webhook ${key}`}
+          label={`Delete ${key}`}
+          takesAway
+          confirm="It receives no more events. Its signing secret and its queued events are discarded."
+          act={() => ask('DELETE sys/events/webhooks/{name}', { name: key })}
+          done={`Deleted the webhook ${key}.`}
+          failed={UNCHANGED}
+          after={() => setChosen('')}
+        />
+      )}
     </>
   );
   return (

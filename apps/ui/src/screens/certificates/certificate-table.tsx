@@ -3,6 +3,7 @@ import type { ReactElement } from 'react';
 import { useQueries } from '@tanstack/react-query';
 import { useCapabilities } from '../../api/capabilities.ts';
 import { authoritiesQuery } from '../../certificates/authorities.ts';
+import { shortSerial } from '../../certificates/names.ts';
 import { isEnding } from '../../certificates/use-certificates.ts';
 import type { Certificate } from '../../certificates/use-certificates.ts';
 import { nowMs } from '../../clock.ts';
@@ -12,8 +13,12 @@ import { CertificateDetails } from './certificate-details.tsx';
 import { RevokeCertificate } from './revoke-certificate.tsx';
 import './certificates.css';
 
-/** Four bytes tell certificates of one name apart. */
-const SERIAL_SHOWN = 11;
+function ExpiryCell({ of }: { readonly of: Certificate }): ReactElement {
+  const now = nowMs();
+  if (of.revokedMs !== undefined) return <td className="n warn">revoked</td>;
+  if (of.toMs <= now) return <td className="n warn">expired</td>;
+  return <td className={isEnding(of, now) ? 'n warn' : 'n'}>{lasts((of.toMs - now) / 1000)}</td>;
+}
 
 const HEAD = (
   <>
@@ -32,6 +37,7 @@ const HEAD = (
 /** Certificates, each with its details and the way to revoke it. */
 export function CertificateTable({ certificates }: { readonly certificates: readonly Certificate[] }): ReactElement {
   const byKey = new Map(certificates.map((one) => [one.mount + one.serial, one]));
+  const byName = Map.groupBy(certificates, ({ name }) => name);
   const mounts = [...new Set(certificates.map(({ mount }) => mount))].sort();
   const { may } = useCapabilities(mounts.map((mount) => `${mount}revoke`));
   const issuers = useQueries({ queries: mounts.map(authoritiesQuery) });
@@ -42,7 +48,8 @@ export function CertificateTable({ certificates }: { readonly certificates: read
     const one = byKey.get(key);
     if (!one) return null;
     // The server puts no authority on its own CRL.
-    const isRevocable = !authorities.has(key) && !issuers.some(({ isPending }) => isPending);
+    const isRevocable =
+      one.revokedMs === undefined && !authorities.has(key) && !issuers.some(({ isPending }) => isPending);
     return (
       <>
         <tr>
@@ -56,14 +63,15 @@ export function CertificateTable({ certificates }: { readonly certificates: read
               {one.name}
             </button>{' '}
             {one.isCa && <small>CA</small>}
+            {(byName.get(one.name)?.length ?? 0) > 1 && <code className="serial">{shortSerial(one.serial)}</code>}
           </th>
           <td className="wide">
-            <code>{one.serial.slice(0, SERIAL_SHOWN)}…</code>
+            <code>{shortSerial(one.serial)}</code>
           </td>
           <td className="wide">{one.issuer}</td>
           <td className="wide">{one.mount}</td>
           <td className="wide">{moment(one.toMs)}</td>
-          <td className={isEnding(one, nowMs()) ? 'n warn' : 'n'}>{lasts((one.toMs - nowMs()) / 1000)}</td>
+          <ExpiryCell of={one} />
           <td className="n">
             {isRevocable && may(`${one.mount}revoke`, 'update') && (
               <button

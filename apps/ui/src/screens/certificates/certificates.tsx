@@ -5,13 +5,12 @@ import { copiesOf } from '../../api/copies.ts';
 import { useCertificates } from '../../certificates/use-certificates.ts';
 import type { CertificateList } from '../../certificates/use-certificates.ts';
 import { useRoles } from '../../credentials/use-roles.ts';
-import { Failure } from '../../parts/failure.tsx';
 import { PageHead } from '../../parts/page-head.tsx';
-import { Search } from '../../parts/search.tsx';
 import { Wait } from '../../parts/wait.tsx';
 import { count, listed } from '../../words/time.ts';
 import { RoleList } from '../credentials/role-list.tsx';
-import { CertificateTable } from './certificate-table.tsx';
+import { CertificateSearch } from './certificate-search.tsx';
+import { RevokedIssuers } from './revoked-issuers.tsx';
 
 function summaryOf({ certificates, sources, unlisted, isPartial }: CertificateList): string {
   const hidden = unlisted.length === 0 ? '' : `You may not list the certificates in ${listed(unlisted)}.`;
@@ -22,16 +21,12 @@ function summaryOf({ certificates, sources, unlisted, isPartial }: CertificateLi
 
 /** The certificates of all mounts by expiry, and the roles that issue new ones. */
 export function Certificates(): ReactElement {
-  const list = useCertificates();
-  const { certificates, sources, isPending, error } = list;
+  const list = useCertificates('Valid');
+  const { sources, isPending, error } = list;
   const roles = useRoles({ type: 'pki' });
   const [isIssuing, setIssuing] = useState(false);
-  const [text, setText] = useState('');
   const [source] = sources;
   const mayIssue = Boolean(roles.data?.roles.length);
-  const shown = certificates.filter(({ name, issuer, mount, serial }) =>
-    [name, issuer, mount, serial].join(' ').toLowerCase().includes(text.trim().toLowerCase()),
-  );
   return (
     <>
       <PageHead
@@ -48,7 +43,7 @@ export function Certificates(): ReactElement {
       >
         {!isPending && !error && <p>{summaryOf(list)}</p>}
       </PageHead>
-      {error && <Failure error={error} path={source ?? 'certificates'} operation="list" />}
+      <RevokedIssuers />
       {roles.error && <p className="warn">The roles could not be checked. {sentenceOf(roles.error)}</p>}
       {isPending && <Wait />}
       {roles.data && (
@@ -59,18 +54,7 @@ export function Certificates(): ReactElement {
           <RoleList {...roles.data} />
         </section>
       )}
-      {certificates.length > 0 && (
-        <>
-          <div className="bar">
-            <Search label="Search names and serial numbers" text={text} type={setText} />
-          </div>
-          {shown.length > 0 ? (
-            <CertificateTable certificates={shown} />
-          ) : (
-            <p className="read">No listed certificate matches.</p>
-          )}
-        </>
-      )}
+      {!isPending && <CertificateSearch />}
     </>
   );
 }

@@ -1,10 +1,9 @@
 import type { ReactElement } from 'react';
-import { useQueryClient } from '@tanstack/react-query';
+import { ApiError } from '../../api/api-error.ts';
 import { ask } from '../../api/ask.ts';
 import type { Certificate } from '../../certificates/use-certificates.ts';
 import { Dependents } from '../../parts/dependents.tsx';
 import { Question } from '../../parts/question.tsx';
-import { say } from '../../parts/said.tsx';
 
 type RevokeProps = Pick<Certificate, 'mount' | 'serial' | 'name'> & {
   readonly isCa?: boolean;
@@ -13,12 +12,10 @@ type RevokeProps = Pick<Certificate, 'mount' | 'serial' | 'name'> & {
 
 /** Asks before a certificate is revoked. */
 export function RevokeCertificate({ mount, serial, name, isCa, close }: RevokeProps): ReactElement {
-  const queries = useQueryClient();
   const revoke = async (): Promise<void> => {
     const response = await ask('POST {pki}/revoke', { pki: mount, serial_number: serial });
     // An expired certificate is not revoked, which only a warning says.
-    say([...(response?.data ? [`Revoked the certificate of ${name}.`] : []), ...(response?.warnings ?? [])].join(' '));
-    await queries.invalidateQueries({ queryKey: ['certificates', mount] });
+    if (!response?.data) throw new ApiError(409, response?.warnings?.join(' ') || 'The mount has not revoked it');
   };
   return (
     <Question
@@ -26,6 +23,8 @@ export function RevokeCertificate({ mount, serial, name, isCa, close }: RevokePr
       action="Revoke"
       takesAway
       act={revoke}
+      done={`Revoked the certificate of ${name}.`}
+      failed="Not revoked."
       close={close}
     >
       <p>

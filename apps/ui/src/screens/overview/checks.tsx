@@ -14,7 +14,6 @@ import { RowAction, useDialog } from '../admin/actions.tsx';
 import type { Open } from '../admin/actions.tsx';
 import { FormDialog } from '../admin/form-dialog.tsx';
 import { Loaded } from '../admin/loaded.tsx';
-import { useDone } from '../admin/use-done.ts';
 
 const FIELDS = [
   { name: 'reason', label: 'Reason', isRequired: true },
@@ -72,19 +71,22 @@ export function Checks(): ReactElement {
 function CheckResult({ check, open }: { readonly check: Check; readonly open: Open | false }): ReactElement {
   const { code, title, result, findings, acknowledgement: accepted } = check;
   const [shown, more] = useFirst(findings);
-  const done = useDone('checks');
   const save = async ({ reason, ttl }: Readonly<Record<'reason' | 'ttl', string>>): Promise<void> => {
     await ask('POST sys/checks/acknowledgements/{code}', { code, reason, ...(ttl && { ttl }) });
-    done(`Acknowledged ${code}.`);
   };
   const undo = async (): Promise<void> => {
     await ask('DELETE sys/checks/acknowledgements/{code}', { code });
-    done(`Undid the acknowledgement of ${code}.`);
   };
   const action = accepted ? 'Undo' : 'Acknowledge';
   const confirm = (close: () => void): ReactElement =>
     accepted ? (
-      <Question title={`Undo the acknowledgement of ${code}?`} action={action} act={undo} close={close}>
+      <Question
+        title={`Undo the acknowledgement of ${code}?`}
+        action={action}
+        act={undo}
+        done={`Undid the acknowledgement of ${code}.`}
+        close={close}
+      >
         <p>The check counts as {result} again.</p>
       </Question>
     ) : (
@@ -94,6 +96,7 @@ function CheckResult({ check, open }: { readonly check: Check; readonly open: Op
         fields={FIELDS}
         initial={{ reason: '', ttl: '' }}
         save={save}
+        done={() => `Acknowledged ${code}.`}
         close={close}
       >
         <p>This accepts the current findings. A new finding reopens the check.</p>

@@ -1,5 +1,5 @@
 import type { RaftServer, RaftState } from '../../session/cluster.ts';
-import { evidenceOf, needsOfCertificates, verdictOf } from './needs.ts';
+import { evidenceOf, needsOfCertificates, needsOfQuotas, verdictOf } from './needs.ts';
 
 const server = (name: string, healthy = true): RaftServer => ({
   address: '',
@@ -58,5 +58,15 @@ it('warns of certificates in the last quarter of their lifetime, not of fresh sh
   const all = [certificate('fresh', -1, 23), certificate('old', -2000, 96), certificate('due', -22, 2)];
   expect(needsOfCertificates([...all, certificate('expired', -9, -1)], 0)).toMatchObject([
     { subject: '2 certificates', text: 'are near expiry. The first is due in pki/, in 2 h 00 min.' },
+  ]);
+});
+
+it('reports the limits of a tenant that are reached or nearly so', () => {
+  const usage = { storage_bytes: null, mounts: 3, namespaces: 5, tokens: 95, plugin_processes: 0 };
+  const limits = { max_storage_bytes: 1, max_mounts: 3, max_namespaces: -1, max_tokens: 100, max_plugin_processes: 0 };
+  const needs = needsOfQuotas({ path: 'team/', usage, quotas: [{ path: 'team/', ...limits }] });
+  expect(needs.map(({ subject, text }) => `${subject} ${text}`)).toEqual([
+    'The quota of team/ is full. Mounts: 3 of 3.',
+    'The quota of team/ is nearly full. Tokens: 95 of 100.',
   ]);
 });

@@ -1,9 +1,12 @@
+import type { Data } from '@coffer/api-types';
 import type { Authority } from '../../certificates/authorities.ts';
 import { LISTED_MAX, isEnding } from '../../certificates/use-certificates.ts';
 import type { Certificate } from '../../certificates/use-certificates.ts';
 import type { Condition } from '../../conditions/use-conditions.ts';
 import type { RaftState } from '../../session/cluster.ts';
 import { count, lasts } from '../../words/time.ts';
+import { NEARLY_FULL } from '../admin/quota-api.ts';
+import { RESOURCES, RESOURCE_LABELS, amountOf } from '../admin/tenant-quota-api.ts';
 
 /** Something that a person has to do. */
 export interface Need {
@@ -29,6 +32,21 @@ export function needsOfCertificates(certificates: readonly Certificate[], nowMs:
       link,
     },
   ];
+}
+
+/** The limits that a namespace has reached or nearly so. A limit of 0 forbids a resource on purpose. */
+export function needsOfQuotas({ usage, quotas }: Data<'GET sys/quotas/usage'>): readonly Need[] {
+  const link = { label: 'View quotas', to: '/quotas' };
+  return quotas.flatMap((quota) =>
+    RESOURCES.flatMap((resource) => {
+      const used = usage[resource];
+      const limit = quota[`max_${resource}`];
+      if (used === null || limit <= 0 || used < NEARLY_FULL * limit) return [];
+      const amounts = `${RESOURCE_LABELS[resource]}: ${amountOf(resource, used)} of ${amountOf(resource, limit)}`;
+      const text = `is ${used < limit ? 'nearly full' : 'full'}. ${amounts}.`;
+      return { subject: `The quota of ${quota.path}`, text, link };
+    }),
+  );
 }
 
 const CA_NOTICE_MS = 30 * 86_400_000;

@@ -26,6 +26,7 @@ const OPERATOR_PATHS = [
   'sys/metrics',
   'sys/audit',
   'sys/tasks/failing',
+  'sys/quotas/usage',
   `${EXPOSED}/`,
   AUDIT_SEARCH,
 ];

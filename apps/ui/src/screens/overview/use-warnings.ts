@@ -1,12 +1,14 @@
 import { useQuery } from '@tanstack/react-query';
 import { ApiError, sentenceOf } from '../../api/api-error.ts';
 import { askData } from '../../api/ask.ts';
+import { namespace } from '../../api/namespace.ts';
 import { useWaiting } from '../../approvals/use-waiting.ts';
 import { nowMs } from '../../clock.ts';
 import type { Condition } from '../../conditions/use-conditions.ts';
+import { ADMIN_PATHS } from '../admin/paths.ts';
 import { syncPausedQuery } from '../admin/sync-status.ts';
 import { EXPOSED } from '../incident/incident-api.ts';
-import { needsOfCertificates } from './needs.ts';
+import { needsOfCertificates, needsOfQuotas } from './needs.ts';
 import type { Need } from './needs.ts';
 import { readIfGranted } from './read-if-granted.ts';
 import { useEndingCertificates } from './use-ending-certificates.ts';
@@ -43,6 +45,16 @@ export function useWarnings(searchesAll: boolean, conditions: readonly Condition
       ),
     staleTime: 0,
   });
+  const quotas = useQuery({
+    queryKey: ['quotas', 'usage', 'if granted'],
+    // The root namespace has no tenant quota.
+    queryFn: ({ client, signal }) =>
+      namespace() === ''
+        ? null
+        : readIfGranted(client, ADMIN_PATHS.tenantUsage, ['read'], () =>
+            askData('GET sys/quotas/usage', {}, { signal }),
+          ),
+  });
   const sync = useQuery(syncPausedQuery);
   const reviews = useWaiting();
   const secrets = useExpiredSecrets(searchesAll);
@@ -60,15 +72,17 @@ export function useWarnings(searchesAll: boolean, conditions: readonly Condition
     warnings: [
       ...(exposed.data?.keys.length ? [EXPOSED_NEED] : []),
       ...(sync.data && !conditions.some(({ code }) => code === 'sync-paused') ? [SYNC_NEED] : []),
+      ...(quotas.data ? needsOfQuotas(quotas.data) : []),
       ...needsOfCertificates(pki.certificates, nowMs()),
       ...(secrets.hasExpired ? [{ subject: 'Expired secrets', text: 'are listed below.' }] : []),
       ...(reviews.toReview?.length ? [{ subject: 'Requests to review', text: 'are listed below.' }] : []),
       ...unchecked('Exposed secrets', exposed.error),
       ...unchecked('Secrets sync', sync.error),
+      ...unchecked('Quotas', quotas.error),
       ...unchecked('Certificates', pki.error),
       ...unchecked('Expiry dates of secrets', unlessDenied(secrets.error)),
       ...unchecked('Requests to review', unlessDenied(reviews.error)),
     ],
-    isPending: [sync, exposed, pki, secrets, reviews].some(({ isPending }) => isPending),
+    isPending: [sync, exposed, quotas, pki, secrets, reviews].some(({ isPending }) => isPending),
   };
 }

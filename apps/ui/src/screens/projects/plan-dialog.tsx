@@ -4,7 +4,7 @@ import { useQueryClient } from '@tanstack/react-query';
 import { ProjectError, applyPlan, isCurrent } from '@coffer/projects';
 import type { CommandPlan, SendRequest, Step } from '@coffer/projects';
 import { Question } from '../../parts/question.tsx';
-import { inFormWords } from '../../projects/form-words.ts';
+import { inFormWords } from '../../words/form-words.ts';
 import { callProjects } from '../../projects/queries.ts';
 import { RowAction } from '../admin/actions.tsx';
 

@@ -8,7 +8,7 @@ import { ActionButton } from '../../parts/action-button.tsx';
 import { ChoiceBar } from '../../parts/choice-bar.tsx';
 import { PageHead } from '../../parts/page-head.tsx';
 import { Told } from '../../parts/told.tsx';
-import { inFormWords } from '../../projects/form-words.ts';
+import { inFormWords } from '../../words/form-words.ts';
 import { callProjects, projectQuery, useOwnRoles } from '../../projects/queries.ts';
 import { ONCE_PER_VISIT } from '../access/access-api.ts';
 import { useDialog } from '../admin/actions.tsx';

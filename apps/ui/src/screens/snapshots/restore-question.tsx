@@ -33,10 +33,7 @@ export function RestoreQuestion({ takenMs, isForced, restore, close }: RestoreQu
       </p>
       {isForced && (
         <>
-          <p>
-            The expiry of restored leases and scheduled rotations wait until you run{' '}
-            <code>coffer operator raft snapshot release-hold</code>.
-          </p>
+          <p>The expiry of restored leases and scheduled rotations wait until you take over, on this page.</p>
           <label className="check">
             <input type="checkbox" checked={hold} onChange={(event) => setHold(event.target.checked)} />
             Restore in quarantine, for a drill

@@ -2,16 +2,15 @@ import { useRef, useState } from 'react';
 import type { ReactElement } from 'react';
 import { useQueryClient } from '@tanstack/react-query';
 import { ApiError, sentenceOf } from '../../api/api-error.ts';
+import { showWarnings } from '../../api/site-warnings.ts';
 import { send } from '../../api/transfer.ts';
 import { say } from '../../parts/said.tsx';
 import { readSnapshotHead } from '../../snapshots/snapshot-head.ts';
 import type { SnapshotHead } from '../../snapshots/snapshot-head.ts';
+import { inFormWords } from '../../words/form-words.ts';
 import { Replaced } from './replaced.tsx';
 import { RestoreQuestion } from './restore-question.tsx';
 import { Sending } from './sending.tsx';
-
-/** A warning takes longer to read, and this screen may be gone by then. */
-const WARNING_MS = 60_000;
 
 interface Chosen extends SnapshotHead {
   readonly file: File;
@@ -47,7 +46,8 @@ export function RestoreSnapshot({ path }: { readonly path: string }): ReactEleme
     setSent(0);
     try {
       const warnings = await send(isForced ? `${path}-force` : path, file, { signal: control.signal, progress, query });
-      say(['Restored on all nodes.', ...warnings].join(' '), warnings.length > 0 ? WARNING_MS : undefined);
+      showWarnings(warnings);
+      say('Restored on all nodes.');
       setChosen(undefined);
       // All that this page knows may be another now, the session included.
       await queries.resetQueries();
@@ -101,5 +101,5 @@ function outcomeOf(error: unknown, isSent: boolean): string {
   const isUnknown = isSent && error instanceof ApiError && error.isPassing;
   return isUnknown
     ? 'No response was received. The restore may have completed: check your secrets before you try again.'
-    : `Nothing was changed. ${sentenceOf(error)}`;
+    : `Nothing was changed. ${inFormWords(sentenceOf(error))}`;
 }

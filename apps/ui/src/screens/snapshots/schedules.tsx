@@ -1,10 +1,9 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
-import { useQueryClient } from '@tanstack/react-query';
 import { useCapabilities } from '../../api/capabilities.ts';
+import { ActionButton } from '../../parts/action-button.tsx';
+import { UNCHANGED } from '../../parts/action.ts';
 import { Icon } from '../../parts/icon.tsx';
-import { Question } from '../../parts/question.tsx';
-import { say } from '../../parts/said.tsx';
 import { CONFIGURATIONS, removeSchedule, resultOf } from '../../snapshots/schedules.ts';
 import type { Schedule } from '../../snapshots/schedules.ts';
 import { lasts, moment } from '../../words/time.ts';
@@ -18,17 +17,9 @@ interface SchedulesProps {
 
 /** Snapshots that the cluster takes by itself, and how the last ones went. */
 export function Schedules({ schedules }: SchedulesProps): ReactElement {
-  const queries = useQueryClient();
   const anyone = `${CONFIGURATIONS}/*`;
   const { may } = useCapabilities([anyone]);
   const [isMaking, setMaking] = useState(false);
-  const [leaving, setLeaving] = useState<string>();
-  const again = (): Promise<void> => queries.invalidateQueries({ queryKey: ['snapshots'] });
-  const remove = async (name: string): Promise<void> => {
-    await removeSchedule(name);
-    say(`Removed the schedule ${name}.`);
-    await again();
-  };
   return (
     <section>
       <h2>Automatic snapshots</h2>
@@ -53,14 +44,16 @@ export function Schedules({ schedules }: SchedulesProps): ReactElement {
                 <Cells {...schedule} />
                 <td className="n">
                   {may(anyone, 'delete') && (
-                    <button
-                      type="button"
-                      className="link danger"
-                      aria-label={`Remove ${schedule.name}`}
-                      onClick={() => setLeaving(schedule.name)}
-                    >
-                      Remove
-                    </button>
+                    <ActionButton
+                      verb="Remove"
+                      of={`the schedule ${schedule.name}`}
+                      label={`Remove ${schedule.name}`}
+                      takesAway
+                      confirm="No more snapshots are taken on this schedule. Existing snapshots are kept."
+                      act={() => removeSchedule(schedule.name)}
+                      done={`Removed the schedule ${schedule.name}.`}
+                      failed={UNCHANGED}
+                    />
                   )}
                 </td>
               </tr>
@@ -82,22 +75,8 @@ export function Schedules({ schedules }: SchedulesProps): ReactElement {
           template="storage/raft/snapshot-auto/config/{name}"
           kind="schedule"
           ask={ASKED_FIRST}
-          done={() => {
-            setMaking(false);
-            void again();
-          }}
+          done={() => setMaking(false)}
         />
-      )}
-      {leaving !== undefined && (
-        <Question
-          title={`Remove the schedule ${leaving}?`}
-          action="Remove"
-          takesAway
-          act={() => remove(leaving)}
-          close={() => setLeaving(undefined)}
-        >
-          <p>No more snapshots are taken on this schedule. Existing snapshots are kept.</p>
-        </Question>
       )}
     </section>
   );

@@ -7,6 +7,8 @@ import { CONFIGURATIONS, useSchedules } from '../../snapshots/schedules.ts';
 import type { Schedule } from '../../snapshots/schedules.ts';
 import { ago } from '../../words/time.ts';
 import { Loaded } from '../admin/loaded.tsx';
+import { Leftovers } from './leftovers.tsx';
+import { RestoreHold } from './restore-hold.tsx';
 import { RestoreSnapshot } from './restore-snapshot.tsx';
 import { SaveSnapshot } from './save-snapshot.tsx';
 import { Schedules } from './schedules.tsx';
@@ -46,6 +48,8 @@ export function Snapshots(): ReactElement {
           use when it was taken.
         </p>
       </PageHead>
+      <RestoreHold />
+      <Leftovers />
       {may(SNAPSHOT, 'read') && <SaveSnapshot path={SNAPSHOT} />}
       <Loaded query={query} path={`${CONFIGURATIONS}/`}>
         {(schedules) =>

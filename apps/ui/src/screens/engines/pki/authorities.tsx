@@ -1,16 +1,61 @@
+import { useState } from 'react';
 import type { ReactElement } from 'react';
 import { Link } from '@tanstack/react-router';
 import { useQuery } from '@tanstack/react-query';
 import { useCapabilities } from '../../../api/capabilities.ts';
 import { authoritiesQuery } from '../../../certificates/authorities.ts';
+import type { Authority } from '../../../certificates/authorities.ts';
+import { shortSerial } from '../../../certificates/names.ts';
 import { nowMs } from '../../../clock.ts';
 import { Failure } from '../../../parts/failure.tsx';
 import { saveFile } from '../../../parts/save-file.ts';
 import { Wait } from '../../../parts/wait.tsx';
 import { lasts } from '../../../words/time.ts';
+import { RowAction } from '../../admin/actions.tsx';
+import { Crl } from './crl.tsx';
 
-/** Four bytes tell CAs of one name apart. */
-const SERIAL_SHOWN = 11;
+function AuthorityRow(authority: Authority): ReactElement {
+  const { id, ownName, issuer, toMs, isDefault, hasKey, serial, certificate } = authority;
+  const name = authority.name || id;
+  const [showsCrl, setShowsCrl] = useState(false);
+  return (
+    <>
+      <tr>
+        <th scope="row">
+          {name} <small>{[ownName, isDefault ? 'default issuer' : ''].filter(Boolean).join(', ')}</small>
+        </th>
+        <td title={serial}>
+          <code>{shortSerial(serial)}</code>
+        </td>
+        <td className="wide">{issuer === authority.name ? 'self-signed' : issuer}</td>
+        <td className="n">{toMs > nowMs() ? lasts((toMs - nowMs()) / 1000) : 'expired'}</td>
+        <td>
+          <span className="admin-actions">
+            {hasKey && (
+              <button
+                type="button"
+                className="link"
+                aria-label={`CRL of ${name}`}
+                aria-expanded={showsCrl}
+                onClick={() => setShowsCrl(!showsCrl)}
+              >
+                CRL
+              </button>
+            )}
+            <RowAction verb="Save" of={`the certificate of ${name}`} run={() => saveFile(`${name}.pem`, certificate)} />
+          </span>
+        </td>
+      </tr>
+      {showsCrl && (
+        <tr className="below">
+          <td colSpan={5}>
+            <Crl {...authority} name={name} />
+          </td>
+        </tr>
+      )}
+    </>
+  );
+}
 
 /** The authorities of a mount. Anybody may see them. */
 export function Authorities({ mount }: { readonly mount: string }): ReactElement {
@@ -56,27 +101,8 @@ export function Authorities({ mount }: { readonly mount: string }): ReactElement
             </tr>
           </thead>
           <tbody>
-            {data.map(({ id, name, ownName, issuer, toMs, isDefault, serial, certificate }) => (
-              <tr key={id}>
-                <th scope="row">
-                  {name || id} <small>{[ownName, isDefault ? 'default issuer' : ''].filter(Boolean).join(', ')}</small>
-                </th>
-                <td title={serial}>
-                  <code>{serial.length > SERIAL_SHOWN ? `${serial.slice(0, SERIAL_SHOWN)}…` : serial}</code>
-                </td>
-                <td className="wide">{issuer === name ? 'self-signed' : issuer}</td>
-                <td className="n">{toMs > nowMs() ? lasts((toMs - nowMs()) / 1000) : 'expired'}</td>
-                <td className="n">
-                  <button
-                    type="button"
-                    className="link"
-                    aria-label={`Save the certificate of ${name || id}`}
-                    onClick={() => saveFile(`${name || id}.pem`, certificate)}
-                  >
-                    Save
-                  </button>
-                </td>
-              </tr>
+            {data.map((authority) => (
+              <AuthorityRow key={authority.id} {...authority} />
             ))}
           </tbody>
         </table>

@@ -1,6 +1,5 @@
 import { useCallback, useState } from 'react';
 import type { ReactElement } from 'react';
-import { useQueryClient } from '@tanstack/react-query';
 import { askData } from '../../../api/ask.ts';
 import { useCapabilities } from '../../../api/capabilities.ts';
 import { copiesOfWrite } from '../../../api/copies.ts';
@@ -10,6 +9,7 @@ import { CopyAs } from '../../../parts/copy-as.tsx';
 import { saveFile } from '../../../parts/save-file.ts';
 import { Well } from '../../../parts/well.tsx';
 import { moment } from '../../../words/time.ts';
+import { itemsOf } from '../../admin/form-values.ts';
 import { FieldInput } from '../field-input.tsx';
 import { Leaves } from '../leaves.tsx';
 import { RoleField } from '../role-field.tsx';
@@ -22,6 +22,7 @@ type Issued = Data<'POST {pki}/issue/{role}'>;
 const FIELDS = [
   { name: 'common_name', label: 'Common name', hint: 'For example, www.example.com.' },
   { name: 'alt_names', label: 'Alternative names', hint: 'Comma-separated.' },
+  { name: 'ip_sans', label: 'IP addresses', hint: 'Comma-separated.' },
   { name: 'ttl', label: 'TTL', hint: "For example, 720h. Defaults to the role's TTL." },
 ] as const;
 
@@ -29,7 +30,6 @@ type Typed = Readonly<Partial<Record<(typeof FIELDS)[number]['name'], string>>>;
 
 /** Has the engine make a key and certify it. */
 export function IssueCertificate({ mount, role: given }: RoleFormProps): ReactElement {
-  const queries = useQueryClient();
   const [role, setRole] = useState(given ?? '');
   const [copies, setCopies] = useState<Copies>({});
   const [typed, setTyped] = useState<Typed>({});
@@ -40,16 +40,18 @@ export function IssueCertificate({ mount, role: given }: RoleFormProps): ReactEl
   const mayIssue = may(path, 'update');
   const name = (typed.common_name ?? '').trim();
   const issue = async (): Promise<void> => {
-    const { alt_names: more = '', ttl = '' } = typed;
+    const names = itemsOf(typed.alt_names ?? '');
+    const addresses = itemsOf(typed.ip_sans ?? '');
+    const ttl = (typed.ttl ?? '').trim();
     const asked = {
       common_name: name,
-      ...(more.trim() === '' ? {} : { alt_names: more.split(',') }),
-      ...(ttl.trim() === '' ? {} : { ttl }),
+      ...(names.length > 0 && { alt_names: names }),
+      ...(addresses.length > 0 && { ip_sans: addresses }),
+      ...(ttl !== '' && { ttl }),
     };
     setIssued({ ...(await askData('POST {pki}/issue/{role}', { pki: mount, role, ...asked })), name });
     setCopies(copiesOfWrite(path, asked, new Set()));
     setTyped({});
-    await queries.invalidateQueries({ queryKey: ['certificates', mount] });
   };
   return (
     <>
@@ -82,7 +84,8 @@ export function IssueCertificate({ mount, role: given }: RoleFormProps): ReactEl
           {FIELDS.map(({ name: field, label, hint }) => (
             <FieldInput
               key={field}
-              field={{ name: label, schema: { description: hint }, isRequired: field === 'common_name' }}
+              label={label}
+              field={{ name: field, schema: { description: hint }, isRequired: field === 'common_name' }}
               value={typed[field] ?? ''}
               type={(text) => setTyped({ ...typed, [field]: text })}
             />

@@ -1,6 +1,7 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
 import { ChoiceBar } from '../../../parts/choice-bar.tsx';
+import { RevokedIssuers } from '../../certificates/revoked-issuers.tsx';
 import type { OwnPageProps } from '../own-pages.ts';
 import { MountSettings } from '../settings/mount-settings.tsx';
 import { Authorities } from './authorities.tsx';
@@ -30,6 +31,7 @@ function NewCertificate({ mount }: { readonly mount: string }): ReactElement {
 /** An authority: whom it certifies, and which certificates it takes back. */
 export const Pki = ({ mount }: OwnPageProps): ReactElement => (
   <>
+    <RevokedIssuers mount={mount} />
     <Authorities mount={mount} />
     <MountSettings mount={mount} type="pki" only="roles/" />
     <NewCertificate mount={mount} />

@@ -1,7 +1,5 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
-import { useQueryClient } from '@tanstack/react-query';
-import { ApiError } from '../../../api/api-error.ts';
 import { ask } from '../../../api/ask.ts';
 import { useCapabilities } from '../../../api/capabilities.ts';
 import { copiesOfWrite } from '../../../api/copies.ts';
@@ -9,6 +7,7 @@ import type { Copies } from '../../../api/copies.ts';
 import type { Responses } from '@coffer/api-types';
 import { ActForm } from '../../../parts/act-form.tsx';
 import { CopyAs } from '../../../parts/copy-as.tsx';
+import { fieldError } from '../../../parts/field-error.ts';
 import { LongText } from '../../../parts/long-text.tsx';
 import { Told } from '../../../parts/told.tsx';
 import { moment } from '../../../words/time.ts';
@@ -20,7 +19,6 @@ import { chainOf } from './issue-certificate.tsx';
 
 /** Certifies a key that stays with its owner, within the limits of a role. */
 export function SignCsr({ mount, role: given }: RoleFormProps): ReactElement {
-  const queries = useQueryClient();
   const [role, setRole] = useState(given ?? '');
   const [copies, setCopies] = useState<Copies>({});
   const [csr, setCsr] = useState('');
@@ -32,7 +30,7 @@ export function SignCsr({ mount, role: given }: RoleFormProps): ReactElement {
   const sign = async (): Promise<void> => {
     setReply(undefined);
     if (csr.includes('PRIVATE KEY-----'))
-      throw new ApiError(400, 'CSR: the text contains a private key, and was not sent. Paste only the request');
+      throw fieldError('CSR', 'the text contains a private key, and was not sent. Paste only the request');
     const optional = {
       ...(name.trim() === '' ? {} : { common_name: name.trim() }),
       ...(ttl.trim() === '' ? {} : { ttl: ttl.trim() }),
@@ -40,7 +38,6 @@ export function SignCsr({ mount, role: given }: RoleFormProps): ReactElement {
     setReply(await ask('POST {pki}/sign/{role}', { pki: mount, role, csr, ...optional }));
     setCopies(copiesOfWrite(path, { csr, ...optional }, new Set()));
     setCsr('');
-    await queries.invalidateQueries({ queryKey: ['certificates', mount] });
   };
   const signed = reply?.data;
   return (

@@ -1,5 +1,7 @@
-/** The flags and commands that the projects library advises, and what stands for them in the UI. */
+/** The flags and commands that the projects library and a restore advise, and what stands for them in the UI. */
 const WORDS: readonly (readonly [RegExp, string])[] = [
+  [/use -force -skip-seal-check \(API: [^)]+\)/g, 'select "Force" and "Skip the seal check"'],
+  [/use the snapshot-force API/g, 'select "Force"'],
   [/"project create -force(?: [^"]+)?"/g, '"Edit" with "Force"'],
   [/Run "project create [^" ]+"/g, 'Choose "Edit"'],
   [/(?<=use )-force\b/g, '"Force"'],
@@ -9,6 +11,6 @@ const WORDS: readonly (readonly [RegExp, string])[] = [
   [/(?<=(?:Without|check) )-(?:github-issuer|kubernetes-host)\b/g, '"GitHub issuer or Kubernetes host"'],
 ];
 
-/** A message of the projects library for display, with the forms' labels in the place of the CLI's flags. */
+/** A message for display, with the forms' labels in the place of the CLI's flags. */
 export const inFormWords = (message: string): string =>
   WORDS.reduce((text, [pattern, words]) => text.replaceAll(pattern, words), message);

@@ -1,3 +1,4 @@
+import { globSync, readFileSync } from 'node:fs';
 import { inFormWords } from './form-words.ts';
 
 it.each([
@@ -19,4 +20,17 @@ it.each([
 it('leaves a whole command as it is, if no form does the same', () => {
   const message = 'Bind a branch first: "project connect -env=prod -github=a/b -branch=main shop".';
   expect(inFormWords(message)).toBe(message);
+});
+
+/** The messages that the UI shows as they come. */
+const SOURCES = ['libs/clients/projects/src/**/*.ts', 'libs/node/src/snapshots/site-restore.ts'];
+
+it('leaves no flag in the advice that the UI shares with the CLI, except within a whole command', () => {
+  const lines = globSync(SOURCES)
+    .filter((file) => !/\.(spec|fixture)\.ts$|snippets\.ts$/.test(file))
+    .flatMap((file) => readFileSync(file, 'utf8').split('\n'))
+    .filter((line) => / -[a-z]{3}/.test(line) && !/^\s*(\/?\*|\/\/)/.test(line));
+  expect(lines.length).toBeGreaterThan(5);
+  const left = lines.map(inFormWords).filter((line) => / -[a-z]{3}/.test(line) && !/"(project|operator) /.test(line));
+  expect(left).toEqual([]);
 });
