@@ -10,10 +10,29 @@ export type ErrorDetail =
   | { readonly type: 'invalid-field'; readonly field: string; readonly reason: string }
   | { readonly type: 'approval-required'; readonly approvers: string }
   | { readonly type: 'mfa-required'; readonly methods: readonly { readonly name: string; readonly type: string }[] }
-  | { readonly type: 'mfa-failed'; readonly reason: string }
+  | {
+      readonly type: 'mfa-failed';
+      readonly cause: MfaCause;
+      readonly reason: string;
+      readonly method_id?: string;
+      readonly wait_seconds?: number;
+    }
   | { readonly type: 'not-mounted'; readonly namespace: string; readonly path: string }
   | { readonly type: 'private-address'; readonly host: string }
   | { readonly type: 'policy-syntax'; readonly line: number; readonly column: number; readonly reason: string };
+
+/** Why a second factor was not accepted. After a cause that begins with `login-`, the user has to log in again. */
+type MfaCause =
+  | 'wrong-code'
+  | 'not-enrolled'
+  | 'rate-limited'
+  | 'denied'
+  | 'provider-failed'
+  | 'in-progress'
+  | 'login-expired'
+  | 'login-changed'
+  | 'login-exhausted'
+  | 'other';
 
 /** What one of a response's `warnings` means. */
 export interface WarningDetail {

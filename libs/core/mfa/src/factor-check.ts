@@ -2,6 +2,8 @@ import { RequestError, errorsInAList } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import { decodeBase32, stepOf } from '@coffer/totp';
 import type { ShownFactors } from '@coffer/core-api';
+import { failureDetail } from './failure.ts';
+import type { MfaFailure } from './failure.ts';
 import type { Guesses } from './guesses.ts';
 import type { User, Verifier } from './providers/verifier.ts';
 import { isTotp, methodsOf, readKey, writeKey } from './records.ts';
@@ -25,7 +27,7 @@ export interface FactorCheckDeps {
 }
 
 /** One text for all that is wrong with a code: nobody learns that it was right and used. */
-const WRONG = 'MFA credentials not supplied or incorrect';
+const WRONG: MfaFailure = { cause: 'wrong-code', reason: 'MFA credentials not supplied or incorrect' };
 
 /** Whether an entity has a key of one of the methods. */
 export async function hasKey(
@@ -59,8 +61,9 @@ export class FactorCheck {
     if (methods.some((method) => this.#codesOf(method) === undefined)) throw mfaRequired(methods);
     // Passcodes first: a request with a wrong one sends no push notification.
     for (const method of methods.toSorted((a, b) => Number(isTotp(b)) - Number(isTotp(a)))) {
-      const reason = await (isTotp(method) ? this.#check(method, false) : this.#ask(method));
-      if (reason !== undefined) throw mfaFailed(`${labelOf(method)}: ${reason}`);
+      const failure = await (isTotp(method) ? this.#check(method, false) : this.#ask(method));
+      if (failure)
+        throw mfaFailed({ ...failure, methodId: method.id, reason: `${labelOf(method)}: ${failure.reason}` });
     }
     this.#consume();
   }
@@ -85,18 +88,19 @@ export class FactorCheck {
     }
     // A key that is there must be used: the password alone would do to get another one.
     const mayEnrol = !(await hasKey(tx, rule.methodIds, entityIds));
-    const reasons: string[] = [];
+    const failures: MfaFailure[] = [];
     for (const method of shown) {
-      const reason = isTotp(method)
+      const failure = isTotp(method)
         ? await this.#check(method, mayEnrol && method.selfEnrolment)
         : await this.#ask(method);
-      if (reason === undefined) return;
-      reasons.push(reason);
+      if (!failure) return;
+      failures.push({ ...failure, methodId: method.id });
     }
+    const reasons = failures.map(({ reason }) => reason);
     reasons.push(`login MFA validation failed for methodID: [${rule.methodIds.join(' ')}]`);
     // Vault adds this to a login that carries its code in a header.
     if (this.#deps.shown.waitingId === undefined) reasons.push('permission denied');
-    throw refused(rule, errorsInAList(reasons));
+    throw refused(rule, errorsInAList(reasons), failures[0]);
   }
 
   /** Clients of Vault put the path of a method's namespace before its name. */
@@ -105,24 +109,28 @@ export class FactorCheck {
     return codes.get(id) ?? (name === '' ? undefined : (codes.get(namespacePath + name) ?? codes.get(name)));
   }
 
-  async #ask(method: ProviderMethod): Promise<string | undefined> {
+  async #ask(method: ProviderMethod): Promise<MfaFailure | undefined> {
     const { verifier, shown, user } = this.#deps;
     const sent = (this.#codesOf(method) ?? []).filter((text) => text !== '');
     const passcode = sent.length === 0 ? '' : onlyCode(sent);
     if (passcode === undefined || passcode.includes('=') || (sent.length > 0 && passcode === ''))
-      return 'failed to parse MFA factor: expected one passcode, or none for a push notification';
+      return {
+        cause: 'wrong-code',
+        reason: 'failed to parse MFA factor: expected one passcode, or none for a push notification',
+      };
     return verifier.check(shown, method, await user(), passcode);
   }
 
-  async #check(method: TotpMethod, mayEnrol: boolean): Promise<string | undefined> {
+  async #check(method: TotpMethod, mayEnrol: boolean): Promise<MfaFailure | undefined> {
     const { tx, entityIds, enrolling } = this.#deps;
     const key = (await readKey(tx, method.id, entityIds)) ?? (mayEnrol ? enrolling[method.id] : undefined);
-    if (!key) return `MFA secret for method ID "${method.id}" not present in entity "${this.#entityId}"`;
-    return this.#look(method, key);
+    if (key) return this.#look(method, key);
+    const reason = `MFA secret for method ID "${method.id}" not present in entity "${this.#entityId}"`;
+    return { cause: 'not-enrolled', reason };
   }
 
   /** Counts the code and looks at it, in one turn. */
-  #look(method: TotpMethod, key: EnrolledKey): string | undefined {
+  #look(method: TotpMethod, key: EnrolledKey): MfaFailure | undefined {
     const { guesses, tenant, requestId, shown } = this.#deps;
     const code = onlyCode(this.#codesOf(method) ?? []);
     if (code?.length !== key.digits || !/^\d+$/.test(code)) return WRONG;
@@ -131,8 +139,10 @@ export class FactorCheck {
     if (step !== undefined && step <= key.lastStep) return WRONG;
     const max = method.attemptsMax;
     const waitSeconds = guesses.count(tenant, `${method.id}/${this.#entityId}`, requestId, max, key.periodSeconds);
-    if (waitSeconds > 0)
-      return `maximum TOTP validation attempts ${String(max + 1)} exceeded the allowed attempts ${String(max)}. Please try again in ${String(waitSeconds)} seconds`;
+    if (waitSeconds > 0) {
+      const reason = `maximum TOTP validation attempts ${String(max + 1)} exceeded the allowed attempts ${String(max)}. Please try again in ${String(waitSeconds)} seconds`;
+      return { cause: 'rate-limited', reason, waitSeconds };
+    }
     if (step === undefined) return WRONG;
     this.#accepted.set(method.id, { ...key, lastStep: step });
     return undefined;
@@ -145,6 +155,7 @@ function onlyCode(sent: readonly string[]): string | undefined {
   return more.length > 0 ? undefined : code?.replace(/^passcode=/, '');
 }
 
-function refused({ name }: LoginRule, reason: string): RequestError {
-  return new RequestError('permission-denied', `failed to satisfy enforcement ${name}. error: ${reason}`);
+function refused({ name }: LoginRule, reason: string, failure?: MfaFailure): RequestError {
+  const detail = failure && failureDetail(failure);
+  return new RequestError('permission-denied', `failed to satisfy enforcement ${name}. error: ${reason}`, { detail });
 }

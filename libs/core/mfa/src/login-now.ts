@@ -1,7 +1,8 @@
 import { askAgain } from '@coffer/core-engine-host';
 import type { LiveMount } from '@coffer/core-api';
-import { badRequest, commonCidrs, policyNames } from '@coffer/sdk';
+import { commonCidrs, policyNames } from '@coffer/sdk';
 import type { LoginAuth, RequestContext } from '@coffer/sdk';
+import { pendingLoginError } from './failure.ts';
 
 const OVER = 'the login is no longer valid: log in again';
 
@@ -15,12 +16,12 @@ export async function loginNow(mount: LiveMount, login: LoginAuth, context: Requ
   const { asked, renewal } = await askAgain(mount, { ...login, isWaiting: true }, context);
   if (!asked) return login;
   const { parameters: before, policies, groupAliases } = login;
-  if (!renewal) throw badRequest(OVER);
+  if (!renewal) throw pendingLoginError('login-changed', OVER);
   const { parameters } = renewal;
   const isSame = areSame(before.policies, parameters.policies) && areSame(policies, renewal.policies ?? policies);
   // A credential may have bounds of its own.
   const boundCidrs = commonCidrs(before.boundCidrs, parameters.boundCidrs);
-  if (!isSame || !boundCidrs) throw badRequest(OVER);
+  if (!isSame || !boundCidrs) throw pendingLoginError('login-changed', OVER);
   const groups = renewal.groupAliases ?? groupAliases;
   return { ...login, parameters: { ...parameters, boundCidrs }, ...(groups ? { groupAliases: groups } : {}) };
 }

@@ -38,6 +38,23 @@ describe('a login that needs a second factor', () => {
     await expect(logIn('bob', `phone:${ann.code()}`)).rejects.toThrow('not present in entity "bob"');
   });
 
+  it('says by a code why it failed, but not that a wrong code was once right', async () => {
+    const { clock, logIn, waiting, validate, renewing, method, ann } = await enrolled({ max_validation_attempts: 1 });
+    const failure = (detail: object) => ({ detail: { type: 'mfa-failed', ...detail } });
+    const send = (id: string, code: string) => validate(id, { [method]: [code] });
+    const used = ann.code();
+    await logIn('ann', `${method}:${used}`);
+    const id = await waiting('ann');
+    for (const code of [used, ann.code(9)])
+      await expect(send(id, code)).rejects.toMatchObject(failure({ cause: 'wrong-code', method_id: method }));
+    await expect(send(id, ann.code(1))).rejects.toMatchObject(failure({ cause: 'rate-limited', wait_seconds: 30 }));
+    await expect(send(await waiting('bob'), used)).rejects.toMatchObject(failure({ cause: 'not-enrolled' }));
+    renewing.answer = undefined;
+    await expect(send(id, used)).rejects.toMatchObject(failure({ cause: 'login-changed' }));
+    await clock.advance(5 * 60_000);
+    await expect(send(id, used)).rejects.toMatchObject(failure({ cause: 'login-expired' }));
+  });
+
   it('is one of those that a rule names', async () => {
     const { ask, logIn, rule, method, groups } = await enrolled();
     const asked = async (name: string, accessor: string): Promise<boolean> =>

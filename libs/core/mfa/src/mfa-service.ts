@@ -23,6 +23,7 @@ import { OTPAUTH_TYPE } from '@coffer/totp';
 import { newKey } from './enrolment.ts';
 import { FactorCheck, hasKey } from './factor-check.ts';
 import type { FactorCheckDeps } from './factor-check.ts';
+import { pendingLoginError } from './failure.ts';
 import { Guesses } from './guesses.ts';
 import { configInForce, parentOf } from './in-force.ts';
 import { loginNow } from './login-now.ts';
@@ -122,9 +123,10 @@ export class MfaService implements SecondFactor, StepUpMfa {
     const { entityId, namespace, required, requestId } = shown;
     const attempt = async (tx: Transaction): Promise<void> => {
       const ids = await this.#deps.identity().idsOf(tx, entityId);
-      if (ids.own.length === 0) throw mfaFailed('the token has no entity: log in with an auth method');
+      if (ids.own.length === 0)
+        throw mfaFailed({ cause: 'other', reason: 'the token has no entity: log in with an auth method' });
       const methods = await requiredMethods(tx, this.#deps.namespaces(), required, namespace);
-      if (typeof methods === 'string') throw mfaFailed(methods);
+      if (typeof methods === 'string') throw mfaFailed({ cause: 'other', reason: methods });
       await this.#factorCheck(tx, namespace, ids, { requestId, shown, enrolling: {} }).passAll(methods);
     };
     for (;;) {
@@ -236,7 +238,7 @@ export class MfaService implements SecondFactor, StepUpMfa {
       throw new RequestError('no-route', 'the auth method is no longer mounted');
     // The token would be issued under the former path, whose tokens have ended.
     if (live.entry.path !== mount.path || live.entry.namespace.id !== mount.namespace.id)
-      throw badRequest('the auth method has moved: log in again');
+      throw pendingLoginError('login-changed', 'the auth method has moved: log in again');
     const now = await loginNow(live, login, context);
     const { auth, warnings } = await this.#deps.tokens().login(tx, now, mount, { ...from, requestId, shown });
     if (!auth) throw new RequestError('internal', 'a login that showed its second factor was asked for it again');
@@ -247,7 +249,8 @@ export class MfaService implements SecondFactor, StepUpMfa {
   /** @throws RequestError `bad-request` where no such login waits */
   async #waiting(tx: Transaction, namespace: NamespaceRef, id: string): Promise<WaitingLogin> {
     const waiting = await findWaiting(tx, id, this.#deps.clock.nowMs());
-    if (waiting?.proven.mount.namespace.id !== namespace.id) throw badRequest('invalid request ID');
+    if (waiting?.proven.mount.namespace.id !== namespace.id)
+      throw pendingLoginError('login-expired', 'invalid request ID');
     return waiting;
   }
 

@@ -2,6 +2,8 @@ import type { Namespaces, RequiredMfa } from '@coffer/core-api';
 import { RequestError } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
+import { failureDetail } from './failure.ts';
+import type { MfaFailure } from './failure.ts';
 import { configInForce } from './in-force.ts';
 import { allMethods, isTotp, typeOf } from './records.ts';
 import type { Method, MfaConfig } from './records.ts';
@@ -29,9 +31,9 @@ export const mfaRequired = (methods: readonly Method[]): RequestError =>
     { detail: { type: 'mfa-required', methods: methods.map(describe) } },
   );
 
-export const mfaFailed = (reason: string): RequestError =>
-  new RequestError('permission-denied', `permission denied: MFA failed: ${reason}`, {
-    detail: { type: 'mfa-failed', reason },
+export const mfaFailed = (failure: MfaFailure): RequestError =>
+  new RequestError('permission-denied', `permission denied: MFA failed: ${failure.reason}`, {
+    detail: failureDetail(failure),
   });
 
 /** By ID, or else by name. Of several methods with one name, that of the nearest namespace counts. */

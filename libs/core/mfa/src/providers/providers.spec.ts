@@ -9,6 +9,7 @@ import type { EntityView } from '@coffer/sdk';
 import { ManualClock } from '@coffer/testing';
 import { world } from '../mfa-world.fixture.ts';
 import { readConfig } from '../records.ts';
+import type { MfaFailure } from '../failure.ts';
 import { duo } from './duo.ts';
 import { okta } from './okta.ts';
 import { pingid } from './pingid.ts';
@@ -81,7 +82,7 @@ describe.each([duo, okta, pingid])('attempts with $title', (provider) => {
     const verifier = new Verifier(clock, silentLog);
     const verify = jest.spyOn(provider, 'verify').mockRejectedValue(new RequestError(failure, 'no'));
     const method = { type: provider.type, id: 'an-id', name: '', usernameFormat: '', settings: {} };
-    const logIn = async (name = 'ann'): Promise<string | undefined> => {
+    const logIn = async (name = 'ann'): Promise<MfaFailure | undefined> => {
       const request = { connection: { remoteAddress: '10.0.0.7', remotePort: 1 }, signal: NEVER_ABORTED };
       const check = () => verifier.check({ request }, method, { entity: { name } as EntityView, isNew: false }, '');
       try {
@@ -98,19 +99,23 @@ describe.each([duo, okta, pingid])('attempts with $title', (provider) => {
     const { clock, verify, logIn, flood } = setUp('permission-denied');
     await flood();
     expect(verify).toHaveBeenCalledTimes(5);
-    expect(await logIn('Ann')).toContain('try again in 30 seconds');
-    expect(await logIn('bob')).toBe('no');
+    expect(await logIn('Ann')).toEqual({
+      cause: 'rate-limited',
+      reason: 'too many MFA attempts for this user: try again in 30 seconds',
+      waitSeconds: 30,
+    });
+    expect(await logIn('bob')).toEqual({ cause: 'denied', reason: 'no' });
     await clock.advance(30_000);
-    expect((await flood()).at(-1)).toContain('60 seconds');
+    expect((await flood()).at(-1)?.waitSeconds).toBe(60);
     await clock.advance(60_000);
     verify.mockResolvedValueOnce(undefined);
     expect(await logIn()).toBeUndefined();
-    expect((await flood()).at(-1)).toContain('30 seconds');
+    expect((await flood()).at(-1)?.waitSeconds).toBe(30);
   });
 
   it('do not count while the provider fails', async () => {
     const { logIn } = setUp('outside-failed');
-    for (let count = 0; count < 7; count++) expect(await logIn()).toBe('no');
+    for (let count = 0; count < 7; count++) expect(await logIn()).toEqual({ cause: 'provider-failed', reason: 'no' });
   });
 });
 
@@ -152,6 +157,7 @@ describe('a verification that gets no response', () => {
     };
     expect(await another('a-login')).toMatchObject({
       message: expect.stringContaining('already being validated') as unknown,
+      detail: { cause: 'in-progress' },
     });
     expect(await another('another-login')).toBe('pushed');
     deadline.abort();
@@ -197,6 +203,6 @@ describe('a verification that gets no response', () => {
     const { clock, check, ended } = await begin();
     await clock.advance(5 * 60_000);
     await ended;
-    expect(check()).toBe('PingID gave no result within five minutes');
+    expect(check()).toEqual({ cause: 'provider-failed', reason: 'PingID gave no result within five minutes' });
   });
 });

@@ -5,8 +5,10 @@ import type { FactorRequest, ShownFactors } from '@coffer/core-api';
 import { httpClient } from '@coffer/http-client';
 import { Semaphore, within } from '@coffer/kernel';
 import type { Clock, Log } from '@coffer/kernel';
-import { RequestError, badRequest, overloaded } from '@coffer/sdk';
+import { RequestError, overloaded } from '@coffer/sdk';
 import type { EntityView } from '@coffer/sdk';
+import { pendingLoginError } from '../failure.ts';
+import type { MfaFailure } from '../failure.ts';
 import { Guesses } from '../guesses.ts';
 import type { ProviderMethod } from '../records.ts';
 import { providerOf } from './providers.ts';
@@ -23,7 +25,7 @@ interface Verdict {
   /** What it holds for. */
   readonly subject: { readonly method: ProviderMethod; readonly username: string; readonly isNew: boolean };
   /** Why the user was not approved; undefined: approved. */
-  readonly reason: string | undefined;
+  readonly failure: MfaFailure | undefined;
 }
 
 /** Verifications under way for the methods of one namespace, and for how long further ones queue. */
@@ -69,21 +71,22 @@ export class Verifier {
     method: ProviderMethod,
     { entity, isNew }: User,
     passcode: string,
-  ): string | undefined {
+  ): MfaFailure | undefined {
     const username = usernameOf(usernameFormatOf(method), entity);
-    if (username === undefined) return 'username_format: no value could be found for one of the template directives';
+    if (username === undefined)
+      return { cause: 'other', reason: 'username_format: no value could be found for one of the template directives' };
     const verdicts = this.#verdicts.get(request) ?? new Map<string, Verdict>();
     this.#verdicts.set(request, verdicts);
     const verdict = verdicts.get(method.id);
     if (!verdict)
       throw new MustWait(async () => {
-        const reason = await this.#limited(waitingId, method, () => this.#ask(request, method, username, passcode));
-        verdicts.set(method.id, { subject: { method, username, isNew }, reason });
+        const failure = await this.#limited(waitingId, method, () => this.#ask(request, method, username, passcode));
+        verdicts.set(method.id, { subject: { method, username, isNew }, failure });
       });
     const { subject } = verdict;
     const isSameUser = subject.username === username || (subject.isNew && isNew);
-    if (isSameUser && isDeepStrictEqual(subject.method, method)) return verdict.reason;
-    return 'the MFA method or the entity changed during validation: try again';
+    if (isSameUser && isDeepStrictEqual(subject.method, method)) return verdict.failure;
+    return { cause: 'other', reason: 'the MFA method or the entity changed during validation: try again' };
   }
 
   /** Ends the verifications under way. */
@@ -100,10 +103,14 @@ export class Verifier {
   async #limited<T>(waitingId: string | undefined, { id }: ProviderMethod, verify: () => Promise<T>): Promise<T> {
     if (waitingId === undefined) return verify();
     if (this.#validating.has(waitingId))
-      throw badRequest('mfa_request_id: this login is already being validated; wait for the result, or log in again');
+      throw pendingLoginError(
+        'in-progress',
+        'mfa_request_id: this login is already being validated; wait for the result, or log in again',
+      );
     const [tenant, key] = [namespaceIdOf(id), `${waitingId}/${id}`];
     const attempts = this.#attempts.get(tenant, key) ?? 0;
-    if (attempts >= ATTEMPTS_MAX) throw badRequest('mfa_request_id: too many attempts for this login; log in again');
+    if (attempts >= ATTEMPTS_MAX)
+      throw pendingLoginError('login-exhausted', 'mfa_request_id: too many attempts for this login; log in again');
     this.#attempts.set(tenant, key, attempts + 1);
     this.#validating.add(waitingId);
     try {
@@ -114,11 +121,19 @@ export class Verifier {
   }
 
   /** @throws RequestError 503 where too many are under way or the node was sealed, 504 at the request's deadline */
-  async #ask(request: FactorRequest, method: ProviderMethod, username: string, passcode: string) {
+  async #ask(
+    request: FactorRequest,
+    method: ProviderMethod,
+    username: string,
+    passcode: string,
+  ): Promise<MfaFailure | undefined> {
     const [tenant, user] = [namespaceIdOf(method.id), `${method.id}/${username.toLowerCase()}`];
     const attempt = String(++this.#attemptCount);
     const waitSeconds = this.#userAttempts.count(tenant, user, attempt, ATTEMPTS_MAX, BLOCK_SECONDS);
-    if (waitSeconds > 0) return `too many MFA attempts for this user: try again in ${String(waitSeconds)} seconds`;
+    if (waitSeconds > 0) {
+      const reason = `too many MFA attempts for this user: try again in ${String(waitSeconds)} seconds`;
+      return { cause: 'rate-limited', reason, waitSeconds };
+    }
     const [clock, provider] = [this.#clock, providerOf(method)];
     const { remoteAddress } = request.connection;
     const late = new RequestError('outside-failed', `${provider.title} gave no result within five minutes`);
@@ -144,9 +159,9 @@ export class Verifier {
       if (error instanceof RequestError && error.code !== 'permission-denied' && error !== late)
         this.#userAttempts.refund(tenant, user, attempt);
       if (!(error instanceof RequestError) || error.code === 'overloaded') throw error;
-      if (error.code !== 'permission-denied')
-        this.#log.warn('failed to verify a login with an MFA provider', { method: method.id, error: error.message });
-      return error.message;
+      if (error.code === 'permission-denied') return { cause: 'denied', reason: error.message };
+      this.#log.warn('failed to verify a login with an MFA provider', { method: method.id, error: error.message });
+      return { cause: 'provider-failed', reason: error.message };
     } finally {
       http.close();
     }
