@@ -21,6 +21,7 @@ const USERS = {
   bob: { token_policies: 'approver', token_no_default_policy: true },
   eve: { token_policies: 'developer,approver' },
   batch: { token_type: 'batch' },
+  leaver: { token_policies: 'developer' },
 };
 const SELF = 'auth/token/lookup-self';
 
@@ -77,6 +78,34 @@ beforeAll(async () => {
   jest.spyOn(systemClock, 'nowMs').mockImplementation(() => nowMs() + offsetMs);
 });
 afterAll(() => server.stop());
+
+describe('the end of a web UI session', () => {
+  type Session = Awaited<ReturnType<typeof signIn>>;
+  const endsOf = ({ send }: Session) =>
+    Promise.all(
+      [SELF, 'sys/mounts', 'sys/internal/ui/mounts'].map(
+        async (path) => (await send(path)).headers['x-coffer-session-end'],
+      ),
+    );
+
+  it('is not reported for a denial by policy, also of a token that may not look itself up', async () => {
+    const session = await signIn('bob');
+    expect((await session.send(SELF)).status).toBe(403);
+    expect(await endsOf(session)).toEqual([undefined, undefined, undefined]);
+  });
+
+  it.each<[string, (session: Session) => Promise<unknown>]>([
+    ['expired', ({ lock }) => lock()],
+    ['revoked', ({ auth }) => server.write('team/auth/token/revoke-accessor', { accessor: auth.accessor })],
+    ['disabled', ({ auth }) => server.write(`team/identity/entity/id/${auth.entity_id}`, { disabled: true })],
+  ])('is reported as %s', async (reason, end) => {
+    const session = await signIn('leaver');
+    // A child token keeps the login's token alive after a lock.
+    await session.send('auth/token/create', {});
+    await end(session);
+    expect(await endsOf(session)).toEqual([reason, reason, reason]);
+  });
+});
 
 describe('a web UI session', () => {
   it('keeps its leases after a lock, and its token is revoked after the last one', async () => {

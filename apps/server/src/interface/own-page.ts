@@ -23,6 +23,15 @@ export const PLACE_HEADER = 'x-coffer-place';
  */
 export const HALF_HEADER = 'x-coffer-half';
 
+/** A response header: the request's session is over, and why. The page then sends no more requests with it. */
+export const END_HEADER = 'x-coffer-session-end';
+
+/**
+ * `expired`: the session was idle, too old or locked, or its cookie does not open; `revoked`: its token is revoked or
+ * has expired; `disabled`: its entity is disabled or deleted; `address`: its token is bound to other addresses.
+ */
+export type SessionEnd = 'expired' | 'revoked' | 'disabled' | 'address';
+
 /** The origin of a page as its browser sees it, also through something in front of the server. */
 export interface PagePlace {
   readonly isOverTls: boolean;

@@ -7,6 +7,8 @@ import { SessionCookies } from './session-cookies.ts';
 const key = new Secret(new Uint8Array(32));
 const cookies = new SessionCookies(() => ({ id: 'cluster-1', key }), systemClock, systemRandom);
 const tracker = {
+  isUnsealed: true,
+  tokenFault: () => Promise.resolve(undefined),
   hasEnded: () => Promise.resolve(false),
   extend: () => Promise.resolve(),
   end: () => Promise.reject(new Error('no session ends here')),

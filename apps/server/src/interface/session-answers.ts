@@ -4,10 +4,17 @@ import type { BodyForm, Located } from '@coffer/core-api';
 import type { LargeBodySender, Rendered } from '@coffer/core-pipeline';
 import type { NamespaceRef, Request, RequestError } from '@coffer/sdk';
 import type { BrowserSession, SessionCookies } from './session-cookies.ts';
-import { EXTEND, HALF_HEADER, SESSION_HEADER, placeOf } from './own-page.ts';
+import { END_HEADER, EXTEND, HALF_HEADER, SESSION_HEADER, placeOf } from './own-page.ts';
+import type { SessionEnd } from './own-page.ts';
 import type { SessionTracker } from './session-tracker.ts';
 
-type Tracker = Pick<SessionTracker, 'hasEnded' | 'extend' | 'end'>;
+type Tracker = Pick<SessionTracker, 'isUnsealed' | 'tokenFault' | 'hasEnded' | 'extend' | 'end'>;
+
+/** The purposes of requests that rely on a session. */
+const IN_SESSION: ReadonlySet<unknown> = new Set(['active', 'idle', EXTEND]);
+
+/** Without a session, or for a disabled entity, this path is not denied: it lists fewer mounts, or none. */
+const MOUNTS = 'sys/internal/ui/mounts';
 
 /** The members of an answer where a token may stand. */
 interface Told {
@@ -20,6 +27,15 @@ const tellsOfCaller = ({ path }: Request): boolean =>
   path.startsWith('auth/token/') && !path.startsWith('auth/token/create');
 
 const withoutWrapping = (request: Request): Request => ({ ...request, wrapTtlSeconds: undefined });
+
+/** Whether a response can be due to the end of the session. Other responses are spared the check. */
+const maySignalEnd = ({ path }: Request, { status }: Rendered): boolean =>
+  status === 403 || (status === 200 && path === MOUNTS);
+
+const withEnd = (rendered: Rendered, end: SessionEnd): Rendered => ({
+  ...rendered,
+  headers: { ...rendered.headers, [END_HEADER]: end },
+});
 
 /** The answer to a login that was only tried out. */
 function withoutToken(rendered: Rendered, told: Told): Rendered {
@@ -43,9 +59,9 @@ export class SessionAnswers implements Responder {
   async handle(request: Request): Promise<Rendered> {
     const { token, headers } = request;
     const purpose = headers[SESSION_HEADER];
+    if (!token && IN_SESSION.has(purpose)) return this.#withoutSession(request);
     if (token && purpose !== 'begin') {
-      // The request of an ended session is anonymous.
-      if (await this.#tracker.hasEnded(token)) return this.#pipeline.handle({ ...request, token: undefined });
+      if (await this.#tracker.hasEnded(token)) return this.#withoutSession(request);
       if (purpose === 'end') return this.#answered(request, await this.#tracker.end(withoutWrapping(request), token));
       // Not awaited: the page must get the node's status while there is no active node.
       if (purpose === EXTEND) void this.#tracker.extend(request, token);
@@ -53,7 +69,20 @@ export class SessionAnswers implements Responder {
     const isTrial = purpose === 'try';
     // Wrapped, the answer would bring the page its own token, or that of a login that is only tried out.
     const asked = isTrial || tellsOfCaller(request) ? { ...withoutWrapping(request), isTrial } : request;
-    return this.#answered(request, await this.#pipeline.handle(asked));
+    const rendered = await this.#answered(request, await this.#pipeline.handle(asked));
+    if (!IN_SESSION.has(purpose) || !maySignalEnd(request, rendered)) return rendered;
+    const fault = await this.#tracker.tokenFault(request);
+    // A replica may not know a new token yet, which the node that served the request has accepted.
+    if (fault === 'revoked' && rendered.headers['x-coffer-codes'] !== 'invalid-token') return rendered;
+    return fault ? withEnd(rendered, fault) : rendered;
+  }
+
+  /** Serves the request of an ended session as an anonymous one. */
+  async #withoutSession(request: Request): Promise<Rendered> {
+    // This is read first, because the node may be unsealed while the request waits.
+    const { isUnsealed } = this.#tracker;
+    const rendered = await this.#pipeline.handle({ ...request, token: undefined });
+    return isUnsealed && maySignalEnd(request, rendered) ? withEnd(rendered, 'expired') : rendered;
   }
 
   async #answered(request: Request, rendered: Rendered): Promise<Rendered> {

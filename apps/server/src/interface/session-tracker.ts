@@ -2,8 +2,9 @@ import type { Rendered } from '@coffer/core-pipeline';
 import type { HandlerDeps } from '@coffer/gateway';
 import type { Secret } from '@coffer/kernel';
 import type { CofferNode } from '@coffer/node';
-import { NEVER_ABORTED } from '@coffer/sdk';
+import { NEVER_ABORTED, RequestError } from '@coffer/sdk';
 import type { Request } from '@coffer/sdk';
+import type { SessionEnd } from './own-page.ts';
 
 type Deps = Pick<HandlerDeps, 'pipeline' | 'random' | 'log'>;
 
@@ -17,6 +18,29 @@ export class SessionTracker {
   constructor(deps: Deps, node: Pick<CofferNode, 'services'>) {
     this.#deps = deps;
     this.#node = node;
+  }
+
+  /** A sealed node opens no cookie, so it cannot tell whether a request has a session. */
+  get isUnsealed(): boolean {
+    return this.#node.services() !== undefined;
+  }
+
+  /** Returns why the request's token is good for nothing, or undefined if it is valid or this node cannot tell. */
+  async tokenFault(request: Request): Promise<SessionEnd | undefined> {
+    const authorizer = this.#node.services()?.authorizer;
+    if (!authorizer) return undefined;
+    try {
+      const token = await authorizer.authenticate({ request });
+      const { entity } = await authorizer.principalOf(token, request);
+      return entity.isDisabled ? 'disabled' : undefined;
+    } catch (error) {
+      const code = error instanceof RequestError ? error.code : undefined;
+      if (code === 'invalid-token') return 'revoked';
+      if (code === 'permission-denied') return 'address';
+      // The request has its response already, and the next denial checks again.
+      this.#deps.log.debug('failed to check the token of a web UI session', { error });
+      return undefined;
+    }
   }
 
   async hasEnded(token: Secret<string>): Promise<boolean> {

@@ -5,6 +5,8 @@ it.each([
   ['end', 'auth/token/revoke-self', 'sessions'],
   ['begin', 'auth/corp/ldap/login/ann', 'sessions'],
   ['none', 'identity/oidc/provider/default/application?client_id=a', 'sessions'],
+  ['none', 'identity/mfa/method/totp/self-enroll', 'sessions'],
+  ['none', 'identity/mfa/method/totp/admin-generate', 'others'],
   ['active', 'auth/token/create', 'others'],
   ['active', 'auth/userpass/users/login', 'others'],
   ['active', 'identity/oidc/provider/default?/authorize', 'others'],
