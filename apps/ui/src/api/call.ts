@@ -5,11 +5,11 @@ import { confirmConsequence, objectOf } from './consequences.ts';
 import { headerWarnings } from './header-warnings.ts';
 import { sendAuthorized } from './held-requests.ts';
 import { namespace, signInNamespace } from './namespace.ts';
-import { Observable } from './observable.ts';
 import { forgetRequest } from './own-requests.ts';
 import type { OwnRequest } from './own-requests.ts';
 import { etagOf } from './preconditions.ts';
 import { noteStart } from './repeated-input.ts';
+import { END_HEADER, forgetEndReason, recordEnd, whileSignedIn } from './session-end.ts';
 import { keepHalf, sessionHalf } from './session-half.ts';
 import { fetchApi } from './sessionless.ts';
 import { noteSiteWarnings, showWarnings } from './site-warnings.ts';
@@ -109,7 +109,9 @@ export async function call(method: Method, path: string, options: CallOptions): 
     isBackground,
     isReusable: options.isReusable ?? isBackground,
     send: (headers) =>
-      sendOnce(method, url, content, { ...options, namespace: target, headers: { ...options.headers, ...headers } }),
+      whileSignedIn(path, isBackground, () =>
+        sendOnce(method, url, content, { ...options, namespace: target, headers: { ...options.headers, ...headers } }),
+      ),
     runApproved,
   });
   return !isBackground && !isPreview && isWrite(method, template) ? trackWrite(path, response) : response;
@@ -137,6 +139,7 @@ async function sendOnce(
   options: CallOptions,
 ): Promise<Response> {
   const { signal, headers, session } = options;
+  const sentHalf = sessionHalf();
   const sent = fetchApi(url, {
     method,
     headers: {
@@ -150,7 +153,12 @@ async function sendOnce(
   });
   const response = await overNetwork(sent, signal);
   const half = response.headers.get('x-coffer-half');
-  if (half !== null) keepHalf(half);
+  if (half !== null) {
+    keepHalf(half);
+    forgetEndReason();
+  }
+  const end = response.headers.get(END_HEADER);
+  if (end !== null) throw recordEnd(sentHalf, end);
   if (method !== 'GET') showWarnings(headerWarnings(response.headers.get('x-coffer-warning')));
   if (response.ok) return response;
   const text = await overNetwork(response.text(), signal);
@@ -171,12 +179,8 @@ const overNetwork = <T>(transfer: Promise<T>, signal: AbortSignal | undefined): 
 const hasWrapInfo = (text: string): boolean =>
   /^\{.*"wrap_info":\s*\{/s.test(text) && Boolean((JSON.parse(text) as { readonly wrap_info?: unknown }).wrap_info);
 
-/** Counts responses with status 403: the session may have ended. */
-export const denials = new Observable(0);
-
-/** What an answer says that is a refusal; others hear of it, too. */
+/** Returns the error that a failed response describes. */
 export function failureOf(status: number, text: string, statusText: string): ApiError {
-  if (status === 403) denials.set(denials.get() + 1);
   const { errors, details, data, error, error_description } = errorBodyOf(text) ?? {};
   const failure = new ApiError(status, errors?.join('; ') || error_description || statusText, details, data);
   failure.oauthError = error;

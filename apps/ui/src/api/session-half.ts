@@ -14,8 +14,11 @@ export function forgetHalf(half: string): void {
   if (sessionHalf() === half) localStorage.removeItem(KEY);
 }
 
-export function onSignInElsewhere(listener: () => void): void {
-  addEventListener('storage', ({ key, newValue }) => {
+/** Calls `listener` when another tab begins a session. @returns a function that stops this */
+export function onSignInElsewhere(listener: () => void): () => void {
+  const listen = ({ key, newValue }: StorageEvent): void => {
     if (key === KEY && newValue !== null) listener();
-  });
+  };
+  addEventListener('storage', listen);
+  return () => removeEventListener('storage', listen);
 }

@@ -1,6 +1,8 @@
 import { ApiError } from './api-error.ts';
 import { call, encodePath, failureOf, sessionHeaders } from './call.ts';
 import { headerWarnings } from './header-warnings.ts';
+import { END_HEADER, recordEnd, whileSignedIn } from './session-end.ts';
+import { sessionHalf } from './session-half.ts';
 import { withStepUp } from './step-up.ts';
 
 interface TransferOptions {
@@ -44,7 +46,9 @@ export async function receive(
  * @throws ApiError; the signal's reason
  */
 export const send = (path: string, file: Blob, options: UploadOptions): Promise<readonly string[]> =>
-  withStepUp(`update ${path}`, (headers) => upload(path, file, { ...sessionHeaders(), ...headers }, options));
+  withStepUp(`update ${path}`, (headers) =>
+    whileSignedIn(path, false, () => upload(path, file, { ...sessionHeaders(), ...headers }, options)),
+  );
 
 function upload(
   path: string,
@@ -54,13 +58,16 @@ function upload(
 ): Promise<readonly string[]> {
   return new Promise((resolve, reject) => {
     const request = new XMLHttpRequest();
+    const sentHalf = sessionHalf();
     const search = new URLSearchParams(query).toString();
     request.open('POST', `/ui/v1/${encodePath(path)}${search && `?${search}`}`);
     for (const [name, value] of Object.entries(headers)) request.setRequestHeader(name, value);
     request.setRequestHeader('content-type', 'application/octet-stream');
     request.upload.onprogress = ({ loaded }) => progress(loaded);
     request.onload = () => {
-      if (request.status < 300) resolve(warningsOf(request));
+      const end = request.getResponseHeader(END_HEADER);
+      if (end !== null) reject(recordEnd(sentHalf, end));
+      else if (request.status < 300) resolve(warningsOf(request));
       else reject(failureOf(request.status, request.responseText, request.statusText));
     };
     request.onerror = () => reject(new ApiError(0, 'no response'));

@@ -3,7 +3,7 @@ import { afterLogin, start } from './flow.ts';
 import type { Step } from './flow.ts';
 import { parseRequest } from './request.ts';
 
-type Replies = Readonly<Record<string, readonly [status: number, body: object]>>;
+type Replies = Readonly<Record<string, readonly [status: number, body: object, headers?: Record<string, string>]>>;
 
 const CALLBACK = 'https://app.example/back?own=1';
 const USUAL: Replies = {
@@ -20,14 +20,18 @@ let asked: URL[];
 function open(query: string, replies: Replies = {}, stored: Readonly<Record<string, string>> = {}): Promise<Step> {
   asked = [];
   const items = new Map(Object.entries({ 'coffer-half': 'half', ...stored }));
-  const storage = { getItem: (key: string) => items.get(key) ?? null, removeItem: (key: string) => items.delete(key) };
+  const storage = {
+    setItem: (key: string, value: string) => items.set(key, value),
+    getItem: (key: string) => items.get(key) ?? null,
+    removeItem: (key: string) => items.delete(key),
+  };
   const location = new URL(`https://coffer.example/ui/vault/identity/oidc/provider/p/authorize?state=s&${query}`);
   Object.assign(globalThis, { location, localStorage: storage, sessionStorage: storage });
   jest.spyOn(globalThis, 'fetch').mockImplementation((path) => {
     const url = new URL(path as string, location);
     asked.push(url);
-    const [status, body] = { ...USUAL, ...replies }[url.pathname.split('/').at(-1) ?? ''] ?? [403, {}];
-    return Promise.resolve(Response.json(body, { status }));
+    const [status, body, headers = {}] = { ...USUAL, ...replies }[url.pathname.split('/').at(-1) ?? ''] ?? [403, {}];
+    return Promise.resolve(Response.json(body, { status, headers }));
   });
   const request = parseRequest(location);
   if (!request) throw new Error('not an authorization URL');
@@ -55,7 +59,7 @@ it.each<[string, Replies, string]>([
   ['', DENIED, 'access_denied'],
   ['', { ...DENIED, 'lookup-self': [200, { data: { accessor: 'a', entity_id: '' } }] }, 'sign-in'],
   ['', { authorize: [403, {}] }, 'access_denied'],
-  ['', { authorize: [403, {}], 'lookup-self': [403, {}] }, 'sign-in'],
+  ['', { authorize: [403, {}, { 'x-coffer-session-end': 'revoked' }] }, 'sign-in'],
   ['', { authorize: [503, {}] }, 'temporarily_unavailable'],
   ['', { application: [200, { redirect_uri: CALLBACK, error: 'invalid_request' }] }, 'invalid_request'],
 ])('with a session, "%s" and the replies %j lead to %s', async (query, replies, outcome) => {

@@ -2,6 +2,7 @@ import { ApiError } from '../api/api-error.ts';
 import { callText } from '../api/call.ts';
 import type { CallOptions } from '../api/call.ts';
 import { signInNamespace } from '../api/namespace.ts';
+import { SessionEnded } from '../api/session-end.ts';
 import { sessionHalf } from '../api/session-half.ts';
 import { hasOwnToken, isSessionUnusable, switchToSessionless } from '../api/sessionless.ts';
 import { nowMs } from '../clock.ts';
@@ -96,10 +97,11 @@ async function afterDenial(request: ValidatedRequest, isNewLogin: boolean, error
   if (!(error instanceof ApiError)) throw error;
   if (error.oauthError === 'max_age_violation')
     return isNewLogin ? reject(request, 'login_required', error.message) : needLogin(request);
-  if (error.status !== 403 && error.oauthError !== 'access_denied') throw error;
+  const isDenied = error.status === 403 || error instanceof SessionEnded;
+  if (!isDenied && error.oauthError !== 'access_denied') throw error;
   const session = isSessionUnusable() ? null : await readSession(AbortSignal.timeout(TIMEOUT_MS));
   // If the server does not know a session that has just begun, the browser or a proxy may have dropped its cookie.
-  if (!session && isNewLogin && error.status === 403) switchToSessionless();
+  if (!session && isNewLogin && isDenied) switchToSessionless();
   if (isSessionUnusable()) return needLogin(request, 'Sign in once more.');
   if (!session && !isNewLogin) return needLogin(request);
   if (session?.accessor && (session.entity_id === '' || signInNamespace() !== request.namespace))

@@ -2,6 +2,7 @@ import type { QueryClient } from '@tanstack/react-query';
 import { ApiError } from '../api/api-error.ts';
 import { ask } from '../api/ask.ts';
 import { signInNamespace } from '../api/namespace.ts';
+import { forgetEndReason } from '../api/session-end.ts';
 import { forgetHalf, sessionHalf } from '../api/session-half.ts';
 
 /** Names, for all tabs, the session that is to end and of which no server has heard yet. It outlasts a reload. */
@@ -61,6 +62,8 @@ export async function endSession(queries: QueryClient): Promise<void> {
   // Somebody signed in meanwhile: the session that is there now is theirs.
   if (!isOurs()) return;
   localStorage.removeItem(ENDING);
+  // A request that was under way may have reported this end, which needs no explanation.
+  forgetEndReason();
   await queries.resetQueries();
 }
 

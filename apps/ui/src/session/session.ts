@@ -1,12 +1,10 @@
 import type { UseQueryResult } from '@tanstack/react-query';
-import { useQuery, useQueryClient } from '@tanstack/react-query';
-import { useEffect } from 'react';
+import { useQuery } from '@tanstack/react-query';
 import { ApiError } from '../api/api-error.ts';
 import { askData } from '../api/ask.ts';
-import { denials } from '../api/call.ts';
 import { signInNamespace } from '../api/namespace.ts';
-import { forgetHalf, sessionHalf } from '../api/session-half.ts';
-import { nowMs } from '../clock.ts';
+import { SessionEnded } from '../api/session-end.ts';
+import { sessionHalf } from '../api/session-half.ts';
 import type { Data } from '@coffer/api-types';
 
 /** The person who is signed in, as the server tells it; the token itself never comes here. */
@@ -26,54 +24,17 @@ const UNKNOWN: Session = {
   path: '',
 };
 
-/** The server tells more of a mount to who has a good token. */
-async function isKnown(signal: AbortSignal): Promise<boolean> {
-  const tables = await askData('GET sys/internal/ui/mounts', {}, { signal, namespace: signInNamespace() });
-  return Object.values(tables).some((mounts) => Object.values(mounts).some(({ accessor }) => accessor !== undefined));
-}
-
-/** @throws ApiError */
+/** Returns null if nobody is signed in. @throws ApiError */
 export async function readSession(signal: AbortSignal): Promise<Session | null> {
-  const half = sessionHalf();
   // The server would refuse it, and each page that waits for a login would fill the audit log.
-  if (half === '') return null;
+  if (sessionHalf() === '') return null;
   try {
     return await askData('GET auth/token/lookup-self', {}, { signal, namespace: signInNamespace() });
   } catch (error) {
-    if (!(error instanceof ApiError) || error.status !== 403) throw error;
-    const known = await isKnown(signal).catch((refusal: unknown) => {
-      if (refusal instanceof ApiError && refusal.status === 403) return false;
-      throw refusal;
-    });
-    if (!known) forgetHalf(half);
-    return known ? UNKNOWN : null;
+    if (error instanceof SessionEnded) return null;
+    if (error instanceof ApiError && error.status === 403) return UNKNOWN;
+    throw error;
   }
-}
-
-/** The session is looked at once in so many milliseconds, however much is refused. */
-const LOOK_MS = 3000;
-
-/** Looks whether the session still is, where something was refused. */
-export function useRefusals(): void {
-  const queries = useQueryClient();
-  useEffect(() => {
-    let timer: ReturnType<typeof setTimeout> | undefined;
-    const check = (): void => {
-      timer = undefined;
-      void queries.invalidateQueries({ queryKey: ['session'] }, { cancelRefetch: false });
-    };
-    const stop = denials.subscribe(() => {
-      const state = queries.getQueryState(['session']);
-      // There is no session, or the check itself was denied.
-      if (!state?.data || state.fetchStatus === 'fetching') return;
-      // A check that is too early waits: the session may have ended right after the last one.
-      timer ??= setTimeout(check, state.dataUpdatedAt + LOOK_MS - nowMs());
-    });
-    return () => {
-      stop();
-      clearTimeout(timer);
-    };
-  }, [queries]);
 }
 
 /**

@@ -1,20 +1,22 @@
-import { useCallback, useEffect, useLayoutEffect, useRef, useState } from 'react';
+import { useCallback, useEffect, useEffectEvent, useLayoutEffect, useRef, useState } from 'react';
 import type { ReactElement, RefObject } from 'react';
 import { useQueryClient } from '@tanstack/react-query';
 import { isPageWithinSignIn, pageUrl, pinNamespace, setSigningIn, signInNamespace } from '../api/namespace.ts';
 import { setRequester } from '../api/own-requests.ts';
-import { sessionHalf } from '../api/session-half.ts';
+import { onSignInElsewhere } from '../api/session-half.ts';
 import { Gate } from '../screens/gate/gate.tsx';
 import { NewCluster } from '../screens/gate/new-cluster.tsx';
+import { SessionEndNotice } from '../screens/gate/session-end-notice.tsx';
 import { SignIn } from '../screens/gate/sign-in.tsx';
 import { Unseal } from '../screens/gate/unseal.tsx';
 import { useReplication } from '../screens/replication/replication-api.ts';
 import { SecondaryGate } from '../screens/replication/secondary-gate.tsx';
 import { storageOf, useSeal } from '../session/cluster.ts';
 import type { SealStatus } from '../session/cluster.ts';
-import { endSession, isEnding, onEnding } from '../session/ending.ts';
 import { isPerson, personOf } from '../session/person.ts';
-import { readSession, useRefusals, useSession } from '../session/session.ts';
+import { readSession, useSession } from '../session/session.ts';
+import { useLock } from '../session/use-lock.ts';
+import { useRequestPause } from '../session/use-request-pause.ts';
 import { Shell } from './shell.tsx';
 
 /** How long the server may take to say who signed in, in milliseconds. */
@@ -29,9 +31,9 @@ export function App(): ReactElement {
   const { data: seal, isError: isAway } = useSeal();
   const session = useSession(seal?.sealed !== true);
   const { data: replication } = useReplication(storageOf(seal) === 'raft' && !seal?.sealed);
-  useRefusals();
-  const [isLocked, setLocked] = useState(isEnding);
   const [person, setPerson] = useState<string>();
+  const discardPage = useCallback(() => setPerson(undefined), []);
+  const { isLocked, lock, unlock } = useLock(discardPage);
   // The page of a new cluster stays until its keys are kept, though the cluster has begun by then.
   const [isNew, setNew] = useState(false);
   if (seal?.initialized === false && !isNew) setNew(true);
@@ -39,47 +41,20 @@ export function App(): ReactElement {
   if (session.data) setRequester(session.data.entity_id);
   if (now !== undefined) pinNamespace();
   if (now !== undefined && now !== person) setPerson(now);
-  const lock = useCallback(() => {
-    setLocked(true);
-    setPerson(undefined);
-  }, []);
-  useEffect(() => {
-    if (isLocked) void endSession(queries);
-  }, [isLocked, queries]);
-  useEffect(() => {
-    // The user returns to a locked tab after signing in again in another one.
-    const resume = (): void => {
-      if (!isLocked || isEnding() || sessionHalf() === '') return;
-      void queries.resetQueries();
-      setLocked(false);
-    };
-    addEventListener('focus', resume);
-    return () => removeEventListener('focus', resume);
-  }, [isLocked, queries]);
-  useEffect(
-    () =>
-      onEnding((isOver) => {
-        // This tab shows nothing more of it either, and keeps nothing that was typed.
-        if (isOver) void queries.resetQueries();
-        else queries.setQueryData(['session'], null);
-        setPerson(undefined);
-      }),
-    [queries],
-  );
+  useRequestPause(person, now === undefined ? undefined : session.dataUpdatedAt);
   const signedIn = async (): Promise<void> => {
     const next = await readSession(AbortSignal.timeout(SESSION_MS_MAX));
-    setLocked(false);
+    unlock();
     // The same person goes on; another one finds nothing of theirs.
     if (next && isPerson(next, signInNamespace(), person)) {
-      setSigningIn(false);
       queries.setQueryData(['session'], next);
-      await queries.invalidateQueries();
     } else {
-      setPerson(undefined);
+      discardPage();
       if (!isPageWithinSignIn()) location.assign(pageUrl(signInNamespace()));
       await queries.resetQueries();
     }
   };
+  useSignInElsewhere(person !== undefined, signedIn);
   const isOutside = isLocked || session.data === null;
   // Not in an effect: the sign-in page reads the namespace in this same render.
   setSigningIn(isOutside);
@@ -105,6 +80,13 @@ export function App(): ReactElement {
   );
 }
 
+/** A page that holds one person's data must learn at once who has signed in in another tab. */
+function useSignInElsewhere(hasPage: boolean, signedIn: () => Promise<void>): void {
+  // If the session cannot be read now, its query reads it later.
+  const follow = useEffectEvent(() => void signedIn().catch(reportError));
+  useEffect(() => (hasPage ? onSignInElsewhere(() => follow()) : undefined), [hasPage]);
+}
+
 /** Closes the dialogs of a page while it is hidden, since nothing else can be used beside them, and opens them again. */
 function useDialogsClosed(page: RefObject<HTMLElement | null>, isHidden: boolean): void {
   useLayoutEffect(() => {
@@ -127,7 +109,11 @@ function gateOf(
   if (!seal) return isAway ? <Away /> : <></>;
   if (seal.sealed) return <Unseal status={seal} />;
   if (isPending && !isOutside) return <></>;
-  return isOutside ? <SignIn signedIn={signedIn} /> : undefined;
+  return isOutside ? (
+    <SignIn signedIn={signedIn}>
+      <SessionEndNotice />
+    </SignIn>
+  ) : undefined;
 }
 
 const Away = (): ReactElement => (
