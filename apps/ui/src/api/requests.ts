@@ -358,6 +358,7 @@ export interface Requests {
   'POST identity/mfa/method/totp/admin-destroy': { method_id: string; entity_id: string };
   'POST identity/mfa/method/totp/admin-generate': { method_id: string; entity_id: string };
   'POST identity/mfa/method/totp/generate': { method_id: string };
+  'POST identity/mfa/method/totp/self-enroll': { mfa_request_id: string; mfa_method_id: string };
   'POST identity/persona/id/{id}': {
     id: string;
     name?: string;

@@ -1,4 +1,5 @@
 import { Cancelled, detailOf } from './api-error.ts';
+import { mfaSentence } from './mfa.ts';
 import { promptUser } from './prompts.ts';
 import type { MfaDemand } from './prompts.ts';
 
@@ -13,7 +14,11 @@ export const utf8Bytes = (text: string): string => String.fromCharCode(...new Te
 /** @param last the demand that the failed request responded to */
 function demandOf(error: unknown, last: MfaDemand | undefined): MfaDemand | undefined {
   const failed = detailOf(error, 'mfa-failed');
-  if (last && failed) return { ...last, failure: `MFA failed: ${failed.reason}` };
+  if (last && failed) {
+    // Only the server's text says which of several methods has failed.
+    const which = last.methods.length > 1 ? `: ${failed.reason}` : '';
+    return { ...last, failure: `MFA failed${which}. ${mfaSentence(failed)}` };
+  }
   const required = detailOf(error, 'mfa-required');
   return required && { methods: required.methods };
 }

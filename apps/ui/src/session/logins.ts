@@ -1,8 +1,9 @@
+import { detailOf } from '../api/api-error.ts';
 import { ask, askData } from '../api/ask.ts';
 import { encodePath } from '../api/call.ts';
 import { isWithin, namespace, rememberSignIn, trimNamespace } from '../api/namespace.ts';
 import { finishEnding } from './ending.ts';
-import type { Responses } from '@coffer/api-types';
+import type { Data, Responses } from '@coffer/api-types';
 
 export type MfaMethod = NonNullable<LoginAnswer['auth']['mfa_requirement']>['mfa_constraints'][string]['any'][number];
 
@@ -14,6 +15,8 @@ export interface SecondFactor {
   readonly request: string;
   /** For each enforcement, the methods of which one is needed. */
   readonly choices: readonly (readonly MfaMethod[])[];
+  /** By method ID: the new secrets of a user who may enroll. One counts only after a code of it was accepted. */
+  readonly secrets: ReadonlyMap<string, Data<'POST identity/mfa/method/totp/self-enroll'>>;
 }
 
 /** Undefined: signed in. */
@@ -22,15 +25,29 @@ export type LoginEnd = SecondFactor | undefined;
 /** Has a login made, and goes on by what came of it. @param isInWindow somebody may close the window, and try again */
 export type RunLogin = (login: (maxAge?: number) => Promise<LoginEnd>, isInWindow?: boolean) => Promise<void>;
 
-const endOf = (answer: LoginAnswer): LoginEnd => {
+/** @throws ApiError */
+async function newSecrets(request: string, methods: readonly MfaMethod[]): Promise<SecondFactor['secrets']> {
+  const ids = new Set(methods.filter((method) => method.self_enrollment_enabled).map(({ id }) => id));
+  const secrets = new Map<string, Data<'POST identity/mfa/method/totp/self-enroll'>>();
+  for (const id of ids) {
+    const fields = { mfa_request_id: request, mfa_method_id: id };
+    secrets.set(id, await askData('POST identity/mfa/method/totp/self-enroll', fields, { session: 'none' }));
+  }
+  return secrets;
+}
+
+/** @throws ApiError */
+async function endOf(answer: LoginAnswer): Promise<LoginEnd> {
   const needed = answer.auth?.mfa_requirement;
   if (!needed) return undefined;
   // Enforcements with the same methods are satisfied together.
-  const choices = new Map(
+  const byMethods = new Map(
     Object.values(needed.mfa_constraints).map(({ any }) => [any.map(({ id }) => id).join(), any]),
   );
-  return { request: needed.mfa_request_id, choices: [...choices.values()] };
-};
+  const request = needed.mfa_request_id;
+  const choices = [...byMethods.values()];
+  return { request, choices, secrets: await newSecrets(request, choices.flat()) };
+}
 
 /** The answer to such a question begins a session. */
 const BEGIN = { session: 'begin' } as const;
@@ -39,7 +56,7 @@ const BEGIN = { session: 'begin' } as const;
 async function begin(login: () => Promise<LoginAnswer>): Promise<LoginEnd> {
   await finishEnding();
   const path = namespace();
-  const next = endOf(await login());
+  const next = await endOf(await login());
   if (!next) rememberSignIn(path);
   return next;
 }
@@ -56,7 +73,11 @@ export const loginByOkta = (mount: string, name: string, password: string, code:
       { okta: mount, username: name, password, ...(code === '' ? {} : { totp: code }) },
       BEGIN,
     ),
-  );
+  ).catch((error: unknown) => {
+    // The server responds to a wrong code as to a wrong password.
+    if (code === '' || !detailOf(error, 'wrong-password')) throw error;
+    throw new Error('The username, password or MFA code is incorrect.', { cause: error });
+  });
 
 /** The server trades the token for a session. @throws ApiError */
 export async function loginByToken(token: string): Promise<LoginEnd> {

@@ -5,6 +5,7 @@ import { Link, useLocation } from '@tanstack/react-router';
 import { ApiError, sentenceOf } from '../api/api-error.ts';
 import { useCapabilities } from '../api/capabilities.ts';
 import { blockedReads, discardHeldReads, unblock } from '../api/held-requests.ts';
+import { passcodeOf } from '../api/mfa.ts';
 import { signInNamespace } from '../api/namespace.ts';
 import { discardBodies, forgetRequest } from '../api/own-requests.ts';
 import { prompts } from '../api/prompts.ts';
@@ -88,7 +89,7 @@ function StepUp({ prompt }: Props<'mfa'>): ReactElement {
             required={type === 'totp'}
             placeholder={type === 'totp' ? '' : 'leave empty for a push notification'}
             value={codes[at]}
-            onChange={(event) => setCodes(codes.with(at, event.target.value.replaceAll(/[\s,]/g, '')))}
+            onChange={(event) => setCodes(codes.with(at, passcodeOf(event.target.value)))}
           />
         </label>
       ))}

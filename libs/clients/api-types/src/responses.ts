@@ -168,6 +168,7 @@ export interface Responses {
   'POST identity/mfa/method/totp/admin-destroy': EmptyResult | undefined;
   'POST identity/mfa/method/totp/admin-generate': IdentityWriteMfaMethodTotpGenerateResult | undefined;
   'POST identity/mfa/method/totp/generate': IdentityWriteMfaMethodTotpGenerateResult | undefined;
+  'POST identity/mfa/method/totp/self-enroll': IdentityWriteMfaMethodTotpGenerateResult | undefined;
   'POST identity/persona/id/{id}': IdentityWriteEntityResult | undefined;
   'POST sys/access/remove': SysWriteAccessRemoveResult;
   'POST sys/audit/{path}': EmptyResult | undefined;

@@ -5,14 +5,13 @@ import { ask } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
 import { ActForm } from '../../parts/act-form.tsx';
 import { Wait } from '../../parts/wait.tsx';
-import { Well } from '../../parts/well.tsx';
+import { TotpSecret } from '../../parts/totp-secret.tsx';
 import type { Session } from '../../session/session.ts';
 import { FormField } from '../admin/form-field.tsx';
 import { Leaves } from '../engines/leaves.tsx';
-import { Picture } from '../engines/totp/picture.tsx';
 import { methodName, useMethods } from '../identity/mfa-api.ts';
 
-interface TotpSecret {
+interface NewSecret {
   readonly url: string;
   readonly barcode: string;
 }
@@ -42,7 +41,7 @@ export function OwnMfa({ session }: { readonly session: Session }): ReactElement
 function Enroll(): ReactElement {
   const methods = useMethods().query.data?.filter(({ type }) => type === 'totp') ?? [];
   const [entered, setEntered] = useState('');
-  const [secret, setSecret] = useState<TotpSecret>();
+  const [secret, setSecret] = useState<NewSecret>();
   const clear = useCallback(() => setSecret(undefined), []);
   const id = entered || (methods[0]?.id ?? '');
   const enroll = async (): Promise<void> => {
@@ -54,8 +53,7 @@ function Enroll(): ReactElement {
     return (
       <div className="form">
         <p className="read">Scan the QR code with your authenticator app now. It cannot be shown again.</p>
-        {secret.barcode !== '' && <Picture label="the QR code" png={secret.barcode} />}
-        <Well label="the otpauth URL" read={() => Promise.resolve(secret.url)} />
+        <TotpSecret url={secret.url} barcode={secret.barcode} />
         <Leaves answer={secret} close={clear} />
       </div>
     );

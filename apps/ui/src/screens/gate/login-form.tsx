@@ -1,5 +1,6 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
+import { passcodeOf } from '../../api/mfa.ts';
 import {
   loginByCertificate,
   loginByGithub,
@@ -36,7 +37,7 @@ const NOTHING: Typed = { name: '', secret: '', role: '', code: '' };
 function loginBy(kind: LoginWay['kind'], mount: string, typed: Typed, maxAge?: number): Promise<LoginEnd> {
   const { name, secret, role, code } = typed;
   if (kind === 'password') return loginByPassword(mount, name, secret);
-  if (kind === 'okta') return loginByOkta(mount, name, secret, code.trim());
+  if (kind === 'okta') return loginByOkta(mount, name, secret, passcodeOf(code));
   if (kind === 'token') return loginByToken(secret.trim());
   if (kind === 'github') return loginByGithub(mount, secret.trim());
   if (kind === 'passkey') return loginByPasskey(mount);

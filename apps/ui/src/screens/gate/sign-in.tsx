@@ -1,24 +1,17 @@
-import { useEffect, useState } from 'react';
+import { Activity, useEffect, useState } from 'react';
 import type { ReactElement, ReactNode } from 'react';
-import { ApiError, detailOf, sentenceOf } from '../../api/api-error.ts';
 import { namespace, setNamespace } from '../../api/namespace.ts';
 import { Icon } from '../../parts/icon.tsx';
 import { useSeal } from '../../session/cluster.ts';
 import { loginByPasskey, loginInWindow } from '../../session/logins.ts';
-import type { LoginEnd, RunLogin, SecondFactor } from '../../session/logins.ts';
+import type { LoginEnd, RunLogin } from '../../session/logins.ts';
 import { clusterName } from '../../words/cluster-name.ts';
 import { CodeForm } from './code-form.tsx';
 import { Gate } from './gate.tsx';
 import { LoginForm } from './login-form.tsx';
 import { hasButton, useOffered } from './offered.ts';
 import type { LoginWay } from './offered.ts';
-
-const failureOf = (error: unknown): string => {
-  if (detailOf(error, 'wrong-password')) return 'Sign-in failed. The username or password is incorrect.';
-  if (error instanceof ApiError)
-    return `Sign-in failed. ${error.status === 403 ? 'Permission denied: check your credentials and the auth method.' : sentenceOf(error)}`;
-  return `Sign-in failed. ${error instanceof Error ? error.message : ''}`;
-};
+import { useLogin } from './use-login.ts';
 
 interface SignInProps {
   /** Goes on to where the person wanted to be. */
@@ -32,22 +25,7 @@ export function SignIn({ signedIn, application, children }: SignInProps): ReactE
   const { data: seal } = useSeal();
   const [place, setPlace] = useState(namespace());
   const offered = useOffered(place);
-  const [factor, setFactor] = useState<SecondFactor>();
-  const [failure, setFailure] = useState('');
-  const [isBusy, setBusy] = useState(false);
-  const run: RunLogin = async (login, isInWindow = false) => {
-    setFailure('');
-    setBusy(!isInWindow);
-    try {
-      const next = await login(application?.maxAge);
-      if (next) setFactor(next);
-      else await signedIn();
-    } catch (error) {
-      setFailure(failureOf(error));
-    } finally {
-      setBusy(false);
-    }
-  };
+  const { factor, failure, codeError, isBusy, run, restart } = useLogin(signedIn, application?.maxAge);
   const atOnce = (offered ?? []).filter(hasButton);
   return (
     <Gate title={`Sign in to ${clusterName(seal?.cluster_name)}`} foot={seal && `Version ${seal.version}`}>
@@ -61,29 +39,27 @@ export function SignIn({ signedIn, application, children }: SignInProps): ReactE
         .
       </p>
       {children}
-      {factor ? (
-        <CodeForm factor={factor} run={run} isBusy={isBusy} back={() => setFactor(undefined)} />
-      ) : (
-        <>
-          {atOnce.map((way, at) => (
-            <AtOnce key={way.mount} way={way} isFirst={at === 0} isBusy={isBusy} run={run} />
-          ))}
-          {offered && (
-            <LoginForm
-              offered={offered}
-              isAlone={atOnce.length === 0}
-              isBusy={isBusy}
-              run={run}
-              place={place}
-              isForApplication={application !== undefined}
-              enter={(name) => {
-                setNamespace(name);
-                setPlace(namespace());
-              }}
-            />
-          )}
-        </>
-      )}
+      {factor && <CodeForm factor={factor} run={run} isBusy={isBusy} codeError={codeError} back={restart} />}
+      {/* The form keeps its method and username, in case the login has to be repeated. */}
+      <Activity mode={factor ? 'hidden' : 'visible'}>
+        {atOnce.map((way, at) => (
+          <AtOnce key={way.mount} way={way} isFirst={at === 0} isBusy={isBusy} run={run} />
+        ))}
+        {offered && (
+          <LoginForm
+            offered={offered}
+            isAlone={atOnce.length === 0}
+            isBusy={isBusy}
+            run={run}
+            place={place}
+            isForApplication={application !== undefined}
+            enter={(name) => {
+              setNamespace(name);
+              setPlace(namespace());
+            }}
+          />
+        )}
+      </Activity>
       {isBusy && <StillWaiting />}
       <p className="refused" role="alert">
         {failure}

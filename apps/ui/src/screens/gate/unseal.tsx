@@ -1,27 +1,38 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
 import { useQueryClient } from '@tanstack/react-query';
-import { sentenceOf } from '../../api/api-error.ts';
 import { ask } from '../../api/ask.ts';
+import { fieldError } from '../../parts/field-error.ts';
+import { FormFailure } from '../../parts/form-failure.tsx';
 import type { SealStatus } from '../../session/cluster.ts';
 import { count } from '../../words/time.ts';
 import { Gate } from './gate.tsx';
+
+const LABEL = 'Unseal key share';
+
+/** As in Vault, a repeated share gets no error: the same attempt, named by its nonce, just makes no progress. */
+const wasIgnored = (before: SealStatus, after: SealStatus): boolean =>
+  after.sealed && after.progress > 0 && after.nonce === before.nonce && after.progress === before.progress;
 
 /** Takes one share after the other, until the node opens. */
 export function Unseal({ status }: { readonly status: SealStatus }): ReactElement {
   const queries = useQueryClient();
   const [share, setShare] = useState('');
-  const [failure, setFailure] = useState('');
+  const [error, setError] = useState<unknown>();
   const left = status.t - status.progress;
   const give = async (): Promise<void> => {
     const key = share.trim();
     setShare('');
-    setFailure('');
+    setError(undefined);
     try {
-      queries.setQueryData(['seal'], await ask('POST sys/unseal', { key }));
+      // The status on the page may be seconds old, and other key holders may be at work.
+      const before = await ask('GET sys/seal-status');
+      const after = await ask('POST sys/unseal', { key });
+      queries.setQueryData(['seal'], after);
+      if (wasIgnored(before, after)) setError(fieldError(LABEL, 'it was already submitted. Enter a different share'));
       await queries.invalidateQueries();
-    } catch (error) {
-      setFailure(`The key share was rejected. ${sentenceOf(error)}`);
+    } catch (thrown) {
+      setError(thrown);
       await queries.invalidateQueries({ queryKey: ['seal'] });
     }
   };
@@ -43,7 +54,7 @@ export function Unseal({ status }: { readonly status: SealStatus }): ReactElemen
         }}
       >
         <label className="field">
-          Unseal key share
+          {LABEL}
           <input
             type="password"
             autoComplete="off"
@@ -56,11 +67,7 @@ export function Unseal({ status }: { readonly status: SealStatus }): ReactElemen
         <p className="hint">
           The share is sent only to this node and is never stored. If the node restarts, unseal progress is reset.
         </p>
-        {failure !== '' && (
-          <p className="refused" role="alert">
-            {failure}
-          </p>
-        )}
+        <FormFailure what="The key share was rejected." error={error} />
         <button className="button primary big">Unseal</button>
       </form>
       <table className="shares">

@@ -4,8 +4,7 @@ import { ApiError } from '../../api/api-error.ts';
 import { ask } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
 import { namespace } from '../../api/namespace.ts';
-import { Well } from '../../parts/well.tsx';
-import { Picture } from '../engines/totp/picture.tsx';
+import { TotpSecret } from '../../parts/totp-secret.tsx';
 import { Dialog, Open } from './dialogs.tsx';
 import type { Access, Entity, Named, Permitted } from './identity-api.ts';
 import { Section, Status, Table } from './layout.tsx';
@@ -14,7 +13,7 @@ import type { Enforcement, Method } from './mfa-api.ts';
 import { mountOf } from './record-list.tsx';
 import type { Data } from '@coffer/api-types';
 
-type TotpSecret = Data<'POST identity/mfa/method/totp/admin-generate'>;
+type NewSecret = Data<'POST identity/mfa/method/totp/admin-generate'>;
 
 const GENERATE = 'identity/mfa/method/totp/admin-generate';
 const DESTROY = 'identity/mfa/method/totp/admin-destroy';
@@ -39,7 +38,7 @@ interface EntityMfaProps {
 /** Each MFA method: whether the entity is enrolled, and which enforcements require it. */
 export function EntityMfa({ entity, access }: EntityMfaProps): ReactElement {
   const [methods, enforcements] = [useMethods(), useEnforcements()];
-  const [secret, setSecret] = useState<TotpSecret>();
+  const [secret, setSecret] = useState<NewSecret>();
   const { groups = [], enrolled_mfa_method_ids: enrolled } = access.query.data ?? {};
   const listed = methods.query.data ?? [];
   // Methods of a parent namespace, and all of them for a token that may not list methods.
@@ -76,8 +75,7 @@ export function EntityMfa({ entity, access }: EntityMfaProps): ReactElement {
       {secret && (
         <div className="form">
           <p className="read">The TOTP secret is shown only until you leave this page. The user scans the QR code.</p>
-          {secret.barcode !== '' && <Picture label="the QR code" png={secret.barcode} />}
-          <Well label="the otpauth URL" read={() => Promise.resolve(secret.url)} />
+          <TotpSecret url={secret.url} barcode={secret.barcode} />
         </div>
       )}
     </Section>
@@ -89,7 +87,7 @@ interface MethodRowProps {
   readonly method: Method;
   readonly isEnrolled: boolean;
   readonly requiredBy: string;
-  readonly showSecret: (secret: TotpSecret | undefined) => void;
+  readonly showSecret: (secret: NewSecret | undefined) => void;
 }
 
 function MethodRow({ entity, method, isEnrolled, requiredBy, showSecret }: MethodRowProps): ReactElement {

@@ -1,9 +1,8 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
 import { ChoiceBar } from '../../../parts/choice-bar.tsx';
-import { Well } from '../../../parts/well.tsx';
+import { TotpSecret } from '../../../parts/totp-secret.tsx';
 import { MakeForm } from '../make-form.tsx';
-import { Picture } from './picture.tsx';
 
 const WAYS = ['Generate for a user', 'Import from another service'] as const;
 type Way = (typeof WAYS)[number];
@@ -32,8 +31,7 @@ export function NewKey({ mount, done }: NewKeyProps): ReactElement {
           The key is shown only until you leave this page. The user scans the QR code or types the key.
         </p>
         <div className="form">
-          {made.barcode !== undefined && <Picture label="the QR code" png={made.barcode} />}
-          <Well label="the otpauth URL" read={() => Promise.resolve(made.url)} />
+          <TotpSecret url={made.url} barcode={made.barcode} />
           <p className="row">
             <button type="button" className="button" onClick={() => done(made.name)}>
               Done

@@ -1,7 +1,38 @@
 import { useEffect, useRef } from 'react';
 import type { ReactElement } from 'react';
-import { useBriefly } from '../../../parts/use-briefly.ts';
-import { bytesOf } from '../../../words/base64.ts';
+import { bytesOf } from '../words/base64.ts';
+import { useBriefly } from './use-briefly.ts';
+import { Well } from './well.tsx';
+
+interface TotpSecretProps {
+  /** The `otpauth` URL. */
+  readonly url: string;
+  /** The URL as a QR code: a PNG in base64. A method or key may have none. */
+  readonly barcode: string | undefined;
+}
+
+/** A new TOTP secret, in the three forms that authenticator apps take. */
+export function TotpSecret({ url, barcode }: TotpSecretProps): ReactElement {
+  const key = new URL(url).searchParams.get('secret') ?? '';
+  return (
+    <>
+      {barcode && (
+        <div className="field">
+          QR code
+          <Picture label="the QR code" png={barcode} />
+        </div>
+      )}
+      <div className="field">
+        Setup key, to type into the app
+        <Well label="the setup key" read={() => Promise.resolve(key)} />
+      </div>
+      <div className="field">
+        otpauth URL, to paste into a password manager
+        <Well label="the otpauth URL" read={() => Promise.resolve(url)} />
+      </div>
+    </>
+  );
+}
 
 interface PictureProps {
   readonly label: string;
@@ -10,7 +41,7 @@ interface PictureProps {
 }
 
 /** A picture that is a secret: hidden like a value in a well, until somebody wants it. */
-export function Picture({ label, png }: PictureProps): ReactElement {
+function Picture({ label, png }: PictureProps): ReactElement {
   const [isOpen = false, show] = useBriefly<true>();
   const canvas = useRef<HTMLCanvasElement>(null);
   useEffect(() => {
