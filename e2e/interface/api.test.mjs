@@ -157,6 +157,7 @@ const ELSEWHERE = [
   'GET {database}/static-creds/{name}',
   'GET {database}/static-roles/{name}',
   'GET {ssh}/public_key',
+  'POST identity/mfa/method/totp/self-enroll',
   'POST sys/import-job/keys',
   'POST sys/import-job/run',
   'POST sys/import-job/server',

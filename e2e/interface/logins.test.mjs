@@ -1,12 +1,13 @@
 /** The ways to sign in to the web interface that need more than a name and a password. */
 import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
 import { createServer } from 'node:http';
 import { after, before, describe, it } from 'node:test';
 import { CLIENT, OpenIdProvider } from '@coffer/testing/issuer';
 import { codeOf } from '../harness/authenticator.mjs';
 import { openChromium, openPage } from '../harness/chromium.mjs';
 import { call, must, startDevServer } from '../harness/cluster.mjs';
-import { ACCOUNT_MENU, assertNowhere } from './person.mjs';
+import { ACCOUNT_MENU, assertNowhere, chooseInAccountMenu, submitSignIn } from './person.mjs';
 
 const inTeam = { 'x-vault-namespace': 'team' };
 
@@ -100,12 +101,85 @@ describe('a person signs in to the web interface', () => {
     await page.getByRole('button', { name: 'Sign in', exact: true }).click();
     await page.getByLabel('MFA code').fill('000000');
     await page.getByRole('button', { name: 'Sign in', exact: true }).click();
-    await page.getByText('Sign-in failed.').waitFor();
+    await page.getByText('The code is wrong, or was already used.').waitFor();
+    assert.equal(await page.getByLabel('MFA code').getAttribute('aria-invalid'), 'true');
     await page.getByLabel('MFA code').fill(codeOf(url));
     await page.getByRole('button', { name: 'Sign in', exact: true }).click();
     // Where the address led to.
     await page.getByRole('heading', { name: 'Secrets' }).waitFor();
     await signedInAs(page, 'ann (userpass)');
+  });
+
+  async function enterPassword(page, mount) {
+    await page.locator('summary', { hasText: 'Other methods' }).click();
+    await page.getByRole('combobox', { name: 'Method' }).selectOption('userpass');
+    await page.getByText('More options').click();
+    await submitSignIn(page, { 'Path of the auth method': mount, Username: 'eve', Password: 'wonderland' });
+    await page.getByLabel('MFA code').waitFor();
+  }
+
+  /** Enters the password at a new mount, whose logins need a code of a new TOTP method. */
+  async function reachCodeForm(mount, settings) {
+    await ask(`sys/auth/${mount}`, { type: 'userpass' });
+    await ask(`auth/${mount}/users/eve`, { password: 'wonderland' });
+    const { accessor } = (await must(server, 'GET', `sys/auth/${mount}`)).data;
+    const { method_id: method } = await ask('identity/mfa/method/totp', { issuer: 'e2e', ...settings });
+    await ask(`identity/mfa/login-enforcement/${mount}`, {
+      mfa_method_ids: [method],
+      auth_method_accessors: [accessor],
+    });
+    const page = await open();
+    await enterPassword(page, mount);
+    return page;
+  }
+
+  it('and enrolls an authenticator, once', async () => {
+    const page = await reachCodeForm('enrolling', { enable_self_enrollment: true, max_validation_attempts: 1 });
+    const reveal = async (label) => {
+      await page.getByRole('button', { name: `Reveal ${label}` }).click();
+      return page.getByLabel(`Value of ${label}`).textContent();
+    };
+    await page.locator('.field', { hasText: 'QR code' }).getByRole('button', { name: 'Reveal the QR code' }).click();
+    await page.getByRole('img', { name: 'the QR code' }).waitFor();
+    const url = await reveal('the otpauth URL');
+    const key = await reveal('the setup key');
+    assert.equal(key, new URL(url).searchParams.get('secret'));
+    const code = codeOf(url);
+    await submitSignIn(page, { 'MFA code': `${code.slice(0, 3)} ${code.slice(3)}` });
+    await page.getByRole('navigation', { name: 'Main' }).waitFor();
+    await assertNowhere(page, key);
+
+    await chooseInAccountMenu(page, 'Lock');
+    await enterPassword(page, 'enrolling');
+    for (const rejected of [code, codeOf(url, 600)]) {
+      await submitSignIn(page, { 'MFA code': rejected });
+      await page.getByText('The code is wrong, or was already used.').waitFor();
+    }
+    assert.equal(await page.getByText('Set up your authenticator app').count(), 0);
+    await submitSignIn(page, { 'MFA code': codeOf(url, 30) });
+    await page.getByText(/too many failed attempts\. Try again in \d+ seconds/).waitFor();
+    await page.context().close();
+  });
+
+  it('and is told of a missing authenticator, a changed account and an expired form', async () => {
+    const page = await reachCodeForm('strict', {});
+    const failsWith = async (text) => {
+      await submitSignIn(page, { 'MFA code': '123456' });
+      await page.getByRole('alert').filter({ hasText: text }).waitFor();
+    };
+    await failsWith('No authenticator app is set up for your account.');
+    await ask('auth/strict/users/eve', { token_policies: 'other' });
+    await failsWith('has changed meanwhile. Sign in again.');
+    // The form has kept the method and the username.
+    await submitSignIn(page, { Password: 'wonderland' });
+    await page.getByLabel('MFA code').waitFor();
+    // To the server, an expired login is an unknown one: this spares the test five minutes.
+    await page.route('**/v1/sys/mfa/validate', (route) =>
+      route.continue({ postData: { ...route.request().postDataJSON(), mfa_request_id: randomUUID() } }),
+    );
+    await failsWith('The time for the MFA code has run out. Sign in again.');
+    assert.equal(await page.getByLabel('Username').inputValue(), 'eve');
+    await page.context().close();
   });
 
   it('with a push notification of the method that she chooses', async () => {
@@ -167,14 +241,14 @@ describe('a person signs in to the web interface', () => {
     });
     await page.getByText('Other methods').click();
     await page.getByRole('combobox', { name: 'Method' }).selectOption('Okta');
-    for (const code of ['', '123456']) {
+    for (const code of ['', '123 456']) {
       await page.getByLabel('Username').fill('ann');
       await page.getByRole('textbox', { name: 'Password' }).fill('wonderland');
       await page.getByLabel('MFA code').fill(code);
       await page.getByRole('button', { name: 'Sign in', exact: true }).click();
       await page.getByText('approve it on your phone').waitFor();
       refuse();
-      await page.getByText('The username or password is incorrect.').waitFor();
+      await page.getByText(`The username${code ? ', password or MFA code' : ' or password'} is incorrect.`).waitFor();
     }
     assert.deepEqual(asked, [{ password: 'wonderland' }, { password: 'wonderland', totp: '123456' }]);
     await page.context().close();

@@ -77,10 +77,16 @@ describe('a new cluster at the web interface', () => {
     await page.getByText('Root token does not match').waitFor();
     await page.getByRole('button', { name: 'Show the keys again' }).click();
     await show(page, keys);
-    for (const name of ['Share 1', 'Share 3']) {
+    const unseal = async (name) => {
       await page.getByLabel('Unseal key share').fill(keys[name]);
       await page.getByRole('button', { name: 'Unseal' }).click();
-    }
+    };
+    await unseal('Share 1');
+    await page.getByText('1 more share of 3').waitFor();
+    assert.equal(await page.getByRole('alert').count(), 0);
+    await unseal('Share 1');
+    await page.getByText('it was already submitted').waitFor();
+    await unseal('Share 3');
     // A new cluster has no passwords yet.
     await page.getByRole('textbox', { name: 'Token' }).waitFor();
     for (const text of Object.values(keys)) await assertNowhere(page, text);

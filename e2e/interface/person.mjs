@@ -15,6 +15,12 @@ export async function signIn(page, url, name, password) {
   await page.getByRole('navigation', { name: 'Main' }).waitFor();
 }
 
+/** Submits the sign-in form, or its MFA form. @param {Record<string, string>} typed by the label of each field */
+export async function submitSignIn(page, typed) {
+  for (const [name, text] of Object.entries(typed)) await page.getByRole('textbox', { name, exact: true }).fill(text);
+  await page.getByRole('button', { name: 'Sign in', exact: true }).click();
+}
+
 /** Signs in by a token. */
 export async function signInByToken(page, url, token) {
   await page.goto(url);

@@ -673,6 +673,7 @@ tasks:
   interface/certificates: { tier: rotating, seconds: 20, needs: [chromium, netns] }
   interface/concurrent-edits: { tier: rotating, seconds: 35, needs: [chromium, netns, oathtool] }
   interface/conditions: { tier: rotating, seconds: 30, needs: [chromium, netns] }
+  interface/connect: { tier: rotating, seconds: 15, needs: [chromium, netns] }
   interface/copies: { tier: rotating, seconds: 102, needs: [chromium, curl, netns] }
   interface/crowd: { tier: rotating, seconds: 40, needs: [chromium, netns] }
   interface/reviews: { tier: rotating, seconds: 45, needs: [chromium, netns] }
@@ -693,7 +694,7 @@ tasks:
   interface/kept: { tier: rotating, seconds: 38, needs: [chromium, netns] }
   interface/layouts: { tier: rotating, seconds: 9, needs: [netns, slapd] }
   interface/leftovers: { tier: rotating, seconds: 30, needs: [chromium, netns] }
-  interface/logins: { tier: rotating, seconds: 36, needs: [chromium, netns, oathtool] }
+  interface/logins: { tier: rotating, seconds: 45, needs: [chromium, netns, oathtool] }
   interface/looks:
     tier: rotating
     seconds: 185
@@ -706,8 +707,10 @@ tasks:
   interface/previews: { tier: rotating, seconds: 30, needs: [chromium, netns] }
   interface/projects: { tier: rotating, seconds: 60, needs: [chromium, netns] }
   interface/promotion: { tier: rotating, seconds: 80, needs: [chromium, netns] }
+  interface/provider-logins: { tier: rotating, seconds: 35, needs: [chromium, freeradius, netns, slapd] }
   interface/replication: { tier: rotating, seconds: 48, needs: [chromium, netns] }
   interface/secret-life: { tier: rotating, seconds: 31, needs: [chromium, netns] }
+  interface/session-end: { tier: rotating, seconds: 25, needs: [chromium, netns] }
   interface/sessions: { tier: rotating, seconds: 8, needs: [chromium, netns] }
   interface/settings: { tier: rotating, seconds: 29, needs: [chromium, netns] }
   interface/setup: { tier: rotating, seconds: 68, needs: [chromium, netns, postgresql, slapd] }

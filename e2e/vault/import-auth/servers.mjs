@@ -15,7 +15,7 @@ export const ACCOUNT = '123456789012';
 export const INSTANCE = 'i-0123456789abcdef0';
 export const USER_ARN = `arn:aws:iam::${ACCOUNT}:user/ann`;
 
-const LDIF = `dn: dc=example,dc=com
+export const LDIF = `dn: dc=example,dc=com
 objectClass: dcObject
 objectClass: organization
 o: Example
@@ -93,12 +93,13 @@ export async function startServices(folder) {
 }
 
 /** One unsealed Raft node, with a plain listener (`url`) and one for client certificates (`tlsPort`). */
-export async function startServer(program, name, folder, moreEnv = {}) {
+export async function startServer(program, name, folder, moreEnv = {}, moreSettings = '') {
   const tlsPort = await freePort();
   const at = (file) => join(folder, file);
   const settings = `listener "tcp" {\n address = "127.0.0.1:${tlsPort}"\n cluster_address = "127.0.0.1:${await freePort()}"
       tls_cert_file = "${at('cert.pem')}"\n tls_key_file = "${at('key.pem')}"\n}
-    raw_storage_endpoint = true`;
+    raw_storage_endpoint = true
+    ${moreSettings}`;
   const env = { SSL_CERT_FILE: at('ca.pem'), NODE_EXTRA_CA_CERTS: at('ca.pem'), ...moreEnv };
   return { ...(await startNode(program, name, folder, settings, env)), tlsPort };
 }
