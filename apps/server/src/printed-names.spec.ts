@@ -130,6 +130,11 @@ describe('an explanation', () => {
     expect(await explain({ entity_id: ann.entity_id })).toMatchObject({ allowed: false });
   });
 
+  it("proposes a rule for the secret's data, although the person cannot see the mount", async () => {
+    const { grant } = await explain({ name: 'ann', path: 'kv/shop/stripe' });
+    expect(grant).toContain(`path "${STRIPE}"`);
+  });
+
   it('tells a session from the next login', async () => {
     await login('bob');
     await server.write('auth/userpass/users/bob', { token_policies: 'shop' });

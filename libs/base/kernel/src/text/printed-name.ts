@@ -49,7 +49,8 @@ export function qualifiedName(typed: string): string {
  */
 export function spellingsOf(printed: string): readonly string[] {
   const login = loginOf(printed.replace(CREATED_TOKEN, ''));
-  if (!login) return [printed, `token/${printed}`];
+  // It may be a token without a login, or already have the form `MOUNT/NAME`.
+  if (!login) return [printed, `token/${printed}`, `auth/${printed}`, printed.replaceAll('/', '-')];
   const { namespace, mount, subject } = login;
   const displayName = mount.replaceAll('/', '-') + subject;
   const qualified = mount + subject;

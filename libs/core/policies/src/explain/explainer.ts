@@ -116,7 +116,9 @@ export class Explainer {
 
   /** What the asker's own token may do. It sees the rules that bind it, except a creator's in an ancestor namespace. */
   async own(asker: Principal, asked: AskedOf): Promise<Explanation> {
-    const told = await this.#explain(asker.token, asked, (namespace) => isWithin(namespace, asker.token.namespace));
+    const told = await this.#explain(asker, asker.token, asked, (namespace) =>
+      isWithin(namespace, asker.token.namespace),
+    );
     return { ...told, subject: 'your own token' };
   }
 
@@ -139,7 +141,7 @@ export class Explainer {
 
   /** Explains a token that the asker is known to be allowed to ask about. It tells only the policies they may read. */
   ofToken(asker: Principal, entry: TokenEntry, asked: AskedOf): Promise<Told> {
-    return this.#explain(entry, asked, readableBy(asker));
+    return this.#explain(asker, entry, asked, readableBy(asker));
   }
 
   /**
@@ -179,8 +181,8 @@ export class Explainer {
     }
   }
 
-  async #explain(entry: TokenEntry, request: AskedOf, mayRead: MayRead): Promise<Told> {
-    const { authorizer, mounts, namespaces } = this.#deps;
+  async #explain(asker: Principal, entry: TokenEntry, request: AskedOf, mayRead: MayRead): Promise<Told> {
+    const { authorizer, mounts, namespaces, router } = this.#deps;
     // Paths may begin with namespaces, as those of requests.
     const sent = { ...request, ...(await namespaces.resolve(request.namespace.path, request.path)) };
     const closed = await this.#closed(entry.namespace, sent);
@@ -189,8 +191,11 @@ export class Explainer {
       return refused('client-address', `the token is only valid for clients at ${entry.boundCidrs.join(', ')}`);
     if (sent.namespace.id !== request.namespace.id) await mounts().awaken(sent.namespace);
     const principal = await authorizer.resolve(entry, { remoteAddress: sent.address });
-    const told = await this.#explainRules(principal, sent, mayRead);
-    return withUncertainty(told, this.#deps.router.route(sent.namespace, sent.path)?.path);
+    const [operation = 'read'] = sent.operations;
+    // An administrator knows where a secret is, also in a mount that the other token does not reach.
+    const secretPath = [principal, asker].map(({ acl }) => secretPlace(acl, sent, operation, router)).find(Boolean);
+    const told = await this.#explainRules(principal, sent, secretPath, mayRead);
+    return withUncertainty(told, router.route(sent.namespace, sent.path)?.path);
   }
 
   async #predict(principal: Principal, sent: Asked): Promise<{ readonly asked: Asked; readonly decision: Decision }> {
@@ -203,12 +208,16 @@ export class Explainer {
     return { asked, decision: await predict(principal, asked, mfa) };
   }
 
-  async #explainRules(principal: Principal, sent: AskedOf, mayReadIn: MayRead): Promise<Told> {
+  async #explainRules(
+    principal: Principal,
+    sent: AskedOf,
+    secretPath: string | undefined,
+    mayReadIn: MayRead,
+  ): Promise<Told> {
     const { token: entry, acl: whole } = principal;
     const { router, clock } = this.#deps;
     const { operations, ...common } = sent;
     const [first = 'read'] = operations;
-    const secretPath = secretPlace(whole, sent, first, router);
     const place = secretPath === undefined ? common : { ...common, path: secretPath };
     const all = await Promise.all(operations.map((operation) => this.#predict(principal, { ...place, operation })));
     const against = all.filter(({ decision }) => !isGrant(decision));
@@ -242,7 +251,7 @@ export class Explainer {
     const wanted = against.map((request) => request.asked.operation);
     const grant = isWhole && !why.allowed;
     const isStranger = why.reason === 'no-rule' && !whole.touches(sent.namespace, `${sent.path.split('/')[0] ?? ''}/`);
-    const perhapsAt = isStranger ? perhapsSecretPlace(sent.path, first) : undefined;
+    const perhapsAt = isStranger && secretPath === undefined ? perhapsSecretPlace(sent.path, first) : undefined;
     const groups = groupsWith(source, seen);
     const origin = source ? originText(namespace, groups) : '';
     return {
