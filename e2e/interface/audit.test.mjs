@@ -160,7 +160,7 @@ describe('the screen "Audit"', () => {
     await page.getByRole('button', { name: /denied/ }).click();
     await page.getByRole('link', { name: 'Explain denial' }).last().click();
     await page.getByRole('heading', { name: 'Denied', exact: true }).waitFor();
-    await page.getByText('For a token with the policies default.').waitFor();
+    await page.getByText('who used a token with the policies default.').waitFor();
     await page.getByRole('heading', { name: 'Recently denied' }).waitFor();
     await assertNowhere(page, found);
     // The keyboard goes on where it was.

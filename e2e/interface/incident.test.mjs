@@ -108,7 +108,7 @@ describe('incident response', () => {
     await page.getByRole('button', { name: 'Create report' }).click();
     await page
       .getByRole('alert')
-      .getByText(/start_time must not be after end_time/i)
+      .getByText(/Since \(optional\) must not be after Until/)
       .waitFor();
     await page.getByLabel('Until').fill('');
     await page.getByRole('button', { name: 'Create report' }).click();

@@ -689,6 +689,7 @@ tasks:
   interface/identity: { tier: rotating, seconds: 62, needs: [chromium, netns] }
   interface/import: { tier: rotating, seconds: 150, needs: [chromium, netns] }
   interface/incident: { tier: rotating, seconds: 24, needs: [chromium, netns] }
+  interface/names: { tier: rotating, seconds: 25, needs: [chromium, netns] }
   interface/sync: { tier: rotating, seconds: 40, needs: [chromium, netns] }
   interface/sync-actions: { tier: rotating, seconds: 70, needs: [chromium, netns] }
   interface/kept: { tier: rotating, seconds: 38, needs: [chromium, netns] }

@@ -17,14 +17,16 @@ import { fromVaultUrl } from './shell/vault-urls.ts';
 interface AskedAccess {
   readonly path?: string | undefined;
   readonly operation?: string | undefined;
+  readonly name?: string | undefined;
   readonly accessor?: string | undefined;
   readonly policies?: string | undefined;
   readonly entity?: string | undefined;
 }
 
-const askedAccess = ({ path, operation, accessor, policies, entity }: Record<string, unknown>): AskedAccess => ({
+const askedAccess = ({ path, operation, name, accessor, policies, entity }: Record<string, unknown>): AskedAccess => ({
   path: text(path),
   operation: text(operation),
+  name: text(name),
   accessor: text(accessor),
   policies: text(policies),
   entity: text(entity),

@@ -10,6 +10,8 @@ export class ApiError extends Error {
   readonly data: unknown;
   /** Of a read that found nothing. */
   etag?: string | undefined;
+  /** The request that failed, if it went to the page's namespace. */
+  request?: { readonly path: string; readonly operation: string } | undefined;
   /** The error code of an OAuth endpoint. */
   oauthError?: string | undefined;
 

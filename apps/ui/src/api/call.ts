@@ -97,7 +97,8 @@ export async function call(method: Method, path: string, options: CallOptions): 
   const content = file ?? text ?? (body === undefined ? undefined : JSON.stringify(body));
   if (session) return sendOnce(method, url, content, options);
   const target = options.namespace ?? namespace();
-  const subject = `${query?.list ? 'list' : OPERATIONS[method]} ${target && `${target}/`}${path}`;
+  const operation = query?.list ? 'list' : query?.scan ? 'scan' : OPERATIONS[method];
+  const subject = `${operation} ${target && `${target}/`}${path}`;
   const isPreview = isDryRun(path, body);
   if (!isPreview) await confirmConsequence(`${method} ${template}`, subject, objectOf(path, body));
   const response = sendAuthorized({
@@ -113,6 +114,9 @@ export async function call(method: Method, path: string, options: CallOptions): 
         sendOnce(method, url, content, { ...options, namespace: target, headers: { ...options.headers, ...headers } }),
       ),
     runApproved,
+  }).catch((error: unknown) => {
+    if (error instanceof ApiError && target === namespace()) error.request = { path, operation };
+    throw error;
   });
   return !isBackground && !isPreview && isWrite(method, template) ? trackWrite(path, response) : response;
 }

@@ -2,6 +2,7 @@ import type { InfiniteData, UseInfiniteQueryResult } from '@tanstack/react-query
 import { useInfiniteQuery } from '@tanstack/react-query';
 import { askData } from '../api/ask.ts';
 import type { Requests } from '../api/requests.ts';
+import { PER_QUESTION } from '../parts/use-ask.ts';
 import type { Data } from '@coffer/api-types';
 
 /** A policy grants `sudo` there to who may see what everybody does. */
@@ -43,7 +44,7 @@ type SearchFields = Requests['POST sys/internal/audit/search'];
 const FIELDS = {
   path: 'path',
   operation: 'operation',
-  name: 'display_name',
+  name: 'name',
   address: 'remote_address',
   outcome: 'outcome',
   since: 'start_time',
@@ -51,11 +52,10 @@ const FIELDS = {
   request: 'request_id',
 } as const satisfies Record<keyof AuditQuestion, keyof SearchFields>;
 
-/** The API's fields for a question. A client name that is not a display name has its auth method in parentheses. */
+/** The API's fields for a question. */
 export function fieldsOf(question: AuditQuestion): Readonly<Record<string, string>> {
-  const fields = { ...FIELDS, ...(question.name?.includes(' (') && { name: 'client_name' }) };
   const names = Object.keys(FIELDS) as readonly (keyof AuditQuestion)[];
-  return Object.fromEntries(names.flatMap((name) => (question[name] ? [[fields[name], question[name]]] : [])));
+  return Object.fromEntries(names.flatMap((name) => (question[name] ? [[FIELDS[name], question[name]]] : [])));
 }
 
 /** @throws ApiError */
@@ -92,7 +92,5 @@ export const useAuditLog = (
       ),
     initialPageParam: '',
     getNextPageParam: ({ cursor }: AuditPage) => cursor,
-    staleTime: Number.POSITIVE_INFINITY,
-    // Old answers lack what happened since.
-    gcTime: 0,
+    ...PER_QUESTION,
   });

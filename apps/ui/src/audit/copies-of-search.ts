@@ -5,7 +5,6 @@ import type { AuditQuestion } from './audit-log.ts';
 
 /** Flags of the command that are called otherwise than the API's fields. */
 const FLAGS: Readonly<Record<string, string>> = {
-  display_name: 'name',
   remote_address: 'address',
   start_time: 'since',
   end_time: 'until',

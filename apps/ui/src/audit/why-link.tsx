@@ -2,6 +2,7 @@ import type { ReactElement, ReactNode } from 'react';
 import { Link } from '@tanstack/react-router';
 import { useCapabilities } from '../api/capabilities.ts';
 import { namespace } from '../api/namespace.ts';
+import { callerOf } from './audit-log.ts';
 import type { AuditEntry } from './audit-log.ts';
 
 /** A policy grants it to who may ask by which rules others are judged. */
@@ -15,7 +16,7 @@ interface WhyLinkProps {
   readonly instead?: ReactNode;
 }
 
-/** Leads from a refusal to the rule that did it. The log knows the token by its policies. */
+/** Leads from a refusal to the rule that did it. The log knows the token by its policies and its entity. */
 export function WhyLink({ found, className, children, instead }: WhyLinkProps): ReactElement {
   const { may } = useCapabilities([OTHERS]);
   const { outcome, entry } = found;
@@ -24,7 +25,10 @@ export function WhyLink({ found, className, children, instead }: WhyLinkProps): 
   const isHere = (request.namespace?.path ?? '') === (namespace() && `${namespace()}/`);
   if (outcome !== 'refused' || !auth || !isHere || !may(OTHERS, 'update')) return <>{instead}</>;
   const { path, operation } = request;
-  const search = { path, operation, policies: auth.token_policies?.join(','), entity: auth.entity_id };
+  const policies = auth.token_policies?.join(',');
+  // With neither, the page would explain the reader's own token.
+  if (!policies && !auth.entity_id) return <>{instead}</>;
+  const search = { path, operation, name: callerOf(found), policies, entity: auth.entity_id };
   return (
     <Link className={className} to="/why" search={search}>
       {children}

@@ -10,7 +10,7 @@ interface FailureProps {
   readonly retry?: () => unknown;
 }
 
-/** Says what failed and what to do next. */
+/** Says what failed and what to do next. Its link explains the request that was denied, whatever the page calls it. */
 export function Failure({ error, path, operation = 'read', retry }: FailureProps): ReactElement {
   const isRefused = error instanceof ApiError && error.status === 403;
   return (
@@ -29,7 +29,7 @@ export function Failure({ error, path, operation = 'read', retry }: FailureProps
       <p>{sentenceOf(error)}</p>
       <p className="row">
         {isRefused && (
-          <Link className="button" to="/why" search={{ path, operation }}>
+          <Link className="button" to="/why" search={error.request ?? { path, operation }}>
             See the rules
           </Link>
         )}

@@ -2,6 +2,7 @@ import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'react';
 import type { KeyboardEvent, ReactElement } from 'react';
 import { Icon } from '../parts/icon.tsx';
 import { useFound } from '../secrets/use-found.ts';
+import { noMatch } from '../words/searched.ts';
 import { ranked } from './ranked.ts';
 import { useChoices } from './choices.ts';
 import './palette.css';
@@ -92,7 +93,7 @@ export function Palette({ lock, close }: PaletteProps): ReactElement {
           </div>
         ))}
       </div>
-      <Notices texts={hits.length === 0 ? ['No matches that you have access to.', ...warnings] : warnings} />
+      <Notices texts={hits.length === 0 ? [noMatch('items that you have access to', query), ...warnings] : warnings} />
       <p className="palette-keys" aria-hidden="true">
         <span>
           <kbd>↑</kbd> <kbd>↓</kbd> select

@@ -1,8 +1,12 @@
+import { isNameOf } from '@coffer/kernel/printed-name';
+
 /** Something that the palette leads to, or does. */
 export interface Choice {
   readonly group: string;
   readonly name: string;
   readonly note?: string;
+  /** A person's names as other screens print them. The whole of any of their spellings finds the choice. */
+  readonly printedNames?: readonly string[];
   readonly run: () => unknown;
 }
 
@@ -24,7 +28,7 @@ function scoreOf({ name, note = '' }: Choice, words: readonly string[]): number 
 export function ranked(choices: readonly Choice[], query: string): readonly Choice[] {
   const words = query.toLowerCase().split(/\s+/).filter(Boolean);
   const scored = choices.flatMap((choice) => {
-    const score = scoreOf(choice, words);
+    const score = choice.printedNames?.some((name) => isNameOf(name, query)) ? 0 : scoreOf(choice, words);
     return score === undefined ? [] : [{ choice, score }];
   });
   const best = words.length === 0 ? scored : scored.sort((a, b) => a.score - b.score);

@@ -3,6 +3,7 @@ import type { UseQueryResult } from '@tanstack/react-query';
 import type { Data } from '@coffer/api-types';
 import { askData } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
+import { PER_QUESTION } from '../../parts/use-ask.ts';
 
 export const WHO = 'sys/access/who';
 export const OF = 'sys/access/of';
@@ -13,9 +14,6 @@ export type Report = Data<'GET sys/access/who'> | Data<'GET sys/access/of'>;
 export type Row = Report['rows'][number];
 export type Client = Omit<Row, 'path' | 'capabilities' | 'conditions' | 'grants'>;
 
-/** A report is costly and audited, so it is made once for each visit, and never reused for a later one. */
-export const ONCE_PER_VISIT = { staleTime: Infinity, gcTime: 0 } as const;
-
 /** Whether the session may use any of these routes. */
 export function useMayUse(...routes: readonly string[]): boolean {
   const { may } = useCapabilities([WHO, OF, REMOVE]);
@@ -24,12 +22,11 @@ export function useMayUse(...routes: readonly string[]): boolean {
 
 export const useReport = (subject: Subject, enabled: boolean): UseQueryResult<Report> =>
   useQuery({
-    // With this prefix, a change on an entity's page refreshes the report.
-    queryKey: ['identity', 'access-review', subject],
+    queryKey: ['access-review', subject],
     queryFn: ({ signal }): Promise<Report> =>
       'path' in subject
         ? askData('GET sys/access/who', subject, { signal })
         : askData('GET sys/access/of', subject, { signal }),
     enabled,
-    ...ONCE_PER_VISIT,
+    ...PER_QUESTION,
   });

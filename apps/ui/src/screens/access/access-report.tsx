@@ -4,7 +4,9 @@ import { askText } from '../../api/ask.ts';
 import { useMayTry } from '../../api/capabilities.ts';
 import { ExportButtons } from '../../parts/export-buttons.tsx';
 import { Search } from '../../parts/search.tsx';
+import { noMatch } from '../../words/searched.ts';
 import { count } from '../../words/time.ts';
+import { useClientName } from '../identity/search-api.ts';
 import { Section, SyncedCopies, capitalized } from '../incident/report-tables.tsx';
 import { OF, WHO, useReport } from './access-api.ts';
 import type { Report, Row, Subject } from './access-api.ts';
@@ -21,14 +23,14 @@ const clients = (rows: readonly Row[]): string =>
 /** Whether a row is for the values in the folder that has the secret's name. */
 const isBelow = ({ path }: Row, folder: string | undefined): boolean => folder !== undefined && path.startsWith(folder);
 
-function summaryOf(report: Report): string {
+function summaryOf(report: Report, name: string): string {
   if ('path' in report) {
     const direct = clients(report.rows.filter((row) => row.path === report.path || isBelow(row, report.folder)));
     const below = report.folder === undefined ? '' : ' or the secrets below it';
     const others = report.escalations.length > 0 ? `, and ${clients(report.escalations)} that could grant it` : '';
     return `Found ${direct} with access to ${report.path}${below}${others}.`;
   }
-  const found = `Found rules on ${count(new Set(report.rows.map(({ path }) => path)).size, 'path')} for ${report.name}.`;
+  const found = `Found rules on ${count(new Set(report.rows.map(({ path }) => path)).size, 'path')} for ${name}.`;
   return report.disabled ? `${found} The entity is disabled: its logins and tokens are rejected.` : found;
 }
 
@@ -40,6 +42,7 @@ export function AccessReport({ subject }: { readonly subject: Subject }): ReactE
   const [typed, setTyped] = useState('');
   const filter = useDeferredValue(typed);
   const [isUnusedOnly, setUnusedOnly] = useState(false);
+  const name = useClientName(query.data && 'name' in query.data ? query.data : undefined) ?? '';
   if (!query.isSuccess)
     return <ReportStatus route={route} operation="read" isDenied={mayTry === false} query={query} />;
   const report = query.data;
@@ -64,7 +67,7 @@ export function AccessReport({ subject }: { readonly subject: Subject }): ReactE
         </span>
       </div>
       <p role="status">
-        {summaryOf(report)} {hidden > 0 && `The filter hides ${count(hidden, 'row')}. Exports have all rows.`}
+        {summaryOf(report, name)} {hidden > 0 && `The filter hides ${count(hidden, 'row')}. Exports have all rows.`}
       </p>
       <details open={report.unknown.length <= UNFOLDED_MAX}>
         <summary className="warn">What this report cannot know ({report.unknown.length})</summary>
@@ -74,6 +77,9 @@ export function AccessReport({ subject }: { readonly subject: Subject }): ReactE
           </p>
         ))}
       </details>
+      {filter.trim() !== '' && shown.rows.length + shown.escalations.length === 0 && (
+        <p className="read">{noMatch('rows', filter)}</p>
+      )}
       <Tables report={shown} />
     </div>
   );

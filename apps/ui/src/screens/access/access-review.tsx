@@ -1,8 +1,8 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
-import { useQueryClient } from '@tanstack/react-query';
 import { useNavigate, useSearch } from '@tanstack/react-router';
 import { PageHead } from '../../parts/page-head.tsx';
+import { useAsk } from '../../parts/use-ask.ts';
 import { RemoveLink } from './access-links.tsx';
 import { AccessReport } from './access-report.tsx';
 
@@ -10,17 +10,15 @@ import { AccessReport } from './access-report.tsx';
 export function AccessReview(): ReactElement {
   const { path, name } = useSearch({ from: '/access' });
   const navigate = useNavigate();
-  const queries = useQueryClient();
   const subject = path ? { path } : name ? { name } : undefined;
   const asked = { field: name && !path ? 'name' : 'path', value: path ?? name ?? '' };
   const key = JSON.stringify(asked);
   const [draft, setDraft] = useState({ key, ...asked });
   if (draft.key !== key) setDraft({ key, ...asked });
   const isPath = draft.field === 'path';
-  const submit = (): Promise<void> =>
-    draft.field === asked.field && draft.value.trim() === asked.value
-      ? queries.resetQueries({ queryKey: ['identity', 'access-review'] })
-      : navigate({ to: '/access', search: { [draft.field]: draft.value.trim() } });
+  const ask = useAsk(['access-review'], asked, ({ field, value }) =>
+    navigate({ to: '/access', search: { [field]: value } }),
+  );
   return (
     <>
       <PageHead
@@ -31,9 +29,11 @@ export function AccessReview(): ReactElement {
       </PageHead>
       <form
         className="incident-form"
+        role="search"
+        aria-label="Access review"
         onSubmit={(event) => {
           event.preventDefault();
-          void submit();
+          ask({ field: draft.field, value: draft.value.trim() });
         }}
       >
         <label className="field">

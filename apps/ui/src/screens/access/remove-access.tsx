@@ -6,10 +6,12 @@ import { askData } from '../../api/ask.ts';
 import { useMayTry } from '../../api/capabilities.ts';
 import { Incomplete } from '../../parts/incomplete.tsx';
 import { PageHead } from '../../parts/page-head.tsx';
+import { PER_QUESTION } from '../../parts/use-ask.ts';
 import { count } from '../../words/time.ts';
+import { useClientName } from '../identity/search-api.ts';
 import { Section, capitalized, typeLabel } from '../incident/report-tables.tsx';
 import type { Column } from '../incident/report-tables.tsx';
-import { ONCE_PER_VISIT, REMOVE } from './access-api.ts';
+import { REMOVE } from './access-api.ts';
 import { RemoveQuestion, saveRemoval } from './remove-question.tsx';
 import type { Removal } from './remove-question.tsx';
 import { ReportStatus } from './report-status.tsx';
@@ -28,7 +30,8 @@ const COLUMNS: readonly Column<Removal['access'][number]>[] = [
   ['Details', (row) => capitalized(row.detail)],
 ];
 
-function summaryOf({ name, dry_run: isPreview, removed, access, services, secrets, remaining }: Removal): string {
+function summaryOf(report: Removal, name: string): string {
+  const { dry_run: isPreview, removed, access, services, secrets, remaining } = report;
   if (isPreview) return `Preview for ${name}. Nothing has been changed.`;
   const open = [access, services, secrets, remaining].flat().filter(({ status }) => status !== 'removed').length;
   const verdict = removed ? `Removed the access of ${name}.` : `${name} may still have access.`;
@@ -52,13 +55,14 @@ function RemovalPage({ name }: { readonly name: string }): ReactElement {
     queryFn: ({ signal }) => askData('POST sys/access/remove', { ...request, dry_run: true }, { signal }),
     enabled: mayTry === true && !result,
     placeholderData: keepPreviousData,
-    ...ONCE_PER_VISIT,
+    ...PER_QUESTION,
   });
   const report = result ?? (query.isSuccess ? query.data : undefined);
+  const person = useClientName(report) ?? name;
   return (
     <>
       <PageHead title="Remove access">
-        <p role="status">{report ? summaryOf(report) : name}</p>
+        <p role="status">{report ? summaryOf(report, person) : name}</p>
       </PageHead>
       {!report && <ReportStatus route={REMOVE} operation="update" isDenied={mayTry === false} query={query} />}
       {report && (
@@ -99,6 +103,7 @@ function RemovalPage({ name }: { readonly name: string }): ReactElement {
       {confirming && (
         <RemoveQuestion
           request={request}
+          person={person}
           preview={confirming}
           done={setResult}
           close={() => setConfirming(undefined)}

@@ -20,12 +20,14 @@ function unconfirmed(error: unknown): Removal {
 
 interface RemoveQuestionProps {
   readonly request: { readonly name: string; readonly include_services: boolean };
+  /** As people know them. */
+  readonly person: string;
   readonly preview: Removal;
   readonly done: (result: Removal) => void;
   readonly close: () => void;
 }
 
-export function RemoveQuestion({ request, preview, done, close }: RemoveQuestionProps): ReactElement {
+export function RemoveQuestion({ request, person, preview, done, close }: RemoveQuestionProps): ReactElement {
   const [confirmsSelf, setConfirmsSelf] = useState(false);
   const remove = async (): Promise<void> => {
     const fields = { ...request, dry_run: false, fingerprint: preview.fingerprint, confirm_self: confirmsSelf };
@@ -44,7 +46,7 @@ export function RemoveQuestion({ request, preview, done, close }: RemoveQuestion
       close={close}
     >
       <p className="dependents">
-        This ends the logins, tokens, leases and memberships of <b>{preview.name}</b>, including any created since the
+        This ends the logins, tokens, leases and memberships of <b>{person}</b>, including any created since the
         preview. It cannot be undone.
       </p>
       {request.include_services && (

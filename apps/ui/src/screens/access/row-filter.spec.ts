@@ -3,6 +3,8 @@ import { isUnused, matches } from './row-filter.ts';
 
 const ROW = {
   name: 'userpass/Ann',
+  login: '',
+  path: 'secret/data/pay/db',
   capabilities: ['read'],
   conditions: [{ description: 'needs approval' }],
   grants: [{ policy: 'shop', group: 'staff', via: ['engineers'] }],
@@ -13,6 +15,10 @@ describe('the filters of an access review', () => {
     ['', true],
     ['ann READ', true],
     ['engineers staff shop approval', true],
+    ['ann (userpass)', true],
+    ['userpass-ann', true],
+    ['secret/pay/db', true],
+    ['ann (LDAP)', false],
     ['ann delete', false],
     ['.*', false],
     ['undefined', false],

@@ -1,3 +1,4 @@
+import { isNameOf } from '@coffer/kernel/printed-name';
 import type { Client, Row } from './access-api.ts';
 
 const UNUSED_MS = 30 * 86_400_000;
@@ -6,8 +7,10 @@ const UNUSED_MS = 30 * 86_400_000;
 export const isUnused = ({ type, last_used: time }: Client, reportTime: string): boolean =>
   time === undefined ? type !== 'group' && type !== 'agent' : Date.parse(reportTime) - Date.parse(time) >= UNUSED_MS;
 
-/** Whether the row has each word of the filter. */
+/** Whether the filter names the row's client or secret, or the row has each of its words. */
 export function matches(row: Row & { readonly how?: string }, filter: string): boolean {
+  const secret = row.path.replace(/\/(?:data|metadata)\//, '/');
+  if (secret === filter.trim() || [row.name, row.login].some((name) => isNameOf(name, filter))) return true;
   const grants = row.grants.flatMap(({ policy, group, via }) => [policy, group, ...via]);
   const conditions = row.conditions.map(({ description }) => description);
   const cells = [row.type, row.name, row.login, row.namespace, row.path, row.how, row.capabilities, grants, conditions];

@@ -68,14 +68,16 @@ export function AuditForm({ question, found, ask }: AuditFormProps): ReactElemen
   return (
     <form
       className="audit-form"
+      role="search"
+      aria-label="Audit log"
       onSubmit={(event) => {
         event.preventDefault();
         const given = Object.entries(typed).map(([name, value]: [string, string | undefined]) => [name, value?.trim()]);
         ask(Object.fromEntries(given.filter(([, value]) => value)) as AuditQuestion, text.trim());
       }}
     >
-      {input('path', 'Path', 'secret/data/shop/*')}
-      {input('name', 'User', 'ann (userpass)')}
+      {input('path', 'Path', 'secret/shop/*')}
+      {input('name', 'User', 'ann or userpass/ann')}
       {choice('operation', 'Operation', OPERATIONS)}
       {choice('outcome', 'Outcome', OUTCOMES, OUTCOME_LABELS)}
       {input('address', 'Client address', '10.0.0.7')}

@@ -1,9 +1,10 @@
 import { useEffect, useState } from 'react';
 import type { ReactElement } from 'react';
 import { useNavigate, useSearch } from '@tanstack/react-router';
-import { NO_TEXT, textToFind, useAuditLog } from '../../audit/audit-log.ts';
+import { AUDIT_SEARCH, NO_TEXT, textToFind, useAuditLog } from '../../audit/audit-log.ts';
 import type { AuditEntry, AuditPage, AuditQuestion } from '../../audit/audit-log.ts';
 import { copiesOfSearch } from '../../audit/copies-of-search.ts';
+import { searchedFor } from '../../audit/searched-for.ts';
 import { isStatusRequest } from '../../audit/status-requests.ts';
 import { Failure } from '../../parts/failure.tsx';
 import { PageHead } from '../../parts/page-head.tsx';
@@ -56,7 +57,8 @@ export function Audit(): ReactElement {
       </PageHead>
       <AuditForm question={question} found={found.text} ask={ask} />
       {canHide && <CheckField label="Show status and capability checks" value={showsStatus} set={setShowsStatus} />}
-      {log.error && <Failure error={log.error} path="the audit log" operation="search" />}
+      {log.error && <Failure error={log.error} path={AUDIT_SEARCH} operation="search" />}
+      {log.isSuccess && entries.length === 0 && <p className="read">{searchedFor(question, found.text !== '')}</p>}
       {silent.length > 0 && (
         <p className="warn" role="alert">
           {listed(silent)} did not respond: entries that {silent.length === 1 ? 'this node' : 'these nodes'} recorded

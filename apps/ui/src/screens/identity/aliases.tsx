@@ -7,12 +7,12 @@ import { useFormDraft } from '../../editor/use-form-draft.ts';
 import type { Bound } from '../../editor/use-form-draft.ts';
 import { useAuthMounts } from './auth-mounts.ts';
 import { Dialog, Open } from './dialogs.tsx';
-import { PairsField, SelectField, TextField, metadataOf, pairsOf } from './fields.tsx';
+import { PairsField, SelectField, TextField, metadataOf, nameOf, pairsOf } from './fields.tsx';
 import type { Option } from './fields.tsx';
 import { groupAliases, readEntity, readGroup } from './identity-api.ts';
 import type { Alias, Kind, Named } from './identity-api.ts';
 import { Section, Table } from './layout.tsx';
-import { aliasText, mountOf } from './record-list.tsx';
+import { aliasText, mountOf } from './search-api.ts';
 
 interface OwnerProps {
   readonly kind: Kind;
@@ -82,7 +82,10 @@ const valuesOf = (alias?: Alias) => ({
 function AliasDialog({ kind, owner, alias }: OwnerProps & { readonly alias?: Alias }): ReactElement {
   const draft = useFormDraft(valuesOf(alias));
   const save = async (): Promise<unknown> => {
-    const { custom_metadata: pairs, ...names } = draft.values;
+    const { custom_metadata: pairs, mount_accessor: accessor } = draft.values;
+    // A stored name stays as it is: logins may depend on its spaces.
+    const name = draft.edits.name === undefined ? draft.values.name : nameOf('Alias name', draft.edits.name);
+    const names = { name, mount_accessor: accessor };
     const metadata = draft.edits.custom_metadata ? { custom_metadata: metadataOf(pairs) } : {};
 
     if (alias) {
@@ -110,7 +113,7 @@ function AliasDialog({ kind, owner, alias }: OwnerProps & { readonly alias?: Ali
     <Dialog
       title={alias ? `Edit alias ${alias.name}` : `Add an alias to ${owner.name}`}
       action={alias ? 'Save' : 'Add'}
-      done={`${alias ? 'Saved' : 'Added'} alias ${draft.values.name}`}
+      done={`${alias ? 'Saved' : 'Added'} alias ${draft.values.name.trim()}`}
       act={save}
     >
       <TextField label="Alias name" hint={NAME_HINTS[kind]} required {...draft.bind('name')} />

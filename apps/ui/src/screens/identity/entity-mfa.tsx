@@ -5,12 +5,13 @@ import { ask } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
 import { namespace } from '../../api/namespace.ts';
 import { TotpSecret } from '../../parts/totp-secret.tsx';
+import { entityTitle } from '../../words/entity.ts';
 import { Dialog, Open } from './dialogs.tsx';
 import type { Access, Entity, Named, Permitted } from './identity-api.ts';
 import { Section, Status, Table } from './layout.tsx';
 import { TYPE_NAMES, methodName, useEnforcements, useMethods } from './mfa-api.ts';
 import type { Enforcement, Method } from './mfa-api.ts';
-import { mountOf } from './record-list.tsx';
+import { mountOf } from './search-api.ts';
 import type { Data } from '@coffer/api-types';
 
 type NewSecret = Data<'POST identity/mfa/method/totp/admin-generate'>;
@@ -114,9 +115,9 @@ function MethodRow({ entity, method, isEnrolled, requiredBy, showSecret }: Metho
           {isTotp && !isEnrolled && may(GENERATE, 'update') && (
             <Open text="Enroll" of={`in ${name}`} className="link">
               <Dialog
-                title={`Enroll ${entity.name}?`}
+                title={`Enroll ${entityTitle(entity)}?`}
                 action="Generate secret"
-                done={`Enrolled ${entity.name}`}
+                done={`Enrolled ${entityTitle(entity)}`}
                 act={enroll}
               >
                 <p>This generates a TOTP secret for {name}. It is shown once, for you to hand to the user.</p>
@@ -126,10 +127,10 @@ function MethodRow({ entity, method, isEnrolled, requiredBy, showSecret }: Metho
           {isEnrolled && may(DESTROY, 'update') && (
             <Open text="Reset" of={name} className="link bad">
               <Dialog
-                title={`Reset MFA of ${entity.name}?`}
+                title={`Reset MFA of ${entityTitle(entity)}?`}
                 action="Delete secret"
                 takesAway
-                done={`Deleted the TOTP secret of ${entity.name}`}
+                done={`Deleted the TOTP secret of ${entityTitle(entity)}`}
                 act={reset}
               >
                 <p>

@@ -1,6 +1,7 @@
 import type { ReactElement } from 'react';
 import { Link } from '@tanstack/react-router';
 import { useCapabilities } from '../../api/capabilities.ts';
+import { entityTitle } from '../../words/entity.ts';
 import { RemoveLink } from '../access/access-links.tsx';
 import { REPORT } from '../incident/incident-api.ts';
 import { Aliases } from './aliases.tsx';
@@ -41,6 +42,7 @@ export function EntityPage({ id }: { readonly id: string }): ReactElement {
       <RemoveLink name={id} />
     </>
   );
+  const named = { id, name: entity ? entityTitle(entity) : id };
   const summary = (
     <p>
       {entity?.disabled ? <b className="warn">Disabled: its logins and tokens are rejected.</b> : 'Entity, enabled'}
@@ -50,8 +52,8 @@ export function EntityPage({ id }: { readonly id: string }): ReactElement {
     <RecordPage kind="entity" read={read} summary={summary} actions={actions}>
       {entity && (
         <>
-          <Aliases kind="entity" owner={entity} aliases={entity.aliases} />
-          <Memberships kind="entity" member={entity} access={access} />
+          <Aliases kind="entity" owner={named} aliases={entity.aliases} />
+          <Memberships kind="entity" member={named} access={access} />
           <EffectivePolicies kind="entity" id={id} access={access} />
           <EntityMfa entity={entity} access={access} />
         </>

@@ -1,6 +1,7 @@
 import { useId } from 'react';
 import type { ComponentProps, ReactElement } from 'react';
 import { ApiError } from '../../api/api-error.ts';
+import { fieldError } from '../../parts/field-error.ts';
 import type { Bound } from '../../editor/use-form-draft.ts';
 import type { Metadata } from './identity-api.ts';
 
@@ -79,14 +80,21 @@ export function CheckList({ label, options, value, set }: ChoiceProps<readonly s
   );
 }
 
+/** Trims a typed name: a space at its end cannot be seen, and no login would match it. @throws ApiError if empty */
+export function nameOf(label: string, typed: string): string {
+  if (typed.trim() === '') throw fieldError(label, 'enter a name');
+  return typed.trim();
+}
+
 export type Pairs = readonly (readonly [string, string])[];
 
 export const pairsOf = (metadata: Metadata | null | undefined): Pairs =>
   Object.entries(metadata ?? {}).sort(([a], [b]) => (a < b ? -1 : 1));
 
-/** Leaves out empty rows. @throws ApiError for a key that appears twice */
+/** Trims the keys, and leaves out empty rows. @throws ApiError for a key that appears twice */
 export function metadataOf(pairs: Pairs): Metadata {
-  const filled = pairs.filter(([key, value]) => key !== '' || value !== '');
+  const trimmed = pairs.map(([key, value]) => [key.trim(), value] as const);
+  const filled = trimmed.filter(([key, value]) => key !== '' || value !== '');
   const twice = filled.find(([key], at) => filled.findIndex(([other]) => other === key) < at);
   if (twice) throw new ApiError(400, `metadata: the key "${twice[0]}" appears twice`);
   return Object.fromEntries(filled);

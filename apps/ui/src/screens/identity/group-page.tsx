@@ -1,5 +1,6 @@
 import type { ReactElement } from 'react';
 import { useCapabilities } from '../../api/capabilities.ts';
+import { entityTitle } from '../../words/entity.ts';
 import { count } from '../../words/time.ts';
 import { Aliases } from './aliases.tsx';
 import { Open } from './dialogs.tsx';
@@ -64,8 +65,8 @@ function Members({ kind, group }: { readonly kind: Kind; readonly group: Group }
           noun={`${one}s`}
           action={(row) =>
             mayEdit && (
-              <Open text="Remove" of={row.name} className="link bad">
-                <RemoveMember kind={kind} group={group} member={row} />
+              <Open text="Remove" of={entityTitle(row)} className="link bad">
+                <RemoveMember kind={kind} group={group} member={{ id: row.id, name: entityTitle(row) }} />
               </Open>
             )
           }

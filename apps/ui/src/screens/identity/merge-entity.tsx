@@ -3,14 +3,14 @@ import type { ReactElement } from 'react';
 import { ask } from '../../api/ask.ts';
 import { assertUnchanged } from '../../api/conflict.ts';
 import { checkedWrite } from '../../api/preconditions.ts';
+import { entityTitle } from '../../words/entity.ts';
 import { Dialog } from './dialogs.tsx';
 import { CheckField, SelectField, pairsOf } from './fields.tsx';
 import { readEntity, recordPath, usePermitted } from './identity-api.ts';
 import type { Entity } from './identity-api.ts';
 import { Status } from './layout.tsx';
 import { Picker } from './picker.tsx';
-import { aliasText, mountOf } from './record-list.tsx';
-import { labelOf } from './search-api.ts';
+import { aliasText, labelOf, mountOf } from './search-api.ts';
 
 /** What the preview of a merge depends on. */
 const previewed = (entity: Entity | undefined) =>
@@ -60,7 +60,7 @@ export function MergeEntity({ target: opened }: { readonly target: Entity }): Re
       action="Merge entities"
       takesAway
       isReady={Boolean(source)}
-      done={`Merged ${source?.name ?? ''} into ${target.name}`}
+      done={`Merged ${source ? entityTitle(source) : ''} into ${entityTitle(target)}`}
       act={merge}
     >
       <Picker
@@ -83,7 +83,7 @@ export function MergeEntity({ target: opened }: { readonly target: Entity }): Re
       ))}
       {source && (
         <CheckField
-          label={`If both have a TOTP secret for one method, discard that of ${source.name}`}
+          label={`If both have a TOTP secret for one method, discard that of ${entityTitle(source)}`}
           value={force}
           set={setForce}
         />
@@ -107,8 +107,8 @@ function Preview({ target, source }: { readonly target: Entity; readonly source:
       {source.disabled !== target.disabled && (
         <p className="warn">
           {source.disabled
-            ? `${source.name} is disabled. First enable it, or disable ${target.name}.`
-            : `${target.name} is disabled. The logins and tokens of ${source.name} will be rejected.`}
+            ? `${entityTitle(source)} is disabled. First enable it, or disable ${entityTitle(target)}.`
+            : `${entityTitle(target)} is disabled. The logins and tokens of ${entityTitle(source)} will be rejected.`}
         </p>
       )}
     </>

@@ -1,10 +1,10 @@
-import { useState } from 'react';
 import type { ReactElement } from 'react';
-import { useQueryClient } from '@tanstack/react-query';
+import { isNameOf } from '@coffer/kernel/printed-name';
 import { askData } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
 import { useNames } from '../../engines/use-names.ts';
-import { notDone } from '../../parts/not-done.ts';
+import { FormFailure } from '../../parts/form-failure.tsx';
+import { useAction } from '../../parts/use-action.ts';
 import { useAuthMounts } from './auth-mounts.ts';
 import type { AuthMount } from './auth-mounts.ts';
 import type { Row } from './search-api.ts';
@@ -35,40 +35,33 @@ export function NewUsers(props: NewUsersProps): ReactElement | null {
 }
 
 function UsersOf({ mount, search, found, choose }: NewUsersProps & { readonly mount: AuthMount }): ReactElement {
-  const queries = useQueryClient();
   const { names } = useNames(`${mount.path}users/`);
-  const [failure, setFailure] = useState('');
+  const { run, failure } = useAction();
   const known = found
     .flatMap(({ aliases }) => aliases ?? [])
     .filter((alias) => alias.mount_accessor === mount.accessor);
-  const users = names.filter(
-    (name) => name.includes(search.toLowerCase()) && !known.some((alias) => alias.name.toLowerCase() === name),
-  );
+  const isWanted = (name: string): boolean =>
+    name.includes(search.toLowerCase()) || isNameOf(`${name} (${mount.path})`, search);
+  const users = names.filter((name) => isWanted(name) && !known.some((alias) => alias.name.toLowerCase() === name));
+  // An alias without an entity gets a new one, as at a first login.
   const create = async (name: string): Promise<void> => {
-    setFailure('');
-    try {
-      // An alias without an entity gets a new one, as at a first login.
-      const alias = { name, mount_accessor: mount.accessor, create_only: true };
-      choose((await askData('POST identity/entity-alias', alias)).canonical_id);
-    } catch (error) {
-      setFailure(notDone('No entity was created.', error));
-    }
-    await queries.invalidateQueries({ queryKey: ['identity', 'rows'] });
+    const alias = { name, mount_accessor: mount.accessor, create_only: true };
+    choose((await askData('POST identity/entity-alias', alias)).canonical_id);
   };
   return (
     <>
       {users.slice(0, OFFERED_MAX).map((name) => (
         <p key={name}>
-          <button type="button" className="link" onClick={() => void create(name)}>
+          <button
+            type="button"
+            className="link"
+            onClick={() => run({ act: () => create(name), failed: 'No entity was created.' })}
+          >
             Create the entity of {name} ({mount.path})
           </button>
         </p>
       ))}
-      {failure !== '' && (
-        <p className="refused" role="alert">
-          {failure}
-        </p>
-      )}
+      <FormFailure {...failure} />
     </>
   );
 }

@@ -4,6 +4,7 @@ import { sentenceOf } from '../../api/api-error.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
 import type { Bound } from '../../editor/use-form-draft.ts';
 import { useSettled } from '../../parts/use-settled.ts';
+import { noMatch } from '../../words/searched.ts';
 import { CheckField, TextField, toggled } from './fields.tsx';
 import type { Kind } from './identity-api.ts';
 import { NewUsers } from './new-users.tsx';
@@ -56,7 +57,7 @@ export function Picker({ kind, label, accepts = () => true, value, set }: Picker
         {error && sentenceOf(error)}
         {found && found.length > MATCHES_MAX
           ? 'There are more matches. Type more to narrow them down.'
-          : matches?.length === 0 && `No ${PLURAL[kind]} to choose match this search.`}
+          : matches?.length === 0 && noMatch(`${PLURAL[kind]} to choose`, search)}
         {kind === 'entity' &&
           found?.length === 0 &&
           ' A user has no entity before the first login, unless you create one with an alias.'}

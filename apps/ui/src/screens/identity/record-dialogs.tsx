@@ -8,8 +8,9 @@ import type { FormDraft } from '../../editor/use-form-draft.ts';
 import { POLICY_REFERENCE } from '../../engines/references.ts';
 import { Dependents } from '../../parts/dependents.tsx';
 import { NamePicker } from '../../parts/name-picker.tsx';
+import { entityTitle } from '../../words/entity.ts';
 import { Dialog } from './dialogs.tsx';
-import { PairsField, SelectField, TextField, metadataOf, pairsOf } from './fields.tsx';
+import { PairsField, SelectField, TextField, metadataOf, nameOf, pairsOf } from './fields.tsx';
 import type { Pairs } from './fields.tsx';
 import { readEntity, readGroup } from './identity-api.ts';
 import type { Entity, IdentityRecord, Kind } from './identity-api.ts';
@@ -35,7 +36,7 @@ const valuesOf = (record?: IdentityRecord): Values => ({
 const namesIn = (text: string): readonly string[] => text.split(',').flatMap((name) => name.trim() || []);
 
 const bodyOf = ({ name, policies, metadata }: Partial<Values>) => ({
-  ...(name === undefined ? {} : { name }),
+  ...(name === undefined ? {} : { name: nameOf('Name', name) }),
   ...(policies === undefined ? {} : { policies: namesIn(policies) }),
   ...(metadata === undefined ? {} : { metadata: metadataOf(metadata) }),
 });
@@ -78,7 +79,7 @@ export function CreateRecord({ kind }: { readonly kind: Kind }): ReactElement {
     await navigate({ to: '/identity', search: { [kind]: id } });
   };
   return (
-    <Dialog title={`New ${kind}`} action="Create" done={`Created ${draft.values.name}`} act={create}>
+    <Dialog title={`New ${kind}`} action="Create" done={`Created ${draft.values.name.trim()}`} act={create}>
       <Fields draft={draft} isManaged={false} />
       {kind === 'group' && <SelectField label="Type" options={GROUP_TYPES} value={type} set={setType} />}
     </Dialog>
@@ -91,7 +92,7 @@ interface RecordProps {
 }
 
 export function EditRecord({ kind, record }: RecordProps): ReactElement {
-  const { id, name } = record;
+  const { id } = record;
   const draft = useFormDraft(valuesOf(record));
   const save = async (): Promise<void> => {
     const check = async (): Promise<void> => {
@@ -101,13 +102,20 @@ export function EditRecord({ kind, record }: RecordProps): ReactElement {
     await checkedWrite(check, () => ask(`POST identity/${kind}/id/{id}`, { id, ...bodyOf(draft.edits) }));
   };
   return (
-    <Dialog title={`Edit ${name}`} action="Save" done={`Saved ${draft.values.name}`} act={save}>
+    <Dialog
+      title={`Edit ${entityTitle(record)}`}
+      action="Save"
+      done={`Saved ${entityTitle({ ...record, name: draft.values.name.trim() })}`}
+      act={save}
+    >
       <Fields draft={draft} isManaged={record.scim_client_id !== undefined} />
     </Dialog>
   );
 }
 
-export function DeleteRecord({ kind, record: { id, name } }: RecordProps): ReactElement {
+export function DeleteRecord({ kind, record }: RecordProps): ReactElement {
+  const { id } = record;
+  const name = entityTitle(record);
   const navigate = useNavigate();
   const remove = async (): Promise<void> => {
     await ask(`DELETE identity/${kind}/id/{id}`, { id });
@@ -127,7 +135,9 @@ export function DeleteRecord({ kind, record: { id, name } }: RecordProps): React
 }
 
 /** Disables an enabled entity, or enables a disabled one. */
-export function ToggleEntity({ entity: { id, name, disabled } }: { readonly entity: Entity }): ReactElement {
+export function ToggleEntity({ entity }: { readonly entity: Entity }): ReactElement {
+  const { id, disabled } = entity;
+  const name = entityTitle(entity);
   const verb = disabled ? 'Enable' : 'Disable';
   return (
     <Dialog

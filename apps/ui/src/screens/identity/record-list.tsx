@@ -5,16 +5,13 @@ import { Search } from '../../parts/search.tsx';
 import { useSettled } from '../../parts/use-settled.ts';
 import { Wait } from '../../parts/wait.tsx';
 import { entityTitle } from '../../words/entity.ts';
-import type { Alias } from './identity-api.ts';
+import { noMatch } from '../../words/searched.ts';
 import { Table, useLinks } from './layout.tsx';
-import { PLURAL, listPath, useRows } from './search-api.ts';
+import { PLURAL, aliasText, listPath, useRows } from './search-api.ts';
 import type { Row, Source } from './search-api.ts';
 
 const PAGE_SIZE = 25;
 const COLUMNS = { entity: ['Name', 'Aliases', 'Status'], group: ['Name', 'Type', 'Entities'] } as const;
-
-export const mountOf = (alias: Alias): string => alias.mount_path ?? alias.mount_accessor;
-export const aliasText = (alias: Alias): string => `${alias.name} (${mountOf(alias)})`;
 
 interface RecordListProps {
   readonly source: Source;
@@ -51,7 +48,7 @@ export function RecordList({ source, noun = PLURAL[source.kind], action }: Recor
       {query.data && (
         <Table
           columns={[...COLUMNS[source.kind], ...(action ? ['Actions'] : [])]}
-          empty={search === '' ? none : `No ${noun} match this name, alias or ID.`}
+          empty={search === '' ? none : noMatch(noun, search)}
         >
           {rows.map((row) => (
             <tr key={row.id}>

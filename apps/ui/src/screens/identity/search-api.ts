@@ -1,10 +1,11 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import type { UseQueryResult } from '@tanstack/react-query';
+import { isGeneratedEntityName } from '@coffer/kernel/printed-name';
 import { askList } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
 import { entityLabel } from '../../words/entity.ts';
 import { recordPath } from './identity-api.ts';
-import type { Kind, Named } from './identity-api.ts';
+import type { Alias, Kind, Named } from './identity-api.ts';
 import type { KeyInfo } from '@coffer/api-types';
 
 /** An entity or a group in a list. */
@@ -28,6 +29,9 @@ export const labelOf = ({ name, aliases }: Pick<Row, 'name' | 'aliases'>): strin
     name,
     aliases?.map((alias) => alias.name),
   );
+
+export const mountOf = (alias: Alias): string => alias.mount_path ?? alias.mount_accessor;
+export const aliasText = (alias: Alias): string => `${alias.name} (${mountOf(alias)})`;
 
 /** More IDs would make the URL too long. */
 export const NAMES_MAX = 100;
@@ -63,4 +67,14 @@ export function useRows(source: Source, query: Query, enabled = true): UseQueryR
 export function useNames(kind: Kind, ids: readonly string[]): (id: string) => string {
   const { data = [] } = useRows({ kind }, { ids: [...new Set(ids)].slice(0, NAMES_MAX) }, ids.length > 0);
   return (id) => labelOf(data.find((row) => row.id === id) ?? { name: id });
+}
+
+/** The name of a report's client. An entity whose name a login generated gets its aliases, if they may be listed. */
+export function useClientName(
+  client: { readonly name: string; readonly entity_id: string } | undefined,
+): string | undefined {
+  const isGenerated = client !== undefined && isGeneratedEntityName(client.name.replace(/^entity\//, ''));
+  const { data } = useRows({ kind: 'entity' }, { ids: isGenerated ? [client.entity_id] : [] }, isGenerated);
+  const row = data?.find(({ id }) => id === client?.entity_id);
+  return row ? labelOf(row) : client?.name;
 }

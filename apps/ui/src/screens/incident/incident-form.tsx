@@ -1,19 +1,21 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
 import { useSearch } from '@tanstack/react-router';
+import type { ActionFailure } from '../../parts/action.ts';
+import { FormFailure } from '../../parts/form-failure.tsx';
 import { fromLocal } from '../../words/local-time.ts';
 import type { IncidentQuery } from './incident-api.ts';
 
-const SUBJECTS = { token: 'Token', accessor: 'Accessor', entity_id: 'Entity ID' } as const;
+const SUBJECTS = { token: 'Token', accessor: 'Accessor', entity_id: 'User or entity ID' } as const;
 type SubjectField = keyof typeof SUBJECTS;
 
 interface IncidentFormProps {
-  readonly isBusy: boolean;
+  readonly failure: ActionFailure;
   readonly submit: (query: IncidentQuery) => void;
 }
 
 /** What has leaked, and the period to search. */
-export function IncidentForm({ isBusy, submit }: IncidentFormProps): ReactElement {
+export function IncidentForm({ failure, submit }: IncidentFormProps): ReactElement {
   const { entity } = useSearch({ from: '/incident' });
   const [field, setField] = useState<SubjectField>(entity ? 'entity_id' : 'token');
   const [value, setValue] = useState(entity ?? '');
@@ -22,10 +24,12 @@ export function IncidentForm({ isBusy, submit }: IncidentFormProps): ReactElemen
   return (
     <form
       className="incident-form"
+      role="search"
+      aria-label="Incident"
       onSubmit={(event) => {
         event.preventDefault();
         const [start, end] = [fromLocal(since), fromLocal(until)];
-        if (!isBusy) submit({ [field]: value, ...(start && { start_time: start }), ...(end && { end_time: end }) });
+        submit({ [field]: value, ...(start && { start_time: start }), ...(end && { end_time: end }) });
       }}
     >
       <label className="field">
@@ -42,6 +46,8 @@ export function IncidentForm({ isBusy, submit }: IncidentFormProps): ReactElemen
         {SUBJECTS[field]}
         <input
           type={field === 'token' ? 'password' : 'text'}
+          data-field={field === 'entity_id' ? 'name' : field}
+          placeholder={field === 'entity_id' ? 'userpass/ann' : undefined}
           value={value}
           required
           autoComplete="off"
@@ -51,13 +57,24 @@ export function IncidentForm({ isBusy, submit }: IncidentFormProps): ReactElemen
       </label>
       <label className="field">
         Since (optional)
-        <input type="datetime-local" value={since} onChange={(event) => setSince(event.target.value)} />
+        <input
+          type="datetime-local"
+          data-field="start_time"
+          value={since}
+          onChange={(event) => setSince(event.target.value)}
+        />
       </label>
       <label className="field">
         Until (optional)
-        <input type="datetime-local" value={until} onChange={(event) => setUntil(event.target.value)} />
+        <input
+          type="datetime-local"
+          data-field="end_time"
+          value={until}
+          onChange={(event) => setUntil(event.target.value)}
+        />
       </label>
       <button className="button primary">Create report</button>
+      <FormFailure {...failure} />
     </form>
   );
 }

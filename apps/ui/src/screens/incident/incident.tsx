@@ -1,12 +1,11 @@
-import { useState } from 'react';
+import { useLayoutEffect, useState } from 'react';
 import type { ReactElement } from 'react';
-import { useQueryClient } from '@tanstack/react-query';
-import { sentenceOf } from '../../api/api-error.ts';
 import { askData, askText } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
+import { dismissWarnings } from '../../api/site-warnings.ts';
 import { ExportButtons } from '../../parts/export-buttons.tsx';
 import { PageHead } from '../../parts/page-head.tsx';
-import { say } from '../../parts/said.tsx';
+import { useAction } from '../../parts/use-action.ts';
 import { Wait } from '../../parts/wait.tsx';
 import { count, listed } from '../../words/time.ts';
 import { ExposedSecrets } from './exposed-secrets.tsx';
@@ -28,41 +27,33 @@ export function Incident(): ReactElement {
   const { may, known } = useCapabilities([REPORT, RESPOND]);
   const mayUse = (path: string): boolean => may(path, 'sudo') && may(path, 'update');
   const [shown, setShown] = useState<Shown>();
-  const [state, setState] = useState<{ isBusy: boolean; failure?: string }>({ isBusy: false });
-  const investigate = async (query: IncidentQuery): Promise<void> => {
-    setShown(undefined);
-    setState({ isBusy: true });
-    try {
-      setShown({ query, report: await askData('POST sys/incidents/report', query) });
-      setState({ isBusy: false });
-    } catch (error) {
-      setState({ isBusy: false, failure: sentenceOf(error) });
-    }
-  };
+  const { run, isBusy, failure } = useAction();
+  const investigate = (query: IncidentQuery): void =>
+    run({
+      act: () => {
+        setShown(undefined);
+        return askData('POST sys/incidents/report', query);
+      },
+      failed: 'No report was created.',
+      after: (report) => setShown({ query, report }),
+    });
   const idle = 'Find out what a leaked token and its child tokens did, then revoke them.';
   return (
     <>
       <PageHead title="Incident response">
-        <p role="status">
-          {state.isBusy ? 'Searching the logs of all nodes.' : shown ? summaryOf(shown.report) : idle}
-        </p>
+        <p role="status">{isBusy ? 'Searching the logs of all nodes.' : shown ? summaryOf(shown.report) : idle}</p>
       </PageHead>
-      {mayUse(REPORT) && <IncidentForm isBusy={state.isBusy} submit={(query) => void investigate(query)} />}
+      {mayUse(REPORT) && <IncidentForm failure={failure} submit={investigate} />}
       {known && !mayUse(REPORT) && (
         <p className="hint">
           A report needs the capabilities <code>update</code> and <code>sudo</code> on <code>{REPORT}</code>.
         </p>
       )}
-      {state.failure !== undefined && (
-        <p className="refused" role="alert">
-          {state.failure}
-        </p>
-      )}
-      {state.isBusy && <Wait />}
+      {isBusy && <Wait />}
       {shown ? (
         <Report {...shown} mayRespond={mayUse(RESPOND)} replace={(report) => setShown({ ...shown, report })} />
       ) : (
-        !state.isBusy && <ExposedSecrets />
+        !isBusy && <ExposedSecrets />
       )}
     </>
   );
@@ -80,22 +71,22 @@ function summaryOf(report: IncidentReport): string {
   return complete ? summary : `${summary} The report is incomplete.`;
 }
 
+function outcomeOf(result: IncidentReport): string {
+  const rows = [result.tokens, result.leases, result.credentials ?? [], result.static_roles, result.secrets].flat();
+  const failures = rows.filter(({ status }) => status === 'failed').length;
+  return failures === 0 ? `Responded. ${verdictOf(result)}` : `${count(failures, 'action')} failed.`;
+}
+
 interface ReportProps extends Shown {
   readonly mayRespond: boolean;
   readonly replace: (report: IncidentReport) => void;
 }
 
 function Report({ query, report, mayRespond, replace }: ReportProps): ReactElement {
-  const queries = useQueryClient();
   const [isAsking, setAsking] = useState(false);
+  // The report shows them, so the banner need not.
+  useLayoutEffect(() => dismissWarnings(report.warnings), [report]);
   const csv = (): Promise<string> => askText('POST sys/incidents/report', { ...query, format: 'csv' });
-  const done = (result: IncidentReport): void => {
-    replace(result);
-    const rows = [result.tokens, result.leases, result.credentials ?? [], result.static_roles, result.secrets].flat();
-    const failures = rows.filter(({ status }) => status === 'failed').length;
-    say(failures === 0 ? `Responded. ${verdictOf(result)}` : `${count(failures, 'action')} failed.`);
-    void queries.invalidateQueries({ queryKey: ['exposed'] });
-  };
   return (
     <div className="incident-report">
       {report.warnings.map((warning) => (
@@ -112,7 +103,15 @@ function Report({ query, report, mayRespond, replace }: ReportProps): ReactEleme
         <ExportButtons kind="incident" report={report} csv={csv} />
       </p>
       <ReportTables report={report} />
-      {isAsking && <RespondQuestion query={query} preview={report} done={done} close={() => setAsking(false)} />}
+      {isAsking && (
+        <RespondQuestion
+          query={query}
+          preview={report}
+          done={outcomeOf}
+          after={replace}
+          close={() => setAsking(false)}
+        />
+      )}
     </div>
   );
 }

@@ -9,7 +9,9 @@ import type { IncidentQuery, IncidentReport, Result } from './incident-api.ts';
 interface RespondQuestionProps {
   readonly query: IncidentQuery;
   readonly preview: IncidentReport;
-  readonly done: (report: IncidentReport) => void;
+  /** Words the result. */
+  readonly done: (report: IncidentReport) => string;
+  readonly after: (report: IncidentReport) => void;
   readonly close: () => void;
 }
 
@@ -18,7 +20,7 @@ const open = (rows: readonly Result[], noun: string): string =>
   count(rows.filter(({ status }) => OPEN.has(status)).length, noun);
 
 /** Previews the response, and confirms it. */
-export function RespondQuestion({ query, preview, done, close }: RespondQuestionProps): ReactElement {
+export function RespondQuestion({ query, preview, done, after, close }: RespondQuestionProps): ReactElement {
   const [actions, setActions] = useState({ revoke: true, rotate: true, mark: true });
   const option = (name: keyof typeof actions, label: string): ReactElement => (
     <label className="check">
@@ -36,7 +38,10 @@ export function RespondQuestion({ query, preview, done, close }: RespondQuestion
       action="Respond"
       takesAway
       isReady={Object.values(actions).includes(true)}
-      act={async () => done(await askData('POST sys/incidents/respond', { ...query, ...actions }))}
+      act={() => askData('POST sys/incidents/respond', { ...query, ...actions })}
+      done={done}
+      after={after}
+      failed="The response did not finish."
       close={close}
     >
       {!preview.complete && <Incomplete noun="report" gaps={['More may be exposed than is counted here.']} />}

@@ -9,8 +9,8 @@ import { ChoiceBar } from '../../parts/choice-bar.tsx';
 import { PageHead } from '../../parts/page-head.tsx';
 import { Told } from '../../parts/told.tsx';
 import { inFormWords } from '../../words/form-words.ts';
+import { PER_QUESTION } from '../../parts/use-ask.ts';
 import { callProjects, projectQuery, useOwnRoles } from '../../projects/queries.ts';
-import { ONCE_PER_VISIT } from '../access/access-api.ts';
 import { useDialog } from '../admin/actions.tsx';
 import { Loaded } from '../admin/loaded.tsx';
 import { Connections } from './connections.tsx';
@@ -81,7 +81,7 @@ function Tabs({ project }: { readonly project: Project }): ReactElement {
   const report = useQuery({
     queryKey: ['projects', 'report', project.name],
     queryFn: ({ client, signal }) => callProjects(client, (send) => showProject(send, project.name), signal),
-    ...ONCE_PER_VISIT,
+    ...PER_QUESTION,
   });
   const { members, warnings = [] } = report.data ?? {};
   const run = commandOf('run', [

@@ -6,7 +6,6 @@ import { ask, askData } from '../../api/ask.ts';
 import type { Data } from '@coffer/api-types';
 import { useCapabilities } from '../../api/capabilities.ts';
 import { Question } from '../../parts/question.tsx';
-import { say } from '../../parts/said.tsx';
 import { Wait } from '../../parts/wait.tsx';
 import { Section } from '../incident/report-tables.tsx';
 import { Impact } from '../policies/impact.tsx';
@@ -41,7 +40,6 @@ export function PolicyHistory({ name, version, saved, rolledBack }: PolicyHistor
         'Somebody else changed this policy. Discard any unsaved changes to see it, and try again',
       );
     });
-    say(`Rolled back the policy ${name} to revision ${String(revision)}.`);
     rolledBack?.();
   };
   return (
@@ -61,6 +59,7 @@ export function PolicyHistory({ name, version, saved, rolledBack }: PolicyHistor
           action="Roll back"
           takesAway
           act={() => restore(chosen.revision)}
+          done={`Rolled back the policy ${name} to revision ${String(chosen.revision)}.`}
           close={() => setChosen(undefined)}
         >
           <p>

@@ -4,7 +4,8 @@ import { askData } from '../../api/ask.ts';
 import { commandOf, curlOf, quoted } from '../../api/copies.ts';
 import type { Copies } from '../../api/copies.ts';
 import type { Requests } from '../../api/requests.ts';
-import { namespace, signInNamespace, trimNamespace } from '../../api/namespace.ts';
+import { namespace, pageUrl, signInNamespace, trimNamespace } from '../../api/namespace.ts';
+import { PER_QUESTION } from '../../parts/use-ask.ts';
 import type { Data } from '@coffer/api-types';
 
 export type Rule = Explained['rules'][number];
@@ -19,46 +20,73 @@ type Operation = (typeof OPERATIONS)[number];
 /** An address may name anything. */
 export const operationOf = (text: string): Operation => OPERATIONS.find((each) => each === text) ?? 'read';
 
+/** A request, and whose it is. Members that do not apply are empty; if all of the last four are, it is one's own. */
 export interface Asked {
   readonly path: string;
   readonly operation: Operation;
-  /** Of somebody else's session; '' for the own one. */
+  /** A person, as any screen prints them. For a logged token, it only says who held that. */
+  readonly name: string;
+  /** Of somebody else's session. */
   readonly accessor: string;
-  /** Of a session that the audit log describes, with commas between them; '' for none. */
+  /** Of a token that the audit log describes, with commas between them. */
   readonly policies: string;
+  /** The ID of that token's entity. */
   readonly entity: string;
 }
 
-function requestOf({ path, operation, accessor, policies, entity }: Asked): Requests['POST sys/internal/explain'] {
+export const isLogged = ({ policies, entity }: Asked): boolean => policies !== '' || entity !== '';
+
+export const isOwn = (asked: Asked): boolean => asked.name === '' && asked.accessor === '' && !isLogged(asked);
+
+/** The question as the page's address has it. Every link and submission goes through it, so none loses the person. */
+export const searchOf = (asked: Asked): Partial<Asked> =>
+  Object.fromEntries(Object.entries(asked).filter(([, value]) => value !== ''));
+
+function requestOf(asked: Asked): Requests['POST sys/internal/explain'] {
+  const { path, operation, name, accessor, policies, entity } = asked;
   if (accessor !== '') return { path, operation, accessor };
-  return policies === '' ? { path, operation } : { path, operation, policies: policies.split(','), entity_id: entity };
+  if (isLogged(asked)) return { path, operation, policies: policies.split(',').filter(Boolean), entity_id: entity };
+  return name === '' ? { path, operation } : { path, operation, name };
 }
 
-/** The question for other tools. The command knows sessions by their accessors alone. */
+/** The question for other tools. The command cannot describe a logged token. */
 export function copiesOfQuestion(asked: Asked): Copies {
-  const { path, operation, accessor, policies } = asked;
-  const whose = accessor === '' ? [] : [`-accessor=${accessor}`];
-  const command = commandOf('policy explain', [`-operation=${operation}`, ...whose], path);
+  const request = requestOf(asked);
+  const whose = (['name', 'accessor'] as const).flatMap((flag) => (request[flag] ? `-${flag}=${request[flag]}` : []));
+  const command = commandOf('policy explain', [`-operation=${asked.operation}`, ...whose], asked.path);
   return {
-    ...(accessor === '' && policies !== '' ? {} : { 'Command line': command }),
-    curl: `${curlOf('sys/internal/explain')} \\\n  -d ${quoted(JSON.stringify(requestOf(asked)))}`,
+    ...(request.policies ? {} : { 'Command line': command }),
+    curl: `${curlOf('sys/internal/explain')} \\\n  -d ${quoted(JSON.stringify(request))}`,
   };
+}
+
+const withoutVersion = (path: string): string => path.replace(/^\/+(v1\/+)?/, '');
+
+/** A path of the page's namespace, as the namespace of the sign-in names it. */
+function pathFromHome(path: string): string {
+  const below = trimNamespace(namespace().slice(signInNamespace().length));
+  return below === '' ? path : `${below}/${withoutVersion(path)}`;
+}
+
+/** The address at which an administrator sees the verdict for the signed-in user, who has this name. */
+export function sharedUrl({ path, operation }: Asked, name: string): string {
+  const search = new URLSearchParams({ path: pathFromHome(path), operation, name });
+  return `${location.origin}${pageUrl(signInNamespace(), 'why')}&${search.toString()}`;
 }
 
 /** The default policy grants a token its own explanation only in its own namespace. */
 async function explain(asked: Asked, signal: AbortSignal): Promise<Explained> {
   const home = signInNamespace();
-  if (asked.accessor !== '' || asked.policies !== '' || namespace() === home)
-    return askData('POST sys/internal/explain', requestOf(asked), { signal });
-  const path = asked.path.replace(/^\/+(v1\/+)?/, '');
-  const request = requestOf({ ...asked, path: `${trimNamespace(namespace().slice(home.length))}/${path}` });
+  if (!isOwn(asked) || namespace() === home) return askData('POST sys/internal/explain', requestOf(asked), { signal });
+  const request = requestOf({ ...asked, path: pathFromHome(asked.path) });
   const explained = await askData('POST sys/internal/explain', request, { signal, namespace: home });
-  return { ...explained, path, policy_namespace: explained.policy_namespace ?? home };
+  return { ...explained, path: withoutVersion(asked.path), policy_namespace: explained.policy_namespace ?? home };
 }
 
-export const useExplained = (asked: Asked): UseQueryResult<Explained> =>
+export const useExplained = (asked: Asked, enabled: boolean): UseQueryResult<Explained> =>
   useQuery({
     queryKey: ['explained', asked],
-    enabled: asked.path !== '',
+    enabled: enabled && asked.path !== '',
     queryFn: ({ signal }) => explain(asked, signal),
+    ...PER_QUESTION,
   });

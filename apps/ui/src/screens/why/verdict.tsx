@@ -1,24 +1,52 @@
-import type { ReactElement } from 'react';
+import type { ReactElement, ReactNode } from 'react';
 import { Link } from '@tanstack/react-router';
 import { copy } from '../../parts/copy.ts';
-import type { Explained, Rule } from './explained.ts';
+import { Section, capitalized } from '../incident/report-tables.tsx';
+import type { Asked, Explained, Rule } from './explained.ts';
 import { namespace, pageUrl, trimNamespace } from '../../api/namespace.ts';
 
+type Login = NonNullable<Explained['other_logins']>[number];
+
+function verdictOf({ allowed, uncertain, decision }: Login): string {
+  if (uncertain) return 'Not certain';
+  if (!allowed) return 'Denied';
+  return decision === 'conditional' ? 'Allowed only with MFA or approval' : 'Allowed';
+}
+
+const OtherLogins = ({ logins }: { readonly logins: readonly Login[] }): ReactElement => (
+  <Section
+    title="Their other logins and tokens"
+    rows={logins}
+    columns={[
+      ['For', ({ subject }) => subject],
+      ['Verdict', verdictOf],
+      ['Reason', ({ message }) => capitalized(message), 'wide'],
+    ]}
+  />
+);
+
+interface VerdictProps {
+  readonly explained: Explained;
+  /** The question, for links to a similar one. */
+  readonly search: Partial<Asked>;
+  /** Says whose access it is. */
+  readonly children: ReactNode;
+}
+
 /** The answer as a sentence, the rules behind it, and the smallest grant. */
-export function Verdict({ explained }: { readonly explained: Explained }): ReactElement {
-  const { allowed, rules, message, operation, path, grant, advice, secret_path: elsewhere } = explained;
-  const verdict = allowed ? 'Allowed' : 'Denied';
-  const condition = explained.decision === 'conditional' ? ' only with MFA or approval' : '';
+export function Verdict({ explained, search, children }: VerdictProps): ReactElement {
+  const { rules, message, operation, path, grant, advice, secret_path: elsewhere } = explained;
   return (
     <div aria-live="polite">
       <div className="verdict">
-        <h2 className="say">{explained.uncertain ? 'Not certain' : verdict + condition}</h2>
+        <h2 className="say">{verdictOf(explained)}</h2>
+        {children}
         <p>{message}</p>
         {advice !== undefined && <p>{advice}</p>}
         {elsewhere !== undefined && elsewhere !== path && (
           <p>
             The secret itself is at{' '}
-            <Link to="/why" search={{ path: elsewhere, operation }}>
+            <Link to="/why" search={{ ...search, path: elsewhere }}>
               <code>{elsewhere}</code>
             </Link>
             .
@@ -56,6 +84,7 @@ export function Verdict({ explained }: { readonly explained: Explained }): React
           ))}
         </tbody>
       </table>
+      <OtherLogins logins={explained.other_logins ?? []} />
       {grant !== undefined && <Grant policy={grant} />}
     </div>
   );
