@@ -2,9 +2,10 @@ import { useState } from 'react';
 import type { ReactElement } from 'react';
 import { flushSync } from 'react-dom';
 import { useQuery } from '@tanstack/react-query';
-import { ApiError, sentenceOf } from '../api/api-error.ts';
+import { sentenceOf } from '../api/api-error.ts';
 import { askData } from '../api/ask.ts';
 import { isWithin, namespace, signInNamespace, trimNamespace } from '../api/namespace.ts';
+import { fieldError } from '../parts/field-error.ts';
 import { Icon } from '../parts/icon.tsx';
 import { Question } from '../parts/question.tsx';
 import { switchNamespace } from './switch-namespace.ts';
@@ -52,7 +53,10 @@ function SwitchDialog({ close }: { readonly close: () => void }): ReactElement {
   const go = async (): Promise<void> => {
     const path = typed.replace(/^root(\/|$)/, '');
     if (!isReachable(path))
-      throw new ApiError(400, `You signed in to ${signInNamespace()}. Sign in again to use a namespace outside it`);
+      throw fieldError(
+        'Full path',
+        `you signed in to ${signInNamespace()}. Sign in again to use a namespace outside it`,
+      );
     await switchNamespace(path);
   };
   const choose = (path: string, form: HTMLFormElement | null): void => {

@@ -1,11 +1,10 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
-import { ApiError } from '../../api/api-error.ts';
 import { ask } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
 import { useAllMounts } from '../../engines/use-api-document.ts';
 import { ActForm } from '../../parts/act-form.tsx';
-import { say } from '../../parts/said.tsx';
+import { fieldError } from '../../parts/field-error.ts';
 import { Wait } from '../../parts/wait.tsx';
 import type { Session } from '../../session/session.ts';
 
@@ -38,15 +37,14 @@ function PasswordForm({ mount, username }: { readonly mount: string; readonly us
   const [password, setPassword] = useState('');
   const [repeated, setRepeated] = useState('');
   const change = async (): Promise<void> => {
-    if (password !== repeated) throw new ApiError(400, 'The two passwords differ');
+    if (password !== repeated) throw fieldError('Repeat the password', 'the two passwords differ');
     await ask('POST auth/{userpass}/users/{username}/password', { userpass: mount, username, password });
     setPassword('');
     setRepeated('');
-    say('Password changed.');
   };
   const input = { type: 'password', autoComplete: 'new-password' };
   return (
-    <ActForm action="Change password" isReady={password !== ''} act={change}>
+    <ActForm action="Change password" isReady={password !== ''} act={change} done="Password changed.">
       <label className="field">
         New password
         <input {...input} value={password} onChange={(event) => setPassword(event.target.value)} />

@@ -1,12 +1,10 @@
 import { use, useState } from 'react';
 import type { ReactElement } from 'react';
-import { useQueryClient } from '@tanstack/react-query';
 import { sentenceOf } from '../../api/api-error.ts';
 import { ask } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
-import { notDone } from '../../parts/not-done.ts';
+import { ActionButton } from '../../parts/action-button.tsx';
 import { Question } from '../../parts/question.tsx';
-import { say } from '../../parts/said.tsx';
 import { Wait } from '../../parts/wait.tsx';
 import { useDependents } from '../../session/dependents.ts';
 import { LockContext } from '../../session/lock-context.ts';
@@ -20,14 +18,8 @@ const REVOKE = 'auth/token/revoke-self';
 const expiryOf = (time: string | null): string => (time === null ? 'Never' : moment(Date.parse(time)));
 
 export function OwnToken({ session }: { readonly session: Session }): ReactElement {
-  const queries = useQueryClient();
   const { may } = useCapabilities([RENEW, REVOKE]);
   const [isRevoking, setRevoking] = useState(false);
-  const renew = async (): Promise<void> => {
-    const response = await ask('POST auth/token/renew-self');
-    say(response ? `Renewed. The token expires in ${lasts(response.auth.lease_duration)}.` : 'The TTL is unchanged.');
-    await queries.invalidateQueries({ queryKey: ['session'] });
-  };
   return (
     <section>
       <h2>Token</h2>
@@ -49,13 +41,19 @@ export function OwnToken({ session }: { readonly session: Session }): ReactEleme
       </p>
       <p className="row">
         {session.renewable && may(RENEW, 'update') && (
-          <button
-            type="button"
+          <ActionButton
+            verb="Renew token"
+            of="your token"
+            label="Renew token"
             className="button"
-            onClick={() => void renew().catch((error: unknown) => say(notDone('Not renewed.', error)))}
-          >
-            Renew token
-          </button>
+            act={() => ask('POST auth/token/renew-self')}
+            done={(response) =>
+              response
+                ? `Renewed. The token expires in ${lasts(response.auth.lease_duration)}.`
+                : 'The TTL is unchanged.'
+            }
+            failed="Not renewed."
+          />
         )}
         {may(REVOKE, 'update') && (
           <button type="button" className="button danger" onClick={() => setRevoking(true)}>

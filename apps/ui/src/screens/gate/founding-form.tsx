@@ -1,5 +1,6 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
+import { FormFailure } from '../../parts/form-failure.tsx';
 import type { KeyWishes } from '../../session/founding.ts';
 
 const SHARES_MAX = 255;
@@ -7,11 +8,13 @@ const SHARES_MAX = 255;
 interface FoundingFormProps {
   readonly isRecovery: boolean;
   readonly isBusy: boolean;
+  /** Why the last attempt failed. */
+  readonly error: unknown;
   readonly begin: (wishes: KeyWishes) => Promise<void>;
 }
 
 /** Among how many people the key is divided, and by which keys of theirs the shares are encrypted. */
-export function FoundingForm({ isRecovery, isBusy, begin }: FoundingFormProps): ReactElement {
+export function FoundingForm({ isRecovery, isBusy, error, begin }: FoundingFormProps): ReactElement {
   const [shares, setShares] = useState(5);
   const [threshold, setThreshold] = useState(3);
   const [isEncrypted, setEncrypted] = useState(false);
@@ -63,6 +66,7 @@ export function FoundingForm({ isRecovery, isBusy, begin }: FoundingFormProps): 
           type={setRootTokenPgpKey}
         />
       )}
+      <FormFailure what="Initialization failed." error={error} />
       <button className="button primary big" disabled={isBusy}>
         Initialize
       </button>

@@ -1,7 +1,7 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
 import { useQueryClient } from '@tanstack/react-query';
-import { ApiError, sentenceOf } from '../../api/api-error.ts';
+import { ApiError } from '../../api/api-error.ts';
 import type { SealStatus } from '../../session/cluster.ts';
 import { foundCluster } from '../../session/founding.ts';
 import type { KeyWishes, NewKeys } from '../../session/founding.ts';
@@ -49,12 +49,7 @@ export function NewCluster({ seal, goOn }: NewClusterProps): ReactElement {
         Initialize a new cluster here. If this node is configured to join an existing cluster, do nothing: it joins
         automatically.
       </p>
-      <FoundingForm isRecovery={isRecovery} isBusy={isBusy} begin={begin} />
-      {failure !== undefined && (
-        <p className="refused" role="alert">
-          Initialization failed. {sentenceOf(failure)}
-        </p>
-      )}
+      <FoundingForm isRecovery={isRecovery} isBusy={isBusy} error={failure} begin={begin} />
     </Gate>
   );
 }

@@ -2,11 +2,11 @@ import type { Data } from '@coffer/api-types';
 import { useCallback, useState } from 'react';
 import type { ReactElement } from 'react';
 import { useQuery } from '@tanstack/react-query';
-import { sentenceOf } from '../../api/api-error.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
 import { asConfirmed } from '../../api/consequences.ts';
 import { send, sendForData } from '../../engines/stored-object.ts';
 import { tryLogin } from '../../engines/trial.ts';
+import { ActionButton } from '../../parts/action-button.tsx';
 import { Failure } from '../../parts/failure.tsx';
 import { listed } from '../../words/time.ts';
 import { Answer } from '../engines/answer.tsx';
@@ -39,17 +39,10 @@ export function AppRoleCredentials({ mount, name }: { readonly mount: string; re
       (await sendForData<Data<'GET auth/{approle}/role/{role_name}/role-id'>>('GET', idPath)).role_id,
   });
   const [secret, setSecret] = useState<SecretId>();
-  const [status, setStatus] = useState({ text: '', failed: false });
   const close = useCallback(() => setSecret(undefined), []);
-  const report = (work: Promise<string>): void =>
-    void work.then(
-      (text) => setStatus({ text, failed: false }),
-      (failure: unknown) => setStatus({ text: `The request failed. ${sentenceOf(failure)}`, failed: true }),
-    );
-  const generate = async (): Promise<string> => {
+  const generate = async (): Promise<void> => {
     const { secret_id, secret_id_accessor } = await sendForData<SecretId>('POST', secretPath);
     setSecret({ secret_id, secret_id_accessor });
-    return 'Generated a secret ID. It is shown only once.';
   };
   return (
     <section aria-label="Credentials">
@@ -61,17 +54,26 @@ export function AppRoleCredentials({ mount, name }: { readonly mount: string; re
       )}
       {may(secretPath, 'update') && (
         <div className="row settings-note">
-          <button type="button" className="button" onClick={() => report(generate())}>
-            Generate secret ID
-          </button>
+          <ActionButton
+            verb="Generate secret ID"
+            of={name}
+            label="Generate secret ID"
+            className="button"
+            act={generate}
+            done={`Generated a secret ID for ${name}. It is shown only once.`}
+            failed={`No secret ID was generated for ${name}.`}
+          />
           {roleId !== undefined && may(destroyPath, 'update') && (
-            <button type="button" className="button" onClick={() => report(testLogin(mount, role, roleId))}>
-              Test login
-            </button>
+            <ActionButton
+              verb="Test login"
+              of={name}
+              label="Test login"
+              className="button"
+              act={() => testLogin(mount, role, roleId)}
+              done={(outcome) => outcome}
+              failed={`The test of ${name} failed.`}
+            />
           )}
-          <span role="status" className={status.failed ? 'bad' : undefined}>
-            {status.text}
-          </span>
         </div>
       )}
       {secret && <Answer data={secret} fields={NOT_SECRET} close={close} />}

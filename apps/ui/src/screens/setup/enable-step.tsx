@@ -5,11 +5,12 @@ import { MOUNTING } from '../../engines/mounting.ts';
 import { send } from '../../engines/stored-object.ts';
 import { useAllMounts } from '../../engines/use-api-document.ts';
 import { ActForm } from '../../parts/act-form.tsx';
+import { pathOf } from '../admin/form-values.ts';
 import { ListingOption } from '../engines/listing-option.tsx';
 import { SettingInput } from '../engines/settings/setting-input.tsx';
 import { guideSetting } from './guide-setting.ts';
 import type { Guide } from './guides.ts';
-import { assertMountPath, mountPathOf } from './mount-path.ts';
+import { mountPathOf } from './mount-path.ts';
 
 const PATH = guideSetting('Path', { description: 'The prefix of its API paths.' });
 const DESCRIPTION = guideSetting('Description', {}, false);
@@ -30,13 +31,12 @@ export function EnableStep({ guide: { kind, type, isListed: canList = false }, d
   const mount = kind === 'auth' ? `auth/${path}` : path;
   const exists = mounts?.some((each) => each.path === mount && each.type === type) ?? false;
   const enable = async (): Promise<void> => {
-    assertMountPath(PATH.label, path);
+    const name = pathOf(PATH.label, typed);
     const config = isListed ? { listing_visibility: 'unauth' } : {};
-    if (!exists) await send('POST', MOUNTING[kind] + path.slice(0, -1), { type, description, config });
+    if (!exists) await send('POST', MOUNTING[kind] + name, { type, description, config });
     // The next form is made from the API document, which must have the new paths.
     await queries.resetQueries({ queryKey: ['api'] });
     done(mount);
-    await queries.invalidateQueries({ queryKey: ['mounts'] });
   };
   return (
     <ActForm action={exists ? 'Continue' : 'Enable'} isReady={mounts !== undefined} act={enable}>

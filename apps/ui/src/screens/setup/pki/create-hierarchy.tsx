@@ -1,7 +1,6 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
 import { useQueryClient } from '@tanstack/react-query';
-import { ApiError } from '../../../api/api-error.ts';
 import { encodePath } from '../../../api/call.ts';
 import { namespace } from '../../../api/namespace.ts';
 import {
@@ -15,8 +14,10 @@ import {
 } from '../../../engines/pki-plans.ts';
 import { valueOf } from '../../../engines/setting.ts';
 import { useAllMounts } from '../../../engines/use-api-document.ts';
+import { fieldError } from '../../../parts/field-error.ts';
+import { pathOf } from '../../admin/form-values.ts';
 import { guideSetting } from '../guide-setting.ts';
-import { assertMountPath, mountPathOf } from '../mount-path.ts';
+import { mountPathOf } from '../mount-path.ts';
 import { DOMAINS, INTERMEDIATE_TTL, KEY_TYPE } from './ca-settings.ts';
 import { PlanForm } from './plan-form.tsx';
 
@@ -60,13 +61,13 @@ export function CreateHierarchy({ done }: CreateHierarchyProps): ReactElement {
   const constraints = { max_path_length: 0, permitted_dns_domains: valueOf(DOMAINS, texts.domains) };
   const intermediate = { mount, commonName: texts.name, ttl, keyType, constraints };
   const validate = (): void => {
-    for (const [label, path] of Object.entries({ 'Root path': root, 'Intermediate path': mount })) {
-      assertMountPath(label, path);
-      if (mounts.some((each) => each.path === path)) throw new ApiError(400, `${label}: ${path} is already in use`);
+    for (const [label, text] of Object.entries({ 'Root path': texts.rootPath, 'Intermediate path': texts.path })) {
+      const path = `${pathOf(label, text)}/`;
+      if (mounts.some((each) => each.path === path)) throw fieldError(label, `${path} is already in use`);
     }
-    if (root === mount) throw new ApiError(400, 'Intermediate path: must differ from the root path');
+    if (root === mount) throw fieldError('Intermediate path', 'must differ from the root path');
     if (!/^https?:\/\//.test(api) || !URL.canParse(api))
-      throw new ApiError(400, 'Coffer address: expected an http or https URL');
+      throw fieldError('Coffer address', 'expected an http or https URL');
   };
   return (
     <PlanForm
@@ -89,7 +90,6 @@ export function CreateHierarchy({ done }: CreateHierarchyProps): ReactElement {
       done={(warnings) => {
         // The next form is made from the API document, which must have the new paths.
         void queries.resetQueries({ queryKey: ['api'] });
-        void queries.invalidateQueries({ queryKey: ['mounts'] });
         done(mount, warnings);
       }}
     />

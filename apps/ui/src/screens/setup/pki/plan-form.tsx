@@ -1,11 +1,14 @@
 import { useState } from 'react';
 import type { ReactElement, ReactNode } from 'react';
 import { useQueryClient } from '@tanstack/react-query';
-import { ApiError, sentenceOf } from '../../../api/api-error.ts';
+import { ApiError } from '../../../api/api-error.ts';
 import { isGranted } from '../../../api/capabilities.ts';
 import type { Made, PlanStep } from '../../../engines/pki-plans.ts';
 import type { Setting } from '../../../engines/setting.ts';
-import { notDone } from '../../../parts/not-done.ts';
+import { UNCHANGED } from '../../../parts/action.ts';
+import type { ActionFailure } from '../../../parts/action.ts';
+import { FormFailure } from '../../../parts/form-failure.tsx';
+import { useAction } from '../../../parts/use-action.ts';
 import { SettingInput } from '../../engines/settings/setting-input.tsx';
 import '../setup.css';
 
@@ -34,7 +37,7 @@ export function PlanForm<Name extends string>(props: PlanFormProps<Name>): React
       aria-busy={isBusy}
       onSubmit={(event) => {
         event.preventDefault();
-        if (!isBusy) void run();
+        run();
       }}
     >
       {Object.entries(groups).map(([title, settings]) => (
@@ -63,9 +66,7 @@ export function PlanForm<Name extends string>(props: PlanFormProps<Name>): React
         </ol>
       </fieldset>
       {pause && count >= pause.after && pause.show(made)}
-      <p className="refused" role="alert">
-        {failure}
-      </p>
+      <FormFailure {...failure} />
       <p className="row">
         <button className="button primary" aria-disabled={isBusy}>
           {count > 0 && !isBusy ? 'Continue' : action}
@@ -80,8 +81,8 @@ interface Plan {
   readonly count: number;
   readonly made: Made;
   readonly isBusy: boolean;
-  readonly failure: string;
-  readonly run: () => Promise<void>;
+  readonly failure: ActionFailure;
+  readonly run: () => void;
 }
 
 function usePlan({
@@ -92,33 +93,35 @@ function usePlan({
 }: Pick<PlanFormProps<string>, 'steps' | 'validate' | 'pause' | 'done'>): Plan {
   const queries = useQueryClient();
   const [progress, setProgress] = useState({ count: 0, made: {} as Made, warnings: [] as readonly string[] });
-  const [state, setState] = useState({ isBusy: false, failure: '' });
+  const [isChecked, setChecked] = useState(false);
+  const { run, isBusy, failure } = useAction();
   const checkFirst = async (): Promise<void> => {
     await validate();
     const paths = steps.flatMap((step) => step.paths);
     if (!(await isGranted(queries, 'update', ...paths)))
-      throw new ApiError(400, `Nothing was changed: this needs the update capability on ${paths.join(', ')}`);
+      throw new ApiError(400, `This needs the update capability on ${paths.join(', ')}`);
   };
-  const run = async (): Promise<void> => {
-    setState({ isBusy: true, failure: '' });
-    let { count, warnings } = progress;
-    const made = { ...progress.made };
-    const end = pause && count < pause.after ? pause.after : steps.length;
-    let running: PlanStep | undefined;
-    try {
-      if (count === 0) await checkFirst();
-      for (running of steps.slice(count, end)) {
-        warnings = [...warnings, ...(await running.run(made))];
-        setProgress({ count: ++count, made: { ...made }, warnings });
-      }
-      setState({ isBusy: false, failure: '' });
-      if (count === steps.length) done(warnings);
-    } catch (error) {
-      setState({
-        isBusy: false,
-        failure: running ? notDone(`Step ${String(count + 1)} failed.`, error) : sentenceOf(error),
-      });
+  const runSteps = async (): Promise<typeof progress> => {
+    setChecked(false);
+    if (progress.count === 0) await checkFirst();
+    setChecked(true);
+    let reached = progress;
+    const end = pause && progress.count < pause.after ? pause.after : steps.length;
+    for (const step of steps.slice(progress.count, end)) {
+      const made = { ...reached.made };
+      const warnings = await step.run(made);
+      reached = { count: reached.count + 1, made, warnings: [...reached.warnings, ...warnings] };
+      setProgress(reached);
     }
+    return reached;
   };
-  return { ...progress, ...state, run };
+  const after = ({ count, warnings }: typeof progress): void => {
+    if (count === steps.length) done(warnings);
+  };
+  return {
+    ...progress,
+    isBusy,
+    failure: isChecked ? { ...failure, what: `Step ${String(progress.count + 1)} failed.` } : failure,
+    run: () => run({ act: runSteps, failed: UNCHANGED, after }),
+  };
 }
