@@ -1,6 +1,6 @@
 /*
- * After its session has ended, a page stays mounted behind the sign-in form, so that nothing typed is lost. It must send
- * no request meanwhile: each would be denied and audited, and a screen may repeat a query that fails.
+ * After its session has ended, a page stays mounted behind the sign-in form, so that nothing typed is lost. It must
+ * send no request meanwhile: each would be denied and audited, and a screen may repeat a query that fails.
  */
 import { ApiError } from './api-error.ts';
 import { forgetHalf, sessionHalf } from './session-half.ts';
