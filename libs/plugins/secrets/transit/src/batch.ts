@@ -9,6 +9,12 @@ export type BatchItem = Readonly<Record<string, unknown>>;
 /** What became of one. `reference` is the client's own name for it. */
 export type { BatchResult };
 
+/** The result of each item, in order, and how many of them are errors. */
+export interface BatchOutcome {
+  readonly results: readonly BatchResult[];
+  readonly failed: number;
+}
+
 /** The members that are read as texts. As in Vault, null stands for none. */
 const TEXTS = new Set([
   'plaintext',
@@ -112,7 +118,7 @@ export async function eachOf(
   items: readonly BatchItem[],
   work: (item: BatchItem, index: number) => MaybePromise<BatchResult>,
   onError: BatchResult = {},
-): Promise<{ readonly results: readonly BatchResult[]; readonly failed: number }> {
+): Promise<BatchOutcome> {
   const results: BatchResult[] = [];
   let failed = 0;
   for (const [index, item] of items.entries()) {

@@ -1,14 +1,24 @@
 import { checkBase64 } from '@coffer/byte-tools';
-import { ownTurn } from '@coffer/kernel';
+import { ownTurn, whenReady } from '@coffer/kernel';
+import type { MaybePromise } from '@coffer/kernel';
+
+/** Applies a step that cannot be sliced. It waits for `ownTurn` only if the input is large. */
+export function passOver<Input extends string | Buffer, Output>(
+  input: MaybePromise<Input>,
+  step: (input: Input) => MaybePromise<Output>,
+): MaybePromise<Output> {
+  return whenReady(input, (ready) => whenReady(ownTurn(ready.length), () => step(ready)));
+}
 
 /** As `decodeBase64`, for a field that may be as large as a request. @throws RequestError `bad-request` */
-export async function decodeInput(text: string, what = ''): Promise<Buffer> {
-  await ownTurn(text.length);
-  checkBase64(text, what);
-  await ownTurn(text.length);
-  const bytes = Buffer.from(text, 'base64');
-  await ownTurn(bytes.length);
-  return bytes;
+export function decodeInput(text: string, what = ''): MaybePromise<Buffer> {
+  const checked = passOver(text, () => {
+    checkBase64(text, what);
+    return text;
+  });
+  const decoded = passOver(checked, () => Buffer.from(text, 'base64'));
+  // The caller's next step is as long.
+  return passOver(decoded, (bytes) => bytes);
 }
 
 /** For fields that policies bind: a rule holds for every encoding of the value that it names. */

@@ -1,11 +1,13 @@
+/* Short texts are processed without promises, which would add half to the time of a batch. */
 import { constants, publicEncrypt } from 'node:crypto';
-import { discard, ownTurn } from '@coffer/kernel';
+import { discard, whenReady } from '@coffer/kernel';
+import type { MaybePromise } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';
 import { base64Fault } from '@coffer/byte-tools';
 import { seal, unseal } from './aead.ts';
 import type { Binding } from './aead.ts';
 import { typeOf, versionFor, versionOf } from '../keys/key.ts';
-import type { Key } from '../keys/key.ts';
+import type { Key, KeyVersion } from '../keys/key.ts';
 import { sealFor, unsealBy } from './key-encapsulation.ts';
 import { privateKeyOf, publicKeyOf } from '../keys/key-material.ts';
 import { encrypts } from '../keys/key-types.ts';
@@ -13,7 +15,7 @@ import type { PaddingScheme } from './padding-scheme.ts';
 import { decryptingOaep, decryptingPkcs1 } from './rsa.work.ts';
 import { readVersioned, versionedText } from '../versioned-text.ts';
 import type { OffLoop } from '@coffer/sdk';
-import { decodeInput } from '../decode-input.ts';
+import { decodeInput, passOver } from '../decode-input.ts';
 import type { NonceSource } from './nonce-source.ts';
 
 /** An RSA key cannot decrypt a ciphertext. The text is Vault's, and does not reveal why. */
@@ -39,7 +41,7 @@ const PADDINGS = {
  * @param wanted version of the key; 0 for the latest
  * @throws RequestError
  */
-export async function encrypt(
+export function encrypt(
   key: Key,
   plaintext: string,
   wanted: number,
@@ -47,29 +49,34 @@ export async function encrypt(
   nonces: NonceSource,
   offLoop: OffLoop,
   scheme: PaddingScheme,
-): Promise<Encrypted> {
+): MaybePromise<Encrypted> {
   const type = typeOf(key);
   if (!encrypts(type)) throw badRequest(`message encryption not supported for key type ${key.type}`);
-  const plain = await decodeInput(plaintext);
-  const keyVersion = versionFor(key, wanted, 'encryption');
-  const version = versionOf(key, keyVersion);
   const { aead, rsaBits = 0, kem } = type;
-  const made = aead
-    ? await seal(aead, key, version, plain, binding, nonces, offLoop)
-    : kem
-      ? await sealFor(publicKeyOf(version), plain, binding.associatedData, nonces, offLoop)
-      : encryptRsa(publicKeyOf(version), rsaBits, scheme, plain);
-  discard(plain);
-  return { ciphertext: versionedText(keyVersion, await toBase64(made)), keyVersion };
+  const sealBy = (version: KeyVersion, plain: Buffer): MaybePromise<Buffer> => {
+    if (aead) return seal(aead, key, version, plain, binding, nonces, offLoop);
+    if (kem) return sealFor(publicKeyOf(version), plain, binding.associatedData, nonces, offLoop);
+    return encryptRsa(publicKeyOf(version), rsaBits, scheme, plain);
+  };
+  return whenReady(decodeInput(plaintext), (plain) => {
+    const keyVersion = versionFor(key, wanted, 'encryption');
+    const encoded = whenReady(sealBy(versionOf(key, keyVersion), plain), (sealed) => {
+      discard(plain);
+      return toBase64(sealed);
+    });
+    return whenReady(encoded, (text) => ({ ciphertext: versionedText(keyVersion, text), keyVersion }));
+  });
 }
 
 /** Consumes the bytes. */
-async function toBase64(bytes: Buffer): Promise<string> {
-  await ownTurn(bytes.length);
-  const text = bytes.toString('base64');
-  discard(bytes);
-  await ownTurn(text.length);
-  return text;
+function toBase64(bytes: MaybePromise<Buffer>): MaybePromise<string> {
+  const encoded = passOver(bytes, (ready) => {
+    const text = ready.toString('base64');
+    discard(ready);
+    return text;
+  });
+  // The caller's next step is as long.
+  return passOver(encoded, (text) => text);
 }
 
 function encryptRsa(key: ReturnType<typeof publicKeyOf>, bits: number, scheme: PaddingScheme, plain: Buffer): Buffer {
@@ -80,28 +87,42 @@ function encryptRsa(key: ReturnType<typeof publicKeyOf>, bits: number, scheme: P
 }
 
 /** @returns the plaintext in base64. @throws RequestError */
-export async function decrypt(
+export function decrypt(
   key: Key,
   ciphertext: string,
   binding: Binding,
   offLoop: OffLoop,
   scheme: PaddingScheme,
-): Promise<string> {
+): MaybePromise<string> {
   const type = typeOf(key);
   if (!encrypts(type)) throw badRequest(`message decryption not supported for key type ${key.type}`);
   const { version: number, text } = readVersioned(key, ciphertext, 'ciphertext');
-  await ownTurn(text.length);
-  if (base64Fault(text) !== undefined) throw badRequest('invalid ciphertext: could not decode base64');
-  await ownTurn(text.length);
-  const sealed = Buffer.from(text, 'base64');
-  const version = versionOf(key, number);
-  if (type.aead) return toBase64(await unseal(type.aead, key, version, sealed, binding, offLoop));
-  if (version.secret === '')
-    throw badRequest('cannot decrypt ciphertext, key version does not have a private counterpart');
-  if (type.kem) return toBase64(await unsealBy(privateKeyOf(version), sealed, binding.associatedData, offLoop));
+  const checked = passOver(text, () => {
+    if (base64Fault(text) !== undefined) throw badRequest('invalid ciphertext: could not decode base64');
+    return text;
+  });
+  const plain = passOver(checked, () => {
+    const sealed = Buffer.from(text, 'base64');
+    const version = versionOf(key, number);
+    if (type.aead) return unseal(type.aead, key, version, sealed, binding, offLoop);
+    if (version.secret === '')
+      throw badRequest('cannot decrypt ciphertext, key version does not have a private counterpart');
+    if (type.kem) return unsealBy(privateKeyOf(version), sealed, binding.associatedData, offLoop);
+    return decryptRsa(version, scheme, sealed, offLoop);
+  });
+  return toBase64(plain);
+}
+
+/** @throws RsaDecryptionError */
+async function decryptRsa(
+  { secret }: KeyVersion,
+  scheme: PaddingScheme,
+  sealed: Buffer,
+  offLoop: OffLoop,
+): Promise<Buffer> {
   const plain = await (scheme === 'oaep'
-    ? offLoop(decryptingOaep, version.secret, 'sha256', sealed)
-    : offLoop(decryptingPkcs1, version.secret, sealed));
+    ? offLoop(decryptingOaep, secret, 'sha256', sealed)
+    : offLoop(decryptingPkcs1, secret, sealed));
   if (!plain) throw new RsaDecryptionError();
-  return Buffer.from(plain).toString('base64');
+  return Buffer.from(plain);
 }

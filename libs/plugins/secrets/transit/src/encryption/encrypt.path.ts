@@ -1,16 +1,19 @@
+import type { MaybePromise } from '@coffer/kernel';
 import { badRequest, definePath, failedWith, field } from '@coffer/sdk';
 import type { FieldValues, RequestContext, ResponseWith } from '@coffer/sdk';
-import { batchOf, checkContexts, eachOf, keyVersionOf, textOf, warnOfFieldsBesideBatch } from '../batch.ts';
-import type { BatchItem, BatchResult } from '../batch.ts';
-import { bindingFields, bindingOf, rejectNonce } from './bindings.ts';
-import { RsaDecryptionError, decrypt, encrypt } from './cipher.ts';
+import { batchOf, checkContexts, eachOf, textOf, warnOfFieldsBesideBatch } from '../batch.ts';
+import type { BatchItem, BatchOutcome, BatchResult } from '../batch.ts';
+import { bindingFields } from './bindings.ts';
+import { RsaDecryptionError } from './cipher.ts';
+import { decryptItem, encryptItem, rewrapItem } from './items.ts';
+import type { EncryptOptions } from './items.ts';
 import { keys, usableKey } from '../keys/key.ts';
 import type { Key } from '../keys/key.ts';
 import { keysConfig } from '../keys/keys-config.path.ts';
 import { keyTypeNamed } from '../keys/key-types.ts';
 import { newKey } from '../keys/new-key.ts';
 import { nonceSource } from './nonce-source.ts';
-import { encryptionPadding, paddingField, paddingOf } from './padding-scheme.ts';
+import { paddingField } from './padding-scheme.ts';
 import type { Transit } from '../transit.ts';
 import { decryptResponse, encryptResponse } from '../responses.ts';
 
@@ -34,7 +37,7 @@ const STATUS = { least: 200, most: 599 };
 
 /** A batch with refused items is a 400. Where others of it succeeded, the request may name another status. */
 function batchAnswer(
-  { results, failed }: { readonly results: readonly BatchResult[]; readonly failed: number },
+  { results, failed }: BatchOutcome,
   partialStatus: number | undefined,
   { warn }: RequestContext,
 ): ResponseWith<{ readonly batch_results: readonly BatchResult[] }> {
@@ -45,6 +48,22 @@ function batchAnswer(
     return { status: partialStatus, data, mountType: '' };
   warn(`partial_failure_response_code: expected ${String(STATUS.least)} to ${String(STATUS.most)}; the status is 400`);
   return { status: 400, data };
+}
+
+function encryptOptions(
+  { mount, encryptions }: Transit,
+  key: Key,
+  sent: { readonly name: string; readonly key_version: number },
+  itemCount: number,
+  { offLoop }: RequestContext,
+): EncryptOptions {
+  return {
+    key,
+    offLoop,
+    keyVersion: sent.key_version,
+    nonces: nonceSource(mount.random, itemCount),
+    onEncrypted: (version) => encryptions.add(sent.name, key, version),
+  };
 }
 
 export const encryptPath = definePath('encrypt/:name', {
@@ -58,35 +77,16 @@ export const encryptPath = definePath('encrypt/:name', {
     summary: 'Encrypt',
     runs: 'any',
     response: encryptResponse,
-    handler: async ({ mount, encryptions }: Transit, sent, context) => {
+    handler: async (transit: Transit, sent, context) => {
       const batch = batchOf(sent.batch_input, context.warn, 'plaintext');
       if (!batch && sent.plaintext === undefined) throw badRequest('missing plaintext to encrypt');
       checkContexts(batch ?? []);
-      const key = await keyFor({ mount }, sent, batch?.[0] ?? sent, context);
-      if (batch) warnOfFieldsBesideBatch(sent, context.warn);
-      const nonces = nonceSource(mount.random, batch?.length ?? 1);
-      const one = async (item: BatchItem, wanted: number, index = 0): Promise<BatchResult> => {
-        rejectNonce(item);
-        const plain = textOf(item, 'plaintext') ?? '';
-        const binding = bindingOf(key, item, index);
-        const { ciphertext, keyVersion } = await encrypt(
-          key,
-          plain,
-          wanted,
-          binding,
-          nonces,
-          context.offLoop,
-          encryptionPadding(key, item),
-        );
-        encryptions.add(sent.name, key, keyVersion);
-        return { ciphertext, key_version: keyVersion };
-      };
-      if (!batch) return { data: await one(sent, sent.key_version) };
-      return batchAnswer(
-        await eachOf(batch, (item, index) => one(item, keyVersionOf(item, sent.key_version), index)),
-        sent.partial_failure_response_code,
-        context,
-      );
+      const key = await keyFor(transit, sent, batch?.[0] ?? sent, context);
+      const options = encryptOptions(transit, key, sent, batch?.length ?? 1, context);
+      if (!batch) return { data: await encryptItem(options, sent) };
+      warnOfFieldsBesideBatch(sent, context.warn);
+      const outcome = await eachOf(batch, (item, index) => encryptItem(options, item, index));
+      return batchAnswer(outcome, sent.partial_failure_response_code, context);
     },
   },
 });
@@ -111,16 +111,13 @@ async function keyFor(
   return key;
 }
 
-/** @throws RequestError */
-function ciphertextOf(item: BatchItem): string {
-  const ciphertext = textOf(item, 'ciphertext');
-  if (ciphertext) return ciphertext;
-  throw badRequest('missing ciphertext to decrypt');
-}
-
 /** Outside a batch, Vault responds with 500 to a ciphertext that RSA cannot decrypt. */
-function asVaultFails(error: unknown): never {
-  throw error instanceof RsaDecryptionError ? failedWith(error.message) : error;
+async function failingAsVault(work: () => MaybePromise<BatchResult>): Promise<BatchResult> {
+  try {
+    return await work();
+  } catch (error) {
+    throw error instanceof RsaDecryptionError ? failedWith(error.message) : error;
+  }
 }
 
 export const decryptPath = definePath('decrypt/:name', {
@@ -141,18 +138,11 @@ export const decryptPath = definePath('decrypt/:name', {
       if (!batch && !sent.ciphertext) throw badRequest('missing ciphertext to decrypt');
       checkContexts(batch ?? []);
       const key = await usableKey(context.view, sent.name, MISSING);
-      const one = async (item: BatchItem, index = 0): Promise<BatchResult> => ({
-        plaintext: await decrypt(
-          key,
-          ciphertextOf(item),
-          bindingOf(key, item, index),
-          context.offLoop,
-          paddingOf(key, item),
-        ),
-      });
-      if (!batch) return { data: await one(sent).catch(asVaultFails) };
+      const options = { key, offLoop: context.offLoop };
+      if (!batch) return { data: await failingAsVault(() => decryptItem(options, sent)) };
       warnOfFieldsBesideBatch(sent, context.warn);
-      return batchAnswer(await eachOf(batch, one, { plaintext: '' }), sent.partial_failure_response_code, context);
+      const outcome = await eachOf(batch, (item, index) => decryptItem(options, item, index), { plaintext: '' });
+      return batchAnswer(outcome, sent.partial_failure_response_code, context);
     },
   },
 });
@@ -171,28 +161,16 @@ export const rewrapPath = definePath('rewrap/:name', {
     summary: 'Rewrap ciphertext',
     runs: 'any',
     response: encryptResponse,
-    handler: async ({ mount, encryptions }: Transit, sent, context) => {
-      const { view, offLoop, warn } = context;
+    handler: async (transit: Transit, sent, context) => {
+      const { view, warn } = context;
       const batch = batchOf(sent.batch_input, warn);
       if (!batch && !sent.ciphertext) throw badRequest('missing ciphertext to decrypt');
       checkContexts(batch ?? []);
       const key = await usableKey(view, sent.name, MISSING);
-      const nonces = nonceSource(mount.random, batch?.length ?? 1);
-      const one = async (item: BatchItem, wanted: number, index = 0): Promise<BatchResult> => {
-        rejectNonce(item);
-        const binding = bindingOf(key, item, index);
-        const [from, to] = [
-          paddingOf(key, item, 'decrypt_padding_scheme'),
-          encryptionPadding(key, item, 'encrypt_padding_scheme'),
-        ];
-        const plain = await decrypt(key, ciphertextOf(item), binding, offLoop, from);
-        const { ciphertext, keyVersion } = await encrypt(key, plain, wanted, binding, nonces, offLoop, to);
-        encryptions.add(sent.name, key, keyVersion);
-        return { ciphertext, key_version: keyVersion };
-      };
-      if (!batch) return { data: await one(sent, sent.key_version).catch(asVaultFails) };
+      const options = encryptOptions(transit, key, sent, batch?.length ?? 1, context);
+      if (!batch) return { data: await failingAsVault(() => rewrapItem(options, sent)) };
       warnOfFieldsBesideBatch(sent, warn);
-      const { results } = await eachOf(batch, (item, index) => one(item, keyVersionOf(item, sent.key_version), index));
+      const { results } = await eachOf(batch, (item, index) => rewrapItem(options, item, index));
       return { data: { batch_results: results } };
     },
   },
