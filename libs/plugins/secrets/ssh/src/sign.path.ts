@@ -1,4 +1,5 @@
-import { createPublicKey } from 'node:crypto';
+import { createPrivateKey, createPublicKey } from 'node:crypto';
+import { onceForEach, usingThenWipe } from '@coffer/kernel';
 import { badRequest, definePath, field, managedKeysOf, rejectInFipsMode } from '@coffer/sdk';
 import type { DataOf, MountContext, RequestContext } from '@coffer/sdk';
 import { checkKey, checkWanted } from './allowed-key.ts';
@@ -18,6 +19,12 @@ import { WireError } from './wire.ts';
 import type { Ssh } from './ssh.ts';
 import { issueResponse, signResponse } from './responses.ts';
 
+// Parsing a key takes longer than signing with it, so an issuer's keys are kept as long as its stored record.
+const publicKeyOf = onceForEach(({ publicKey }: Issuer) => readPublicKey(publicKey));
+const privateKeyOf = onceForEach(({ secret }: Issuer) =>
+  usingThenWipe(Buffer.from(secret, 'base64'), (key) => createPrivateKey({ key, format: 'der', type: 'pkcs8' })),
+);
+
 /** @throws RequestError where the role wants an algorithm that the issuer's key does not have */
 function signerFor(
   { system }: MountContext,
@@ -25,7 +32,7 @@ function signerFor(
   wanted: string,
   { offLoop }: RequestContext,
 ): CertificateSigner {
-  const { blob, algorithm: own, family } = readPublicKey(issuer.publicKey);
+  const { blob, algorithm: own, family } = publicKeyOf(issuer);
   if (family !== 'rsa' && wanted !== 'default')
     throw badRequest(`algorithm_signer of the role is ${wanted}, for RSA keys, and the issuer's key is ${own}`);
   const { managedKey } = issuer;
@@ -35,7 +42,7 @@ function signerFor(
     const options = { hash: HASHES[algorithm] ?? algorithm, padding: 'pkcs1v15', encoding: 'ieee-p1363' } as const;
     return { blob, algorithm, sign: (bytes) => managedKeysOf(system).sign(managedKey, bytes, options) };
   }
-  return { blob, algorithm, sign: (bytes) => offLoop(signingBytes, issuer.secret, bytes, algorithm) };
+  return { blob, algorithm, sign: (bytes) => offLoop(signingBytes, privateKeyOf(issuer), bytes, algorithm) };
 }
 
 async function signed(

@@ -1,5 +1,6 @@
-import { createPrivateKey, sign } from 'node:crypto';
-import { offLoopWork } from '@coffer/sdk';
+import { sign } from 'node:crypto';
+import type { KeyObject } from 'node:crypto';
+import { keyEffort, offLoopWork } from '@coffer/sdk';
 
 /** By the algorithm's name in the signature. Ed25519 has a hash of its own. */
 export const HASHES: Readonly<Record<string, string | undefined>> = {
@@ -11,13 +12,9 @@ export const HASHES: Readonly<Record<string, string | undefined>> = {
   'ecdsa-sha2-nistp521': 'sha512',
 };
 
-/**
- * @param secret PKCS #8 in base64
- * @returns both numbers of equal length for curves, the signature itself otherwise
- */
-export function signBytes(secret: string, bytes: Uint8Array, algorithm: string): Uint8Array {
-  const key = createPrivateKey({ key: Buffer.from(secret, 'base64'), format: 'der', type: 'pkcs8' });
+/** @returns both numbers of equal length for curves, the signature itself otherwise */
+export function signBytes(key: KeyObject, bytes: Uint8Array, algorithm: string): Uint8Array {
   return sign(HASHES[algorithm], bytes, { key, dsaEncoding: 'ieee-p1363' });
 }
 
-export const signingBytes = offLoopWork(import.meta.url, signBytes);
+export const signingBytes = offLoopWork(import.meta.url, signBytes, (...[key, bytes]) => keyEffort(key, bytes));

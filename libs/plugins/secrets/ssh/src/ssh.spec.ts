@@ -292,6 +292,18 @@ describe('ssh issuers', () => {
     );
   });
 
+  it('sign with their new key once they are replaced', async () => {
+    const engine = await world();
+    const signingCa = async () => {
+      const signed = await engine.update('sign/r', { public_key: keygen('-t', 'ed25519').line });
+      return /Signing CA: .*/.exec(shown(signed?.data?.signed_key))?.[0];
+    };
+    expect(await signingCa()).toContain('ED25519');
+    await engine.delete('config/ca');
+    await engine.update('config/ca', { key_type: 'ec' });
+    expect(await signingCa()).toContain('ECDSA');
+  });
+
   it('certify by their names; the default is another one', async () => {
     const engine = await world({ issuer_ref: 'second' });
     const sign = async (): Promise<unknown> =>
