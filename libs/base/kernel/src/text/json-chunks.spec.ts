@@ -20,4 +20,13 @@ describe('jsonChunks', () => {
       expect(chunks.filter((chunk) => !chunk.isWellFormed() || chunk.length > 2 * SLICE_LENGTH)).toEqual([]);
     }
   });
+
+  it('escapes any single character of a long text as JSON.stringify does', () => {
+    const codes = [...Array(0x101).keys(), 0x2028, 0xd800, 0xdfff];
+    const differing = codes.filter((code) => {
+      const text = `${'a'.repeat(SLICE_LENGTH)}b${String.fromCharCode(code)}c`;
+      return [...jsonChunks(text)].join('') !== JSON.stringify(text);
+    });
+    expect(differing).toEqual([]);
+  });
 });

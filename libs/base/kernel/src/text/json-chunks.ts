@@ -40,8 +40,18 @@ function write(value: string | object, output: Output): Generator<string, void> 
 
 function* writeString(value: string, output: Output): Generator<string, void> {
   output.text += '"';
-  for (const slice of textSlices(value)) yield flush(output) + JSON.stringify(slice).slice(1, -1);
+  for (const slice of textSlices(value)) yield flush(output) + escaped(slice);
   output.text += '"';
+}
+
+/** What JSON escapes in Latin-1: the quote, the backslash and the control characters. */
+const ESCAPED_CHARACTERS = ['"', '\\', ...Array.from({ length: 0x20 }, (_, code) => String.fromCharCode(code))];
+const BEYOND_LATIN_1 = /[\u0100-\uffff]/;
+
+/** Most long texts are base64. V8 searches Latin-1 for all these characters in a fourth of the time of `stringify`. */
+function escaped(text: string): string {
+  const mayNeedEscapes = BEYOND_LATIN_1.test(text) || ESCAPED_CHARACTERS.some((character) => text.includes(character));
+  return mayNeedEscapes ? JSON.stringify(text).slice(1, -1) : text;
 }
 
 function* writeArray(items: readonly unknown[], output: Output): Generator<string, void> {
