@@ -29,6 +29,17 @@ describe('isSoundKey', () => {
     expect(isSoundKey(changed(rsa.publicKey, { e }))).toBe(false);
   });
 
+  it.each([
+    ['P-224', '3016301006072a8648ce3d020106052b8104002103020000'],
+    ['P-256', '3019301306072a8648ce3d020106082a8648ce3d03010703020000'],
+    ['P-384', '3016301006072a8648ce3d020106052b8104002203020000'],
+    ['P-521', '3016301006072a8648ce3d020106052b8104002303020000'],
+  ])('refuses the point at infinity of %s, and leaves no error for the next key', (_, hex) => {
+    const next = rsa.privateKey.export({ format: 'der', type: 'pkcs8' });
+    expect(isSoundKey(createPublicKey({ key: Buffer.from(hex, 'hex'), format: 'der', type: 'spki' }))).toBe(false);
+    expect(createPrivateKey({ key: next, format: 'der', type: 'pkcs8' }).type).toBe('private');
+  });
+
   it('takes a point that is written short', () => {
     const whole = onCurve('P-256').privateKey.export({ format: 'der', type: 'sec1' });
     const point = ECDH.convertKey(whole.subarray(-65), 'prime256v1', undefined, undefined, 'compressed') as Buffer;

@@ -33,7 +33,10 @@ function isSoundRsa(jwk: JsonWebKey): boolean {
   return n % (p * q) === 0n && fits(p, numberOf(jwk.dp)) && fits(q, numberOf(jwk.dq)) && (q * qi) % p === 1n;
 }
 
-/** By DER, since JWK has no name for P-224. */
+/**
+ * By DER, since JWK has no name for P-224. Besides, exporting the point at infinity as a JWK leaves an error in
+ * OpenSSL's queue, with which Node then rejects the next key that it reads.
+ */
 function isSoundOnCurve(key: KeyObject): boolean {
   const half = (key.type === 'private' ? createPublicKey(key) : key).export({ format: 'der', type: 'spki' });
   if (key.type !== 'private') return true;
