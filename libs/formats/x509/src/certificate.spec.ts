@@ -31,6 +31,14 @@ describe('readCertificate', () => {
     });
   });
 
+  it('remembers a signature check only for the key that it was made with', async () => {
+    const certificate = readCertificate((await certify('CN=a')).der);
+    const other = readCertificate((await certify('CN=a')).der);
+    const keys = [other, certificate, other, certificate].map(({ publicKey }) => publicKey);
+    expect(keys.map((key) => certificate.isSignedBy(key))).toEqual([false, true, false, true]);
+    expect(other.isSignedBy(certificate.publicKey)).toBe(false);
+  });
+
   it('refuses an extension that is there twice', async () => {
     const twice = ['1.2.3.4', Buffer.from([5, 0])] as const;
     const { der } = await certify('CN=a', { extensions: [twice, twice] });

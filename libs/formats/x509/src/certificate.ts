@@ -16,7 +16,7 @@ import {
   id_ce_subjectKeyIdentifier,
 } from '@peculiar/asn1-x509';
 import type { Certificate as AsnCertificate } from '@peculiar/asn1-x509';
-import { bringsOwnCurve } from '@coffer/kernel';
+import { bringsOwnCurve, onceForEach } from '@coffer/kernel';
 import { checkLength, decimalSerial } from './bounds.ts';
 import * as x509 from './library.ts';
 import { namesIn } from './names-in.ts';
@@ -114,6 +114,10 @@ function parsed(der: Uint8Array): Certificate {
     Buffer.from(tbs.signature.parameters ?? new ArrayBuffer(0)).equals(
       Buffer.from(signatureAlgorithm.parameters ?? new ArrayBuffer(0)),
     );
+  // The result depends only on this certificate and the key, and is dropped with either.
+  const verificationBy = onceForEach((key: KeyObject) => ({
+    isValid: sameAlgorithm && isSignatureOf(signed, signature, signatureAlgorithm, key),
+  }));
   return {
     der,
     serialNumber: decimalSerial(native.serialNumber.replace('-', '')),
@@ -131,7 +135,7 @@ function parsed(der: Uint8Array): Certificate {
     ...(limits && { nameConstraints: readNameConstraints(limits.value) }),
     extensions,
     publicKey: native.publicKey,
-    isSignedBy: (key) => sameAlgorithm && isSignatureOf(signed, signature, signatureAlgorithm, key),
+    isSignedBy: (key) => verificationBy(key).isValid,
   };
 }
 

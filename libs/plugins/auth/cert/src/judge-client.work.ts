@@ -113,7 +113,10 @@ function readAuthority(text: string, cacheSize: number): Certificate | undefined
   return readCached(authorities, text);
 }
 
-/** Clients choose these certificates, so they must not evict the authorities. Only the parsing is cached. */
+/**
+ * Clients choose these certificates, so they must not evict the authorities. A parsed certificate remembers which keys
+ * have signed it; trust, validity and revocation are decided at each login.
+ */
 const shownCertificates = new BoundedCache<string, Certificate>(SHOWN_CACHE_SIZE, byKeyLength(4096));
 
 function readShown(text: string): Certificate | undefined {

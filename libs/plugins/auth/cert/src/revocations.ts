@@ -71,6 +71,7 @@ export class Revocations {
   /** Whether one of the certificates was taken back by its own authority. */
   async holdOne(chain: readonly Link[]): Promise<boolean> {
     const byIssuer = await this.#read();
+    if (byIssuer.size === 0) return false;
     return chain.some(({ issuerName, serialNumber }) =>
       [issuerName, ANY_ISSUER].some((name) => byIssuer.get(normalizedName(name))?.serialNumbers.has(serialNumber)),
     );
@@ -79,6 +80,7 @@ export class Revocations {
   /** The overdue CRLs, or those that apply to a chain. The first is the one that denies logins first. */
   async overdue(nowMs: number, chain?: readonly Link[]): Promise<readonly OverdueCrl[]> {
     const byIssuer = await this.#read();
+    if (byIssuer.size === 0) return [];
     const issuers = chain
       ? [ANY_ISSUER, ...chain.map(({ issuerName }) => issuerName)].map(normalizedName)
       : [...byIssuer.keys()];
