@@ -47,15 +47,17 @@ export function objectIdText(content: Uint8Array): string {
   if (content.length > OBJECT_ID_BYTES_MAX)
     throw new X509Error(`an OID of more than ${String(OBJECT_ID_BYTES_MAX)} bytes`);
   const arcs: bigint[] = [];
-  let bits = '0b';
+  let arc = 0n;
+  let isArcOpen = false;
   for (const byte of content) {
-    bits += (byte & 0x7f).toString(2).padStart(7, '0');
-    if (byte >= 0x80) continue;
-    arcs.push(BigInt(bits));
-    bits = '0b';
+    arc = (arc << 7n) | BigInt(byte & 0x7f);
+    isArcOpen = byte >= 0x80;
+    if (isArcOpen) continue;
+    arcs.push(arc);
+    arc = 0n;
   }
   const [first, ...rest] = arcs;
-  if (first === undefined || bits !== '0b') throw new X509Error('a malformed OID');
+  if (first === undefined || isArcOpen) throw new X509Error('a malformed OID');
   const root = first < 80n ? first / 40n : 2n;
   return [root, first - root * 40n, ...rest].join('.');
 }

@@ -16,7 +16,11 @@ function demand(condition: boolean): asserts condition {
 }
 
 /** DER writes a length with as few bytes as possible. */
-const hasShortestLength = ({ whole, content }: DerElement): boolean => der.sequence(content).length === whole.length;
+function hasShortestLength({ whole, content }: DerElement): boolean {
+  const isShortForm = whole.length === content.length + 2;
+  // The long form is for 128 bytes or more, and has no leading zero (X.690, section 10.1).
+  return isShortForm || (content.length >= 0x80 && whole[2] !== 0);
+}
 
 function membersOf(element: DerElement | undefined, tag: number): readonly DerElement[] {
   demand(element?.tag === tag && hasShortestLength(element));

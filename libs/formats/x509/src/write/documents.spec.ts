@@ -221,6 +221,7 @@ describe('what a CSR brings', () => {
     ['invalid UTF-8', commonName('0c01ff')],
     ['half a character', commonName('1e0154')],
     ['a padded length', commonName('0c810161')],
+    ['a padded long length', commonName(`0c820080${'61'.repeat(128)}`)],
     ['a text in pieces', commonName('2c030c0161')],
     ['two values', commonName('0c01610c0162')],
     ['a padded OID', Buffer.from('300d310b30090604558004030c0161', 'hex')],
