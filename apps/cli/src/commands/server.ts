@@ -52,6 +52,8 @@ export async function startServer(args: readonly string[]): Promise<number> {
   // first, since loading the server takes a while
   const { surviveSignals } = await import('@coffer/server/signals');
   surviveSignals();
+  const { restoreCodeCache } = await import('@coffer/server/restore-code-cache');
+  restoreCodeCache();
   const { runServer } = await import('@coffer/server');
   return runServer(args);
 }
