@@ -1,7 +1,7 @@
 /** How esbuild bundles the programs, for the build and for `npm run dev`. */
 import { globSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
-import { isBuiltin } from 'node:module';
+import { createRequire, isBuiltin } from 'node:module';
 import { join, relative } from 'node:path';
 import { buildDate } from '../../tools/build-date.mjs';
 
@@ -126,39 +126,70 @@ const oursByNeed = {
 };
 
 /** Few commands need these, and a server late: they are loaded when something of them is first used. */
-const LATE = ['child_process', 'http', 'https', 'readline', 'readline/promises', 'stream/promises', 'tty'];
+const LATE = [
+  'child_process',
+  'crypto',
+  'dgram',
+  'fs/promises',
+  'http',
+  'https',
+  'inspector/promises',
+  'readline',
+  'readline/promises',
+  'stream/promises',
+  'tty',
+];
 
 /**
  * `import` reads all that a module of Node exports, and much of that loads further modules: half of the time that a command takes.
- * What is used is taken by `require`, and the rest left alone.
+ * Only what is used is read. Each importer gets its own copy of these few lines: a shared one would be one more file to load.
  */
 const nodeByNeed = {
   name: 'node-by-need',
   setup(bundle) {
     const namespace = 'by-need';
-    bundle.onResolve({ filter: /^(node:)?[a-z_/0-9]+$/ }, ({ path, kind }) =>
-      kind === 'import-statement' && isBuiltin(path)
-        ? { path: path.replace(/^node:/, ''), namespace, sideEffects: false }
-        : undefined,
-    );
+    bundle.onResolve({ filter: /^(node:)?[a-z_/0-9]+$/ }, ({ path, kind, importer }) => {
+      if (kind !== 'import-statement' || !isBuiltin(path)) return undefined;
+      const name = path.replace(/^node:/, '');
+      // With its slashes, a release's list of parts would take the suffix for a package's path.
+      const suffix = LATE.includes(name) ? '' : `?${encodeURIComponent(relative(root, importer))}`;
+      return { path: name, suffix, namespace, sideEffects: false };
+    });
     bundle.onLoad({ filter: /./, namespace }, async ({ path }) => {
       const names = Object.keys(await import(`node:${path}`)).filter((name) => name !== 'default');
-      return { contents: LATE.includes(path) ? lateModule(path, names) : leanModule(path, names) };
+      return { contents: LATE.includes(path) ? lateModule(`node:${path}`, names) : leanModule(path, names) };
     });
   },
 };
 
 /** What nobody imports of it falls away. */
 const leanModule = (path, names) => `
-  const all = require('node:${path}');
-  const pick = (name) => all[name];
-  export default all;
+  const load = () => globalThis.process.getBuiltinModule('node:${path}');
+  const pick = (name) => load()[name];
+  export default /* @__PURE__ */ load();
   ${names.map((name) => `export const ${name} = /* @__PURE__ */ pick('${name}');`).join('\n')}`;
 
 const lateModule = (path, names) => `
   let found;
-  const all = () => (found ??= require('node:${path}'));
+  const all = () => (found ??= require('${path}'));
   for (const name of ${JSON.stringify(names)}) Object.defineProperty(exports, name, { enumerable: true, get: () => all()[name] });`;
+
+/** Programs import these at their start, and seldom use them. Their code runs when one of their exports is first read. */
+const LATE_PACKAGES = /^(yaml|protobufjs\/light\.js)$/;
+
+const packagesByNeed = {
+  name: 'packages-by-need',
+  setup(bundle) {
+    const namespace = 'late-package';
+    bundle.onResolve({ filter: LATE_PACKAGES }, ({ path, kind }) =>
+      kind === 'import-statement' ? { path, namespace } : undefined,
+    );
+    bundle.onLoad({ filter: /./, namespace }, ({ path }) => {
+      const names = Object.keys(createRequire(import.meta.url)(path));
+      return { contents: lateModule(path, names), resolveDir: root };
+    });
+  },
+};
 
 /** For Node, the package names its modules in the old form, of which all two hundred are run. */
 const rxjs = join(root, 'node_modules/rxjs/dist/esm');
@@ -204,11 +235,12 @@ export const bundleOptions = {
     tediousWithoutEntra,
     oursByNeed,
     nodeByNeed,
+    packagesByNeed,
   ],
   alias: { rxjs: join(rxjs, 'index.js'), 'rxjs/operators': join(rxjs, 'operators/index.js') },
   metafile: process.env.METAFILE !== undefined,
   banner: {
-    js: "import { createRequire as __createRequire } from 'node:module'; const require = __createRequire(import.meta.url);",
+    js: "const require = globalThis.process.getBuiltinModule('node:module').createRequire(import.meta.url);",
   },
   logLevel: 'warning',
 };

@@ -30,15 +30,24 @@ export class MalformedMessageError extends Error {
 }
 
 /** Holds all declared messages, so that they find each other by name. */
-const root = new protobuf.Root();
+let root: protobuf.Root | undefined;
+/** The declarations that `root` does not have yet. */
+const pending: (readonly [typeName: string, fields: Fields])[] = [];
+let messageCount = 0;
 
-function declareType(typeName: string, fields: Fields): protobuf.Type {
+/** The library is first used here, so a program that encodes and decodes nothing does not load it. */
+function lookUpType(typeName: string): protobuf.Type {
+  root ??= new protobuf.Root();
+  for (const [name, fields] of pending.splice(0)) root.add(createType(name, fields));
+  return root.lookupType(typeName);
+}
+
+function createType(typeName: string, fields: Fields): protobuf.Type {
   const declared = new protobuf.Type(typeName);
   for (const [name, [number, { typeName: fieldType, rule }]] of Object.entries(fields)) {
     if (rule === 'map') declared.add(new protobuf.MapField(name, number, 'string', fieldType));
     else declared.add(new protobuf.Field(name, number, fieldType, rule));
   }
-  root.add(declared);
   return declared;
 }
 
@@ -49,9 +58,12 @@ function declareType(typeName: string, fields: Fields): protobuf.Type {
  */
 export function message<const F extends Fields>(
   fields: F,
-  typeName = `Message${String(root.nestedArray.length)}`,
+  typeName = `Message${String(messageCount)}`,
 ): Message<ReadFields<F>, WrittenFields<F>> {
-  const declared = declareType(typeName, fields);
+  messageCount++;
+  pending.push([typeName, fields]);
+  let declared: protobuf.Type | undefined;
+  const declaredType = (): protobuf.Type => (declared ??= lookUpType(typeName));
   const fieldTypes = Object.entries(fields).map(([name, [, type]]) => ({ name, type: type as FieldType<unknown> }));
 
   function readFields(decoded: object): ReadFields<F> {
@@ -72,11 +84,12 @@ export function message<const F extends Fields>(
     typeName,
     read: (decoded) => (decoded ? readFields(decoded) : undefined),
     write: writeFields,
-    encode: (value) => asBuffer(declared.encode(writeFields(value)).finish()),
+    encode: (value) => asBuffer(declaredType().encode(writeFields(value)).finish()),
     decode(bytes) {
+      const type = declaredType();
       let decoded: object;
       try {
-        decoded = declared.decode(asBuffer(bytes));
+        decoded = type.decode(asBuffer(bytes));
       } catch {
         throw new MalformedMessageError();
       }
