@@ -55,7 +55,7 @@ import { rows as transit } from './rows/transit.mjs';
  * @property {boolean} [hasOwnServer] it gets a new server, because other rows' data would change its time
  * @property {number} [goalMs] the time that it should stay below
  * @property {string} [floor] the row that measures what no implementation on Node can avoid
- * @property {boolean} [isFloor] it uses no server
+ * @property {boolean} [isFloor] it runs once, and shows no server's CPU time
  */
 
 /**

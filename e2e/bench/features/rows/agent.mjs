@@ -33,7 +33,7 @@ export const rows = [
   {
     name: 'agent-1-template',
     runs: 3,
-    floor: 'floor-node-start',
+    floor: 'floor-node-request',
     prepare: (server, data) => rendering(server, data, 1),
   },
   { name: 'agent-100-templates', runs: 5, prepare: (server, data) => rendering(server, data, data.size(100)) },

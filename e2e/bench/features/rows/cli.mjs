@@ -23,7 +23,7 @@ export const rows = [
   {
     name: 'cli-kv-get',
     runs: 9,
-    floor: 'floor-node-start',
+    floor: 'floor-node-request',
     async prepare(server) {
       const password = await server.once(smallSecret);
       return async () => assert.equal(await server.command(['kv', 'get', '-field=password', 'kv/small']), password);
@@ -32,6 +32,7 @@ export const rows = [
   {
     name: 'cli-kv-list-10000',
     runs: 5,
+    floor: 'floor-node-request',
     async prepare(server) {
       const count = await server.once(wideFolder);
       return async () => assert.equal((await server.command(['kv', 'list', 'kv/wide'])).match(/^app-/gm).length, count);
@@ -40,7 +41,7 @@ export const rows = [
   {
     name: 'cli-login',
     runs: 5,
-    floor: 'floor-node-start-and-hash',
+    floor: 'floor-node-request-and-hash',
     async prepare(server) {
       const { username, password } = await server.once(passwordUser);
       const args = ['login', '-method=userpass', `username=${username}`, `password=${password}`];
@@ -50,7 +51,7 @@ export const rows = [
   {
     name: 'cli-run-small',
     runs: 9,
-    floor: 'floor-node-start',
+    floor: 'floor-node-request',
     cofferOnly: NOT_IN_VAULT,
     async prepare(server) {
       const password = await server.once(smallSecret);

@@ -1,4 +1,4 @@
-/** What bounds other rows, measured without a server: the start of Node, and the hash of a password. */
+/** What bounds other rows: the start of Node, a request over TLS, and the hash of a password. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
@@ -17,6 +17,20 @@ async function startNode() {
   assert.equal(stdout, 'function\n');
 }
 
+/** The least that a command does: it verifies the server's certificate, and sends one request. */
+const ONE_REQUEST = `
+  const [, url, caFile] = process.argv;
+  const ca = require('node:fs').readFileSync(caFile);
+  require('node:https').get(url, { ca, agent: false }, (response) => response.pipe(process.stdout));`;
+
+async function requestFromNode(server) {
+  const args = ['-e', ONE_REQUEST, `${server.url}/v1/sys/health`, server.cluster.tls.certificate];
+  return async () => {
+    const { stdout } = await promisify(execFile)(node, args, { env: {} });
+    assert.equal(JSON.parse(stdout).sealed, false);
+  };
+}
+
 async function passwordCheck(_server, data) {
   const password = data.word('ann');
   const hash = await bcrypt.hash(password, BCRYPT_COST);
@@ -26,14 +40,16 @@ async function passwordCheck(_server, data) {
 /** @type {import('../rows.mjs').Row[]} */
 export const rows = [
   { name: 'floor-node-start', isFloor: true, runs: 9, prepare: async () => startNode },
+  { name: 'floor-node-request', isFloor: true, runs: 9, prepare: requestFromNode },
   { name: 'floor-password-hash', isFloor: true, clients: HASHING_CLIENTS, prepare: passwordCheck },
   {
-    name: 'floor-node-start-and-hash',
+    name: 'floor-node-request-and-hash',
     isFloor: true,
     runs: 5,
     async prepare(server, data) {
       const checkPassword = await passwordCheck(server, data);
-      return () => startNode().then(checkPassword);
+      const request = await requestFromNode(server);
+      return () => request().then(checkPassword);
     },
   },
 ];
