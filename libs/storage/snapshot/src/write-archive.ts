@@ -26,23 +26,11 @@ const COMPRESSION_LEVEL = 1;
 const WINDOW_BITS = 10;
 /** Each piece costs a turn of the thread pool, however short it is. */
 const PIECE_BYTES = 256 << 10;
-/** The largest. It makes longer blocks, each of which needs its own Huffman codes. */
-const MEMORY_LEVEL = 9;
-/** With less than a piece waiting on each side of gzip, reading, compressing and sending would take turns. */
-const BUFFERED_BYTES = 3 * PIECE_BYTES;
-
-const GZIP_OPTIONS = {
-  level: COMPRESSION_LEVEL,
-  windowBits: WINDOW_BITS,
-  memLevel: MEMORY_LEVEL,
-  chunkSize: PIECE_BYTES,
-  highWaterMark: BUFFERED_BYTES,
-};
 
 /** Streams the archive of a snapshot: a tar file, compressed by gzip. */
 export async function* writeArchive(source: ArchiveSource): AsyncGenerator<Uint8Array> {
   const tar = (await import('tar-stream')).default.pack();
-  const gzip = createGzip(GZIP_OPTIONS);
+  const gzip = createGzip({ level: COMPRESSION_LEVEL, windowBits: WINDOW_BITS, chunkSize: PIECE_BYTES });
   const piped = pipeline(tar as unknown as NodeJS.ReadableStream, gzip);
   const written = fill(tar, source).catch((error: unknown) => {
     tar.destroy(error as Error);
