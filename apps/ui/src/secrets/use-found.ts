@@ -22,7 +22,6 @@ export function useFound(query: string): Found {
     enabled: text.length >= LETTERS_MIN,
     queryFn: ({ signal }) => ask('GET sys/secrets/search', { text, limit: LIMIT }, { signal }),
     placeholderData: keepPreviousData,
-    staleTime: 60_000,
   });
   const response = text.length >= LETTERS_MIN ? data : undefined;
   return { paths: response?.data?.keys ?? NONE, warnings: response?.warnings ?? NONE };

@@ -96,7 +96,8 @@ export const listedQuery = (mount: Mount | undefined, scope: Scope = {}) =>
     queryFn: async ({ pageParam: after, signal, client }): Promise<RowsPage> =>
       mount ? readPage(client, mount, scope, after, signal) : { listed: [], after: undefined },
     getNextPageParam: ({ after }: RowsPage) => after,
-    staleTime: 60_000,
+    // A search that is repeated goes to the server again.
+    staleTime: scope.text ? 0 : 60_000,
     refetchOnWindowFocus: false,
   });
 

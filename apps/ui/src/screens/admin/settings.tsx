@@ -8,7 +8,6 @@ import { linesOf } from './form-values.ts';
 import type { Values } from './form-values.ts';
 import { Loaded } from './loaded.tsx';
 import { Facts } from './table.tsx';
-import { useDone } from './use-done.ts';
 
 interface SettingsProps<V extends Values> {
   readonly title: string;
@@ -34,12 +33,7 @@ export function Settings<V extends Values>({
   const { may } = useCapabilities([path]);
   const mayRead = may(path, 'read') && (!needsSudo || may(path, 'sudo'));
   const query = useQuery({ queryKey: [path], queryFn: read, enabled: mayRead });
-  const done = useDone(path);
   const [dialog, open] = useDialog();
-  const save = async (values: V): Promise<void> => {
-    await write(values);
-    done(`Saved the ${title.toLowerCase()}.`);
-  };
   const edit = (initial: V): void =>
     open((close) => (
       <FormDialog
@@ -49,7 +43,8 @@ export function Settings<V extends Values>({
         initial={initial}
         isEdit
         stored={{ path: () => path, read }}
-        save={save}
+        save={write}
+        done={() => `Saved the ${title.toLowerCase()}.`}
         close={close}
       />
     ));
