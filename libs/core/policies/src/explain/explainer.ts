@@ -75,7 +75,7 @@ export interface Told {
 }
 
 export interface Explanation extends Told {
-  /** Whose access was decided, in words that follow "for". */
+  /** The token or person whose access was decided, in words that follow "for". */
   readonly subject: string;
 }
 
