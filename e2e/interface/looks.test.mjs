@@ -4,14 +4,14 @@
  * The short form checks overflow and landmarks at each width, and runs axe and compares pixels in one view of each screen.
  */
 import assert from 'node:assert/strict';
-import { globSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { openChromium } from '../harness/chromium.mjs';
 import { Cluster, must, startDevServer } from '../harness/cluster.mjs';
 import { isLong } from '../harness/long.mjs';
-import { eventually, root } from '../harness/program.mjs';
+import { eventually } from '../harness/program.mjs';
 import { signIn, signInByToken } from './person.mjs';
 import { Pictures, isRenewed, landmarksOf } from './pictures.mjs';
 import { SCREENS, fillScreens } from './screens.mjs';
@@ -102,20 +102,6 @@ describe('the screens of the web interface', () => {
     // Buttons appear when the token's capabilities have arrived, which no indicator shows.
     await eventually(`the screen ${name} matches its picture`, () => look(name).then(() => true), 60_000);
   }
-
-  it('are all listed', () => {
-    const routes = globSync('apps/ui/src/{router.tsx,screens/*/routes.ts}', { cwd: root }).flatMap((file) => [
-      ...readFileSync(join(root, file), 'utf8').matchAll(/\bpath: '(\/[^']*)'/g),
-    ]);
-    const covered = Object.values(SCREENS).map(({ at }) => `/${at}`.replace(/[?#].*/, ''));
-    const isCovered = (route) =>
-      covered.some((at) => (route.endsWith('$') ? at.startsWith(route.slice(0, -1)) : at === route));
-    assert.ok(routes.length > 5);
-    assert.deepEqual(
-      routes.map(([, route]) => route).filter((route) => !isCovered(route)),
-      [],
-    );
-  });
 
   it('look well: sign-in', async () => {
     await page.goto(`${server.url}/ui/`);

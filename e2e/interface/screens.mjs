@@ -1,6 +1,6 @@
 /**
- * Every screen of the web interface, and what has to be there for it. Tests that go through all of them take them from here; one fails
- * where a route is missing.
+ * Every screen of the web interface, and what has to be there for it. Tests that go through all of them take them from here; the walk
+ * fails where a route is missing.
  */
 import { join } from 'node:path';
 import { AREAS } from './areas.mjs';

@@ -721,6 +721,7 @@ tasks:
   interface/tasks: { tier: core, seconds: 106, needs: [chromium, curl, netns] }
   interface/tools: { tier: rotating, seconds: 56, needs: [chromium, netns] }
   interface/tries: { tier: rotating, seconds: 16, needs: [chromium, netns, slapd] }
+  interface/walk: { tier: rotating, seconds: 240, needs: [chromium, netns] }
   interface/usage: { tier: rotating, seconds: 23, needs: [chromium, netns] }
 
   kit/dev: { tier: rotating, seconds: 80, needs: [chromium, netns] }
