@@ -37,7 +37,11 @@ describe('a draft', () => {
   const press = (name, on = page) => on.getByRole('button', { name, exact: true }).last().click();
   const see = (text, on = page) => on.getByText(text).first().waitFor();
   const valueOf = (key) => page.getByLabel(`New value of ${key}`);
-  const policyText = () => page.getByRole('textbox', { name: 'Policy document' });
+
+  async function typePolicy(text) {
+    await page.getByRole('textbox', { name: 'Policy document' }).press('Control+a');
+    await page.keyboard.insertText(text);
+  }
 
   async function edit(path, key, value) {
     await open(`secret/${path}`);
@@ -144,7 +148,7 @@ describe('a draft', () => {
   it("of a policy is merged with another user's change, and never takes a name", async () => {
     await write('sys/policies/acl/shared', { policy: rule('a') });
     await open('policies/shared');
-    await policyText().fill(rule('a') + rule('mine'));
+    await typePolicy(rule('a') + rule('mine'));
     await write('sys/policies/acl/shared', { policy: rule('a') + rule('theirs') });
     await press('Save policy');
     await see('+path "theirs"');
@@ -156,7 +160,7 @@ describe('a draft', () => {
     );
     await page.getByRole('link', { name: 'New policy' }).click();
     await page.getByLabel('Name of the new policy').fill('shared');
-    await policyText().fill(rule('b'));
+    await typePolicy(rule('b'));
     await press('Save policy');
     await see('a policy named "shared" already exists');
     await page.getByLabel('Name of the new policy').fill('own');

@@ -67,7 +67,7 @@ it('fills paths and bodies with what was typed', () => {
     count: 5,
     any: [{}],
   });
-  expect(() => bodyOf(fields, new Map([['more', '{']]))).toThrow('more: an object must be JSON');
+  expect(() => bodyOf(fields, new Map([['more', '{']]))).toThrow('more: expected JSON');
   const count = { name: 'count', schema: { type: 'integer' }, isRequired: false } as const;
   expect(() => bodyOf([count], new Map([['count', '1O']]))).toThrow('count: expected a number');
 });

@@ -1,5 +1,6 @@
 import { fieldError } from '../parts/field-error.ts';
 import { listItems } from './list-items.ts';
+import { typedJson } from './typed-json.ts';
 
 /** The server's own OpenAPI document, as far as forms are made from it. */
 export interface ApiDocument {
@@ -128,7 +129,7 @@ export function bodyOf(
     if (schema.type === 'boolean') return [[name, text === 'true']];
     if (schema.type === 'integer' || schema.type === 'number') return [[name, parseNumber(name, text)]];
     if (isOnePerLine(schema)) return [[name, listItems(name, text)]];
-    return [[name, schema.type === 'object' ? parseObject(name, text) : text]];
+    return [[name, schema.type === 'object' ? typedJson(name, text) : text]];
   });
   return Object.fromEntries(given);
 }
@@ -138,12 +139,4 @@ function parseNumber(name: string, text: string): number {
   const number = Number(text);
   if (text.trim() === '' || !Number.isFinite(number)) throw fieldError(name, 'expected a number');
   return number;
-}
-
-function parseObject(name: string, text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    throw fieldError(name, 'an object must be JSON, such as { "key": "value" }');
-  }
 }

@@ -67,6 +67,7 @@ describe('a draft', () => {
   it('names the setting that cannot be read', () => {
     expect(() => written({ port: '1x' })).toThrow('Port: expected a number');
     expect(() => written({ claims: '{' })).toThrow('Claims: expected JSON');
+    expect(() => written({ claims: '{"a":1,"a":2}' })).toThrow('Claims: a key is defined twice');
   });
 
   it('previews a secret without its value', () => {

@@ -5,6 +5,7 @@ import { labelOf } from './labels.ts';
 import { isList } from './layouts/object-kind.ts';
 import type { ObjectKind } from './layouts/object-kind.ts';
 import { listItems } from './list-items.ts';
+import { typedJson } from './typed-json.ts';
 
 /** `lines` is a list with one item per line; `blocks` a list of multi-line texts, such as SQL statements. */
 type Format = 'text' | 'multiline' | 'boolean' | 'number' | 'duration' | 'lines' | 'blocks' | 'json';
@@ -128,12 +129,7 @@ export function valueOf({ name, format, label, empty }: Setting, text: string, s
     if (!/^\s*-?\d+(\.\d+)?\s*$/.test(text)) throw new ApiError(400, `${label}: expected a number`);
     return Number(text);
   }
-  if (format !== 'json') return text;
-  try {
-    return JSON.parse(text);
-  } catch {
-    throw new ApiError(400, `${label}: expected JSON, such as { "key": "value" }`);
-  }
+  return format === 'json' ? typedJson(label, text) : text;
 }
 
 /** A text of the form, for reading. */

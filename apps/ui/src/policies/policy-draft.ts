@@ -30,7 +30,7 @@ export function rebasePolicy({ base, text, original = base.policy }: PolicyDraft
 /** The text decides: a policy that is deleted and created again repeats its versions. */
 const isSameState = (a: Policy, b: Policy): boolean => exists(a) === exists(b) && a.policy === b.policy;
 
-/** @returns undefined after a write; otherwise somebody else's state, which the user has to see first @throws ApiError */
+/** @returns undefined after a write; otherwise a change that the user has to see first @throws ApiError */
 export async function savePolicyDraft({ base, text }: PolicyDraft, store: PolicyStore): Promise<Policy | undefined> {
   // A new policy needs no read, which its author may not be allowed.
   const latest = exists(base) ? await store.read() : base;

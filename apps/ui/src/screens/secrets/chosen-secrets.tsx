@@ -34,6 +34,7 @@ export function ChosenSecrets({ stores, folder }: ChosenSecretsProps): ReactElem
     <>
       <PageHead title="Compare secrets" />
       <form
+        role="search"
         className="bar chosen-paths"
         onSubmit={(event) => {
           event.preventDefault();

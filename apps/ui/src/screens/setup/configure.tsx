@@ -73,7 +73,7 @@ function ObjectPage({ mount, type, kind, name }: ObjectPageProps): ReactElement 
           name={name}
           saved={(_, found) => (found.length > 0 ? setWarnings(found) : void navigate(back))}
         >
-          <Link className="button" {...back}>
+          <Link className="button" {...back} ignoreBlocker>
             Cancel
           </Link>
         </ObjectEditor>
