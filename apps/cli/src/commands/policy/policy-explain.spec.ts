@@ -47,6 +47,10 @@ describe('policy explain', () => {
     expect(text).toContain('This policy would grant it:\n\npath "kv/a" {\n}');
   });
 
+  it('prints no verdict unless the response says whose it is', async () => {
+    await expect(run(['-name=ann', 'kv/a'], { ...DENIED, subject: undefined })).rejects.toThrow('whose access');
+  });
+
   it('takes a person, and lists their other logins', async () => {
     const others = [{ subject: 'ldap/ann', allowed: true, message: 'granted' }];
     const { asked, text } = await run(['-name=ann', 'kv/a'], {

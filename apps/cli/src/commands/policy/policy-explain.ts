@@ -1,7 +1,7 @@
 import { ApiError, findMount } from '@coffer/api-client';
 import type { DeniedOperation } from '@coffer/api-client';
 import type { Command, CommandContext } from '../../command.ts';
-import { withErrorPrefix } from '../../command-error.ts';
+import { CommandError, withErrorPrefix } from '../../command-error.ts';
 import { mountHint } from '../../hints/mount-hint.ts';
 import { parseKeyValues } from '../../key-values.ts';
 import { titledTable } from '../../output/table.ts';
@@ -76,8 +76,10 @@ export const policyExplain: Command = {
       `Error explaining ${path}`,
       client.send({ method: 'POST', path: 'sys/internal/explain', body }),
     );
-    if (print.value(answer?.data ?? {})) return 0;
-    const explanation = answer?.data as Explanation;
+    if (answer?.data?.subject === undefined)
+      throw new CommandError(`The server did not say whose access it checked: use the CLI of the server's release`, 2);
+    if (print.value(answer.data)) return 0;
+    const explanation = answer.data as Explanation;
     show(context, explanation);
     if (explanation.allowed) await warnIfNotMounted(context, explanation.path);
     return 0;
