@@ -43,6 +43,21 @@ async function readCurrent(path: string): Promise<Told | undefined> {
   }
 }
 
+/** Shows the stored object if a write would replace values that the user has not seen. @throws ApiError 409 then */
+async function assertSeen(
+  path: string,
+  body: Data,
+  shown: Told | undefined,
+  show: (stored?: Told) => void,
+): Promise<void> {
+  const current = await readCurrent(path);
+  const unseen = unseenOverwrites(body, current?.data ?? {}, shown?.data ?? {});
+  if (unseen.length === 0) return;
+  show(current);
+  const fields = listed(unseen.map(labelOf));
+  throw new ApiError(409, `This overwrites ${fields}. Review the stored values above, and write again`);
+}
+
 /** Sends a request to a declared path. @throws ApiError */
 async function send(method: 'GET' | 'POST' | 'DELETE', path: string, body?: Data): Promise<Told | undefined> {
   try {
@@ -62,24 +77,10 @@ export function ResourceActions({ mount, path, resource, may, typed, setTyped }:
   const read = (): void => run({ act: () => send('GET', path), after: setAnswer, done: 'Read.', failed: 'Not read.' });
   // A read of a path that cannot be deleted may generate credentials.
   const mayCompare = resource.canRead && resource.canDelete && may('read');
-  const checkSeen = async (body: Data): Promise<void> => {
-    const current = mayCompare ? await readCurrent(path) : undefined;
-    const unseen = unseenOverwrites(body, current?.data ?? {}, answer?.data ?? {});
-    if (unseen.length === 0) return;
-    setAnswer(current);
-    throw new ApiError(
-      409,
-      `This overwrites ${listed(unseen.map(labelOf))}. Review the stored values above, and write again`,
-    );
-  };
   const write = async (): Promise<void> => {
     const body = bodyOf(resource.fields, typed);
-    setAnswer(
-      await checkedWrite(
-        () => checkSeen(body),
-        () => send('POST', path, body),
-      ),
-    );
+    const check = (): Promise<void> => (mayCompare ? assertSeen(path, body, answer, setAnswer) : Promise.resolve());
+    setAnswer(await checkedWrite(check, () => send('POST', path, body)));
     // It may be a password, and is where it belongs now.
     setTyped(new Map());
   };

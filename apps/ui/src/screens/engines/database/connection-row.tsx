@@ -41,7 +41,7 @@ export function ConnectionRow({ mount, name }: ConnectionRowProps): ReactElement
                 className="link"
                 takesAway
                 confirmVerb="Rotate"
-                confirm="Only this engine will know the new password. Any other client of this database user loses access."
+                confirm="Only this engine will know the new password. Other clients of this database user lose access."
                 act={() => ask('POST {database}/rotate-root/{name}', { database: mount, name })}
                 done={`Rotated the password of ${name}.`}
                 failed="Not rotated."
