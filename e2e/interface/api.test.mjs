@@ -61,6 +61,7 @@ const asked = (told) => ({
   'DELETE sys/storage/raft/snapshot-auto/config/{name}': () => ({ name: 'daily' }),
   'POST {kv}/data/{path}': () => ({ ...IN_KV, data: { key: 'value' }, options: { cas: 0 } }),
   'PATCH {kv}/data/{path}': () => ({ ...IN_KV, data: { key: 'other' }, options: { cas: 1 } }),
+  'GET {kv}/config': () => ({ kv: 'kv' }),
   'GET {kv}/data/{path}': () => ({ ...IN_KV, version: 1 }),
   'GET {kv}/metadata/{path}': () => IN_KV,
   'GET {kv}/subkeys/{path}': () => ({ ...IN_KV, depth: 1 }),

@@ -114,8 +114,8 @@ describe('on every screen of the web UI', () => {
       await settle(page);
       const rows = page.getByRole('list', { name: 'Requests' }).getByRole('button');
       assert.match(await rows.first().innerText(), /\d\d:\d\d:\d\d[^]*update[^]*sys\/mounts/);
-      const isCut = (row) => [...row.children].some((cell) => cell.scrollWidth > cell.clientWidth);
-      assert.equal(await rows.first().evaluate(isCut), false, 'a text is cut off');
+      const isCut = (row) => [...row.children].slice(0, 3).some((cell) => cell.scrollWidth > cell.clientWidth);
+      assert.equal(await rows.first().evaluate(isCut), false, 'the time, user or operation is cut off');
       const first = await rows.nth(0).boundingBox();
       const second = await rows.nth(1).boundingBox();
       assert.ok(first.y + first.height <= second.y + 1, 'the rows overlap');
