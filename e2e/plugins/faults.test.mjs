@@ -414,6 +414,32 @@ describe('external plugins', { skip: skipWithoutGo }, () => {
     assert.match(readFileSync(file, 'utf8'), /"call":"delete"/);
   });
 
+  describe('a connection whose plugin is deregistered', () => {
+    const connection = { plugin_name: 'retired', plugin_version: 'v1.0.0' };
+    const starts = () => server.process.log.match(/plugins\.retired: plugin process started/g).length;
+
+    before(async () => {
+      await register(server, directory, 'database', 'retired', 'database', { version: 'v1.0.0' });
+      await must(server, 'POST', 'sys/mounts/old-db', { type: 'database' });
+      connection.file = join(directory, 'retired');
+      await must(server, 'POST', 'old-db/config/main', { ...connection, allowed_roles: '*' });
+      await must(server, 'POST', 'old-db/roles/app', { db_name: 'main' });
+      await must(server, 'DELETE', 'sys/plugins/catalog/database/retired?version=v1.0.0');
+    });
+
+    it('can be written with the version that it has, unlike a new one', async () => {
+      await must(server, 'POST', 'old-db/config/main', { ...connection, allowed_roles: 'app' });
+      assert.match(await errorOf('POST', 'old-db/config/other', connection), /not found in the catalog/);
+    });
+
+    it('gets a new process by a reload', async () => {
+      assert.deepEqual(await warningsFrom(server, 'POST', 'sys/plugins/reload/database/retired', {}), []);
+      const startsBefore = starts();
+      await must(server, 'GET', 'old-db/creds/app');
+      await eventually('another process has started', () => starts() > startsBefore);
+    });
+  });
+
   it('no process outlives a seal', async () => {
     const plugins = () => processesOf(directory).filter((pid) => pid !== server.process.pid);
     assert.notDeepEqual(plugins(), []);

@@ -99,9 +99,15 @@ export async function readEntries(view: ReadableView, kind: PluginKind): Promise
 export const findVersion = ({ versions }: CatalogEntry, version: string): Registration | undefined =>
   versions.find((each) => each.version === version);
 
-/** Finds a version that existing mounts may start: a registered one, or one that was deregistered while in use. */
+/** Returns the versions that existing mounts may start: the registered ones, and those deregistered while in use. */
+export const runnableVersions = ({ versions, deregistered = [] }: CatalogEntry): readonly Registration[] => [
+  ...versions,
+  ...deregistered,
+];
+
+/** Finds one of `runnableVersions`. */
 export const findRunnable = (entry: CatalogEntry, version: string): Registration | undefined =>
-  findVersion(entry, version) ?? entry.deregistered?.find((each) => each.version === version);
+  runnableVersions(entry).find((each) => each.version === version);
 
 /** Returns the entry without any trace of this version. */
 export function withoutVersion(entry: CatalogEntry, version: string): CatalogEntry {

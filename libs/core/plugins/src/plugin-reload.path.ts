@@ -3,7 +3,7 @@ import type { MountEntry, Mounts } from '@coffer/core-api';
 import { asFolder } from '@coffer/kernel';
 import { ROOT_NAMESPACE, badRequest, definePath, field, wantsConfirmation } from '@coffer/sdk';
 import type { NamespaceRef, OtherPath, PathLookup, RequestContext, ResponseOf } from '@coffer/sdk';
-import { DATABASE_KIND, catalogView, readEntry } from './catalog.ts';
+import { DATABASE_KIND, catalogView, readEntry, runnableVersions } from './catalog.ts';
 import { kindOf, pluginFields } from './plugin-catalog.path.ts';
 import type { PluginService } from './plugin-service.ts';
 import { reloadResponse } from './responses.ts';
@@ -95,7 +95,8 @@ async function reloadPlugin(
     runsPlugin(service, entry, type, name),
   );
   const mayBeDatabase = type === DATABASE_KIND || type === ANY_TYPE;
-  const isDatabase = mayBeDatabase && (await readEntry(catalogView(context), DATABASE_KIND, name)).versions.length > 0;
+  const isDatabase =
+    mayBeDatabase && runnableVersions(await readEntry(catalogView(context), DATABASE_KIND, name)).length > 0;
   if (isDatabase) service.reloadDatabases(name, isRoot ? undefined : namespace);
   else if (entries.length === 0) {
     if (wantsConfirmation(context.request) && !(await isInCatalog(service, name, context)))

@@ -192,10 +192,12 @@ function externalDetailsOf(fields: Fields, sent: JsonObject, before: ConnectionD
   };
 }
 
-/** A connection keeps its plugin unless the request names another one, or a version. @throws RequestError */
+/** A connection keeps its plugin unless the request names another one, or another version. @throws RequestError */
 async function externalOf(database: Database, fields: Fields, before?: Connection): Promise<Connection['external']> {
   const { plugin_name: name = before?.pluginName ?? '', plugin_version: wanted = '' } = fields;
-  if (name === before?.pluginName && wanted === '') return before.external;
+  // Its own version may have been deregistered, and then cannot be selected again.
+  const keepsVersion = wanted === '' || wanted === before?.external?.version;
+  if (name === before?.pluginName && keepsVersion) return before.external;
   const version = await database.mount.system.databasePlugins?.select(name, wanted);
   refuseOtherKind(before, version !== undefined);
   return version === undefined ? undefined : { version };
