@@ -63,7 +63,7 @@ after(async () => {
 
 it('guesses environments that are secrets, folders or both', async () => {
   for (const path of ['dev', 'stg', 'prod-eu', 'dev/api', 'notes']) await put(`blog/${path}`, { A: path, B: 'b' });
-  assert.match(cli('developer', 'kv diff secret/blog/dev secret/blog/stg'), /differ: 1 of 2/);
+  assert.match(cli('developer', 'kv diff -recursive=false secret/blog/dev secret/blog/stg'), /differ: 1 of 2/);
   await open('secret/');
   await page.getByRole('link', { name: 'blog/', exact: true }).click();
   await see('2 keys: 1 different, 1 equal.');
@@ -137,7 +137,7 @@ it("shows a project's environments, with unreadable values as unknown", async ()
 it('makes one request for each secret of a folder', async () => {
   for (const name of ['api', 'web']) await put(`shop/lab/${name}`, { PORT: name });
   cli('developer', 'kv promote -recursive -keys=PORT secret/shop/lab secret/shop/customers', { code: 2 });
-  cli('developer', 'kv patch -create -reason=New secret/shop/customers/cron PORT=cron');
+  cli('developer', 'kv patch -create -reason=New secret/shop/customers/cron PORT=cron', { code: 2 });
   for (const accessor of await approveAll()) cli('developer', `approval collect ${accessor}`);
   for (const name of ['api', 'web', 'cron']) assert.deepEqual(await stored(`shop/customers/${name}`), { PORT: name });
 });
