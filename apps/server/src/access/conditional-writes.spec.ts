@@ -1,5 +1,6 @@
 /* `X-Coffer-ETag` and `X-Coffer-If-Match`, for ordinary users of a namespace. */
 import { ROOT_TOKEN, TestServer } from './test-server.fixture.ts';
+import type { Reply } from './test-server.fixture.ts';
 
 const server = await TestServer.start();
 afterAll(() => server.stop());
@@ -66,6 +67,21 @@ it.each<[string, (index: number) => object]>([
   const etag = await admin.etagOf(path);
   const replies = await Promise.all(Array.from({ length: 10 }, (_, at) => admin.writeIf(etag, path, body(at + 1))));
   expect(replies.filter(({ status }) => status >= 300)).toMatchObject(Array(9).fill(CONFLICT));
+});
+
+it("ignores a lease quota's counter, but not its limit", async () => {
+  const path = 'sys/quotas/lease-count/team';
+  await server.write(path, { path: 'team/', max_leases: 1000 });
+  const read = () => server.call({ path, headers: { 'x-coffer-details': 'true' } });
+  const counterOf = ({ text }: Reply) => (JSON.parse(text) as { data: { counter: number } }).data.counter;
+  const before = await read();
+  await server.write('team/auth/token/create', { policies: ['default'], ttl: '1h' });
+  expect(counterOf(await read())).toBe(counterOf(before) + 1);
+  const headers = { 'x-coffer-details': 'true', 'x-coffer-if-match': String(before.headers['x-coffer-etag']) };
+  const write = (limit: number) =>
+    server.call({ method: 'POST', path, headers, body: { path: 'team/', max_leases: limit } });
+  expect((await write(2000)).status).toBe(204);
+  expect((await write(3000)).text).toContain('cas-mismatch');
 });
 
 it('creates and deletes only what was read', async () => {

@@ -31,19 +31,22 @@ it.each([
 });
 
 describe('after a change between the check and the write', () => {
-  async function save(check: (reads: number) => void): Promise<readonly string[]> {
-    const sent: string[] = [];
+  let sent: string[];
+
+  /** @param accepted the ETag with which the write succeeds */
+  async function save(check: (reads: number) => unknown, accepted?: string): Promise<void> {
+    sent = [];
     let reads = 0;
     const send = (headers: Readonly<Record<string, string>>): Promise<void> => {
       const etag = headers['x-coffer-if-match'];
       sent.push(etag ?? 'unconditional');
-      return etag ? Promise.reject(new ApiError(400, '', [{ type: 'cas-mismatch' }])) : Promise.resolve();
+      const isRejected = etag !== undefined && etag !== accepted;
+      return isRejected ? Promise.reject(new ApiError(400, '', [{ type: 'cas-mismatch' }])) : Promise.resolve();
     };
     await checkedWrite(
       () => notingEtag('role', found(`e${String(++reads)}`)).then(() => check(reads)),
       () => withPrecondition('role', '', send)({}),
     );
-    return sent;
   }
 
   it('reports what the next check finds', async () => {
@@ -54,7 +57,18 @@ describe('after a change between the check and the write', () => {
     await expect(save(check)).rejects.toBe(conflict);
   });
 
-  it('still writes an object of which only a counter keeps changing', async () => {
-    expect(await save(() => undefined)).toEqual(['e1', 'e2', 'unconditional']);
+  describe.each([
+    ['a plain check', () => undefined],
+    ['a check that takes a dialog', dialog],
+  ])('that %s finds harmless', (_, check) => {
+    it('writes with the new ETag', async () => {
+      await save(check, 'e2');
+      expect(sent).toEqual(['e1', 'e2']);
+    });
+
+    it('gives up if the object keeps changing, and never writes unconditionally', async () => {
+      await expect(save(check)).rejects.toMatchObject({ status: 409 });
+      expect(sent).toEqual(['e1', 'e2', 'e3']);
+    });
   });
 });

@@ -20,8 +20,9 @@ const UNCHECKED = {
   text: 'If somebody changed this object while you entered the MFA code, this may overwrite their change.',
 } as const;
 
-/** A response with a counter, such as a lease quota's, may differ at every read. */
-const ETAG_ATTEMPTS = 2;
+/** A change that the check finds harmless, such as one to a field that the form lacks, costs one attempt. */
+const ATTEMPTS_MAX = 3;
+const KEEPS_CHANGING = 'This object keeps changing, so nothing was written. Try again';
 
 let current: Precondition | undefined;
 /** Of the last check's reads, by resource. */
@@ -62,9 +63,7 @@ export function withPrecondition<T>(resource: string, subject: string, send: Sen
   const precondition = current;
   current = undefined;
   if (!precondition) return send;
-  // Each attempt after a check that prompts would cost the user further dialogs.
-  let attempts = precondition.prompts ? 1 : ETAG_ATTEMPTS;
-  const etag = (): string | undefined => (attempts > 0 ? etags.get(resource) : undefined);
+  let attempts = 0;
   const checkAgain = async (hasMfaCode: boolean): Promise<void> => {
     // The write's code would expire during an approval, and a later code for the read would invalidate it.
     if (precondition.prompts && hasMfaCode) {
@@ -73,17 +72,20 @@ export function withPrecondition<T>(resource: string, subject: string, send: Sen
     precondition.checkedAt = promptCount();
   };
   const sendChecked: Send<T> = async (headers) => {
-    if (!precondition.prompts || etag() === undefined) await checkAgain(MFA_HEADER in headers);
-    const expected = etag();
+    if (!precondition.prompts || !etags.has(resource)) await checkAgain(MFA_HEADER in headers);
+    const expected = etags.get(resource);
     if (expected === undefined) return send(headers);
     try {
       return await send({ ...headers, ...ifMatch(expected) });
     } catch (error) {
       if (!detailOf(error, 'cas-mismatch')) throw error;
     }
-    // Only the check can tell a conflict from a changed counter. The rejected write has spent its MFA code.
-    attempts--;
-    precondition.checkedAt = -1;
+    // Only the check can tell a conflict from a harmless change. It also reads the new ETag.
+    await precondition.check();
+    precondition.checkedAt = promptCount();
+    attempts++;
+    if (attempts >= ATTEMPTS_MAX) throw new ApiError(409, KEEPS_CHANGING);
+    // The rejected write has spent its MFA code.
     return sendChecked(Object.fromEntries(Object.entries(headers).filter(([name]) => name !== MFA_HEADER)));
   };
   return sendChecked;

@@ -12,7 +12,7 @@ export const leaseCountShape = {
   ...scopeShape,
   type: schema.enum('Type of the quota.', ['lease-count']),
   max_leases: schema.int('Maximum number of leases.'),
-  counter: schema.int('Current number of leases.'),
+  counter: schema.int('Current number of leases.').volatile(),
 };
 
 export const rateLimitShape = {

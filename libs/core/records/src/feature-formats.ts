@@ -18,6 +18,8 @@ export const FEATURE_FORMATS = {
   deferredTokenLeases: 8,
   /** An overwrite by a copy or move obeys `cas_required`. Its `cas` could not be sent before. */
   overwriteCas: 8,
+  /** An ETag leaves out volatile properties. An older leader would reject such an ETag from a standby. */
+  stableEtags: 8,
 } as const;
 
 /** Whether all nodes and sites support a feature. Ask in the transaction that would write its records. */

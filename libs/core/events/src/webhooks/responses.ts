@@ -9,11 +9,11 @@ export const webhookShape = {
   filter: schema.string('Filter expression.'),
   ca_pem: schema.string('CA certificates of the receiver.'),
   owner: OWNER,
-  waiting: schema.int('Events that await delivery.'),
-  missed: schema.int('Events that were dropped.'),
-  failed_attempts: schema.int('Consecutive failed deliveries.'),
-  last_error: schema.string('Why the last delivery failed, or why the webhook is paused.'),
-  last_delivery: schema.string('Time of the last successful delivery (RFC 3339).').nullable(),
+  waiting: schema.int('Events that await delivery.').volatile(),
+  missed: schema.int('Events that were dropped.').volatile(),
+  failed_attempts: schema.int('Consecutive failed deliveries.').volatile(),
+  last_error: schema.string('Why the last delivery failed, or why the webhook is paused.').volatile(),
+  last_delivery: schema.string('Time of the last successful delivery (RFC 3339).').nullable().volatile(),
 };
 
 const outcomeShape = {

@@ -1,7 +1,8 @@
 /* Check-and-set for any object: a read returns an ETag, and a write with it fails if that read would now differ. */
 import { createHmac } from 'node:crypto';
+import { formatAllows } from '@coffer/core-records';
 import { equalInConstantTime, forEachSharing, jsonChunks, usingThenWipe } from '@coffer/kernel';
-import { DETAILS_HEADER, RequestError, badRequest, coerceFields, wantsDetails } from '@coffer/sdk';
+import { DETAILS_HEADER, RequestError, badRequest, coerceFields, volatileProperties, wantsDetails } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { Answered } from '../outcome.ts';
@@ -16,16 +17,25 @@ const ETAG = /^[\w-]{43}$/;
 const KEY_BYTES = 32;
 const CHANGED = 'the object has changed since it was read, so nothing was written: read it again';
 
+/** The data of a read, without the properties that change by themselves. */
+async function comparedData({ services, path }: ServingRun, data: Response['data']): Promise<Response['data']> {
+  const volatile = volatileProperties(path.operations.read?.response?.data);
+  if (!data || volatile.length === 0 || !(await formatAllows(services.barrier, 'stableEtags'))) return data;
+  return Object.fromEntries(Object.entries(data).filter(([name]) => !volatile.includes(name)));
+}
+
 /**
  * It is keyed and bound to the path, so that a client that may only write cannot test guesses. It covers the response
  * and not the stored record, so that it reveals nothing of a field that reads omit, such as a password.
  */
-async function etagOf({ services, route, request }: ServingRun, response: Response | undefined): Promise<string> {
+async function etagOf(run: ServingRun, response: Response | undefined): Promise<string> {
+  const { services, route, request } = run;
+  const data = await comparedData(run, response?.data);
   const secret = services.barrier.derive('etag', KEY_BYTES, services.barrier.derivationVersion());
   const hmac = usingThenWipe(secret.reveal(), (key) => createHmac('sha256', key));
   const place = [request.namespace.id, route.mount.entry.uuid, route.relativePath];
   if (response?.revision) place.push(response.revision);
-  const content = jsonChunks([...place, response?.status ?? 200, response?.data ?? null], '');
+  const content = jsonChunks([...place, response?.status ?? 200, data ?? null], '');
   await forEachSharing(content, (chunk) => void hmac.update(chunk));
   return hmac.digest('base64url');
 }

@@ -30,7 +30,10 @@ export const configPath = definePath('config', {
     summary: 'Read the configuration, without the client secret',
     response: returns.settings(fields, [], {
       ...rootRotationStatusShape,
-      root_password_expiration_date: schema.string('When a rotated client secret expires (RFC 3339).').optional(),
+      root_password_expiration_date: schema
+        .string('When a rotated client secret expires (RFC 3339).')
+        .optional()
+        .volatile(),
     }),
     handler: async (_: Azure, _fields, { view }) => {
       const config = (await configs.get(view)) ?? NO_CONFIG;

@@ -64,7 +64,7 @@ export const staticRoleResponse = returns.data({
   skip_import_rotation: schema.bool('As last written. Only the creation of the role acts on it.'),
   ...rotationShape,
   ...credentialShape,
-  last_vault_rotation: schema.string('When the password was last rotated (RFC 3339).').optional(),
+  last_vault_rotation: schema.string('When the password was last rotated (RFC 3339).').optional().volatile(),
 });
 
 export const staticCredsResponse = returns.data({

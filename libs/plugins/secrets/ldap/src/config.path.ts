@@ -71,7 +71,10 @@ const fields = {
 
 const settingsResponse = returns.settings(fields, ['ttl', 'max_ttl'], {
   ...rootRotationStatusShape,
-  last_bind_password_rotation: schema.string('When the bind password was last rotated (RFC 3339).').optional(),
+  last_bind_password_rotation: schema
+    .string('When the bind password was last rotated (RFC 3339).')
+    .optional()
+    .volatile(),
 });
 
 export const configPath = definePath('config', {

@@ -35,7 +35,7 @@ const settingsResponse = returns.settings(
   staticRoleFields,
   ['name', 'after', 'limit', 'skip_import_rotation', 'rotation_policy', 'disable_automated_rotation'],
   {
-    last_vault_rotation: schema.string('When the password was last rotated (RFC 3339).').optional(),
+    last_vault_rotation: schema.string('When the password was last rotated (RFC 3339).').optional().volatile(),
   },
 );
 

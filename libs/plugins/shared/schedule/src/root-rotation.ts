@@ -104,9 +104,9 @@ const statuses = singleton<Status>('root-rotation-status');
 
 /** What `describeStatus` adds to the response of a configuration. */
 export const rootRotationStatusShape = {
-  next_vault_rotation: schema.string('When the credential is next rotated (RFC 3339).').optional(),
-  last_rotation_error: schema.string('Why the last rotation failed.').optional(),
-  last_rotation_error_time: schema.string('When it failed (RFC 3339).').optional(),
+  next_vault_rotation: schema.string('When the credential is next rotated (RFC 3339).').optional().volatile(),
+  last_rotation_error: schema.string('Why the last rotation failed.').optional().volatile(),
+  last_rotation_error_time: schema.string('When it failed (RFC 3339).').optional().volatile(),
 };
 
 async function describeStatus(view: ReadableView): Promise<Infer<typeof rootRotationStatusShape>> {

@@ -3,6 +3,8 @@ import type { Field, FieldKind, FieldValues, Fields } from '../fields/field.ts';
 /** A Schema Object of OpenAPI 3.0. */
 export type JsonSchema = Readonly<Record<string, unknown>>;
 
+const VOLATILE = 'x-coffer-volatile';
+
 /** The type of a value in a response. It serves the compiler and OpenAPI; no response is validated at run time. */
 export class Schema<T = unknown> {
   /** For the compiler only. */
@@ -23,6 +25,14 @@ export class Schema<T = unknown> {
   /** The object has further properties, which are not declared. */
   open(): Schema<T> {
     return new Schema({ ...this.json, additionalProperties: true }, this.isOptional);
+  }
+
+  /**
+   * The value changes without a write to the path, as a counter does. The ETag leaves it out, so that it fails no
+   * conditional write. Only for a direct property of `data`.
+   */
+  volatile(): Schema<T> {
+    return new Schema({ ...this.json, [VOLATILE]: true }, this.isOptional);
   }
 
   /** The value may be `null`. */
@@ -56,6 +66,12 @@ export function jsonSchemaOf(value: Schema | Shape): JsonSchema {
     if (!isOptional) required.push(name);
   }
   return { type: 'object', properties, ...(required.length > 0 && { required }) };
+}
+
+/** The names of the properties that an object's schema declares as `volatile`. */
+export function volatileProperties(object: JsonSchema | undefined): readonly string[] {
+  const properties = (object?.properties ?? {}) as Readonly<Record<string, JsonSchema>>;
+  return Object.entries(properties).flatMap(([name, property]) => (property[VOLATILE] === true ? name : []));
 }
 
 const STRING: JsonSchema = { type: 'string' };
