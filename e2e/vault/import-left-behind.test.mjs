@@ -143,7 +143,7 @@ describe('what stays behind', { skip }, () => {
   it('brings leases into a mount that is not staged only with -cut-over', async () => {
     await register(target, directory, 'secret', 'app', 'secrets');
     await register(target, directory, 'database', SNOWFLAKE, 'database');
-    assert.match((await importTo(target, '-force final.snap', 2)).stderr, /not staged: database\/ .* with -cut-over/);
+    assert.match((await importTo(target, '-force final.snap', 2)).stderr, /not staged: database\/ .* import -cut-over/);
     assert.equal(await lookUp(target, leases.database), 400);
   });
 

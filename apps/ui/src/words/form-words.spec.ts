@@ -23,7 +23,14 @@ it('leaves a whole command as it is, if no form does the same', () => {
 });
 
 /** The messages that the UI shows as they come. */
-const SOURCES = ['libs/clients/projects/src/**/*.ts', 'libs/node/src/snapshots/site-restore.ts'];
+const SOURCES = [
+  'libs/clients/{import,projects}/src/**/*.ts',
+  'libs/core/mounts/src/import-*.ts',
+  'libs/formats/secret-files/src/**/*.ts',
+  'libs/node/src/snapshots/site-restore.ts',
+];
+
+const WHOLE_COMMAND = /"(coffer|project|operator) [^"]+"/g;
 
 it('leaves no flag in the advice that the UI shares with the CLI, except within a whole command', () => {
   const lines = globSync(SOURCES)
@@ -31,6 +38,6 @@ it('leaves no flag in the advice that the UI shares with the CLI, except within 
     .flatMap((file) => readFileSync(file, 'utf8').split('\n'))
     .filter((line) => / -[a-z]{3}/.test(line) && !/^\s*(\/?\*|\/\/)/.test(line));
   expect(lines.length).toBeGreaterThan(5);
-  const left = lines.map(inFormWords).filter((line) => / -[a-z]{3}/.test(line) && !/"(project|operator) /.test(line));
+  const left = lines.map(inFormWords).filter((line) => / -[a-z]{3}/.test(line.replaceAll(WHOLE_COMMAND, '')));
   expect(left).toEqual([]);
 });

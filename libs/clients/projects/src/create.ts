@@ -88,7 +88,9 @@ async function planMount(
   if (found?.type === 'kv' && found.options?.version === '2') return { warnings };
   if (found) return { conflicts: [`The mount ${mount} is not KV version 2.`] };
   if (!mayEnable) {
-    const remedy = `If it has moved, run "project create -mount=PATH -force ${name}". For an empty one, give -mount=${mount}.`;
+    const remedy =
+      `If it has moved, run "project create -mount=PATH -force ${name}". ` +
+      `For an empty one, run "project create -mount=${mount} ${name}".`;
     return { conflicts: [`The mount ${mount} is missing. ${remedy}`] };
   }
   const body = { type: 'kv', options: { version: '2' } };

@@ -185,7 +185,9 @@ export class ImportHold {
     const items = (await this.leftBehind(true)).filter((item) => item.source === (source ?? item.source));
     return [
       ...unknown.map(
-        (id) => `It is unknown what stayed behind in ${id}. Another import records it: try -dry-run first.`,
+        (id) =>
+          `It is unknown what stayed behind in ${id}. ` +
+          'Another import records it: try "coffer operator import -dry-run" first.',
       ),
       ...items.map((item) => `Stays behind in ${item.component}: ${describeItem(item)}`),
       ...problems.map(({ message }) => message),

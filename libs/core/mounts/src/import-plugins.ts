@@ -53,7 +53,8 @@ export async function pluginProblems(
       }));
     const missing = [...new Set(nodes.flatMap(({ missingEnv }) => missingEnv))].join(', ');
     if (missing === '') return problems;
-    const remedy = 'A plugin inherits none: if it needs them, register it again with -env NAME=VALUE.';
+    const remedy =
+      'A plugin inherits none: if it needs them, register it again: "coffer plugin register -env NAME=VALUE".';
     return [
       ...problems,
       { message: `${subject} lacks the server's variables ${missing}. ${remedy}`, isFailure: false },

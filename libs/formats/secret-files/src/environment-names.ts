@@ -21,5 +21,6 @@ export const stageOf = (name: string): Stage | undefined => PATTERNS.find(([, pa
 export const isWithin = (path: string, environment: string): boolean => `${path}/`.startsWith(`${environment}/`);
 
 export const HIDES_FOLDER =
-  'This secret has the name of a folder, so "coffer run" fails for its path until -recursive is true or false. ' +
-  "With -recursive, the folder's secrets override its keys.";
+  'This secret has the name of a folder, so "coffer run" fails for its path. ' +
+  '"coffer run -recursive=false" reads only this secret. With "coffer run -recursive", the secrets in the folder ' +
+  'override its keys.';

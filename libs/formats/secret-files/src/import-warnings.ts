@@ -5,10 +5,13 @@ import { displayJson, isObject, versionedSecretIn } from './values.ts';
 import type { Values } from './values.ts';
 
 const DOTENV_SYNTAX: readonly (readonly [RegExp, string])[] = [
-  [/\$\{/, '${…} is stored as written, not expanded. "run" and "kv export" expand ${KEY} with -resolve-references'],
+  [
+    /\$\{/,
+    '${…} is stored as written. The command "coffer run -resolve-references" expands ${KEY} when it starts a program',
+  ],
   [
     /(?<![\\$])\$[A-Za-z_]/,
-    '$NAME is stored as written. If it is a variable, write ${NAME} and use -resolve-references',
+    '$NAME is stored as written. If it is a variable, write ${NAME}, which the command "coffer run -resolve-references" expands',
   ],
   [/\\\$/, '\\$ is stored with its backslash, which Next.js and dotenv-expand remove'],
   [/\$\$(?!\{)/, '$$ is stored as written, though Compose may read it as one $'],
@@ -18,7 +21,8 @@ const DOTENV_SYNTAX: readonly (readonly [RegExp, string])[] = [
 const WRAPPED_VALUE =
   /^(encrypted:|ENC[[(]|\{cipher\}|\$ANSIBLE_VAULT;|op:\/\/|ref\+\w+:\/\/|vault:\S+#|@Microsoft\.KeyVault\(|\{\{resolve:)/;
 
-const PROTECTED_WARNING = 'it controls how programs run, so "run" and "kv export" refuse it without -allow-env';
+const PROTECTED_WARNING =
+  'it controls how programs run, so the CLI passes it on only when told to, as in "coffer run -allow-env=KEY"';
 
 function wrapperWarning(values: Values): string | undefined {
   const { data, apiVersion, kind } = values;

@@ -246,7 +246,9 @@ function lostTypeName(mount: OldMount, here: Here): Left | undefined {
   return {
     left: `type name "${mount.type}"`,
     why: `the mount already exists in Coffer as "${type}", so Terraform would replace it and delete its data`,
-    remedy: `set type = "${type}" in Terraform, or disable the mount in Coffer and import with -overwrite before the cut-over`,
+    remedy:
+      `set type = "${type}" in Terraform, or disable the mount in Coffer and run ` +
+      '"coffer operator import -overwrite" before the cut-over',
   };
 }
 
@@ -269,7 +271,7 @@ function refusalOf(mount: OldMount, space: Space): Refusal | undefined {
       why: 'an earlier import created it without its data',
       remedy:
         'only if it is still unused, disable it in Coffer, which deletes its configuration and revokes its leases ' +
-        `(see secrets disable -dry-run); ${again}`,
+        `(see "coffer secrets disable -dry-run"); ${again}`,
     };
   // After the cut-over, nothing is merged into a mount that is in use.
   if (known && (!isOfType(mount, known.type) || isLate(mount, space)))

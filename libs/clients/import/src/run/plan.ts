@@ -82,7 +82,7 @@ const ignored = ({ step }: SourceObject, isNew: boolean): Left => ({
 });
 const ACCEPTED = {
   why: 'rejected, in a component that was then accepted',
-  remedy: 'fix the cause, and import again with -overwrite',
+  remedy: 'fix the cause, and import again with "coffer operator import -overwrite"',
 };
 
 /** Whether the journal lacks the objects of a part: it records the part as a whole, or the operator excluded it. */

@@ -30,7 +30,7 @@ export function refuseOlderSource(journal: Journal, index: number | undefined): 
   throw new ImportError(
     'older-source',
     `this snapshot (Raft index ${String(index)}) is older than the one imported last, or tried (${String(journal.index)}), and ` +
-      'would bring back what was revoked since. Take a new snapshot, or use -overwrite to go back',
+      'would bring back what was revoked since. Take a new snapshot, or go back with "coffer operator import -overwrite"',
   );
 }
 
@@ -51,7 +51,8 @@ export function refuseUnknownOrder({ journal, cutOverAt }: Here, { running, inde
   throw new ImportError(
     'older-source',
     'cannot tell whether this source is newer than the one imported last, since one of them has no Raft index. An ' +
-      'older one would bring back what was revoked since. Import from the running server, or use -overwrite',
+      'older one would bring back what was revoked since. Import from the running server, or run ' +
+      '"coffer operator import -overwrite"',
   );
 }
 
@@ -85,7 +86,8 @@ export function refuseLiveMounts(parts: ReadonlySet<string>): void {
   throw new ImportError(
     'not-staged',
     `these mounts are not staged: ${[...parts].join(', ')}. Coffer would revoke and rotate the imported credentials ` +
-      'while the source still manages them. Stop the source from serving them, and run the import with -cut-over',
+      'while the source still manages them. Stop the source from serving them, and run ' +
+      '"coffer operator import -cut-over"',
   );
 }
 
@@ -94,7 +96,7 @@ export function refuseConflicts({ conflicts }: Plan): void {
   throw new ImportError(
     'conflicts',
     `the import would overwrite changes made in Coffer (${String(conflicts.length)}). Copy to the source what you ` +
-      'want to keep and take a new snapshot, then run the import with -overwrite to discard the rest',
+      'want to keep and take a new snapshot, then run "coffer operator import -overwrite" to discard the rest',
     conflicts.map(({ object, reason }) => ({ object, reason })),
   );
 }

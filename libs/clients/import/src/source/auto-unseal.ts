@@ -83,7 +83,7 @@ export async function unwrapBySeal(
   if (!seal)
     throw new SourceError(
       'wrong-keys',
-      `${uses}, and recovery keys cannot decrypt its data. Run "coffer operator import" with -seal-config and a file that has its seal "${type}" block, or import from the running server`,
+      `${uses}, and recovery keys cannot decrypt its data. Run "coffer operator import -seal-config=FILE" with a file that has its seal "${type}" block, or import from the running server`,
     );
   const blob = readBlob(stored);
   try {
