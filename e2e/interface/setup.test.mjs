@@ -282,9 +282,9 @@ describe('setting up auth methods and engines in the web UI', () => {
       await fill({ 'User filter': '{{' });
       await press('Review changes');
       await press('Save');
-      await see(/^Nothing was changed\. invalid userfilter/);
+      await see(/^Not saved\. invalid userfilter/);
+      assert.equal(await field('User filter').getAttribute('aria-invalid'), 'true');
       await assertAccessible();
-      await press('Cancel');
       assert.equal(await field('URL').inputValue(), 'ldap://127.0.0.1:1');
       await fill({ 'Bind password': 'typed-secret' });
       await press('Review changes');
@@ -303,7 +303,7 @@ describe('setting up auth methods and engines in the web UI', () => {
       await ask('POST', 'auth/ldap-mouse/users/bob', { groups: 'theirs' });
       await press('Review changes');
       await press('Save');
-      await see(/Somebody else changed groups/);
+      await see(/Somebody else changed "Groups"/);
       await press('Save');
       await see('Saved the user bob.');
       assert.deepEqual(await ask('GET', 'auth/ldap-mouse/users/bob'), { groups: 'theirs', policies: ['mine'] });

@@ -1,5 +1,6 @@
+import { changedFields } from '../api/conflict.ts';
 import type { FieldSchema } from './api-document.ts';
-import { changesOf, draftText, rebased, writeOf } from './draft.ts';
+import { changesOf, draftText, textsOf, writeOf } from './draft.ts';
 import type { Draft } from './draft.ts';
 import { nameProblem } from './layouts/object-kind.ts';
 import type { ObjectKind } from './layouts/object-kind.ts';
@@ -25,7 +26,12 @@ const stored = {
   old: 2,
   status: 'ok',
 };
-const draft = (edits: Readonly<Record<string, string>>): Draft => ({ stored, edits: new Map(Object.entries(edits)) });
+const draft = (edits: Readonly<Record<string, string>>): Draft => ({
+  stored,
+  texts: new Map(
+    Object.entries({ ...textsOf(stored, settings, kind), ...edits }).map(([name, text = '']) => [name, text]),
+  ),
+});
 const written = (edits: Readonly<Record<string, string>>): unknown => writeOf(draft(edits), settings, kind, false);
 
 describe('a draft', () => {
@@ -77,13 +83,15 @@ describe('a draft', () => {
     expect(written({ password: '' })).toEqual({ password: '' });
   });
 
-  it("does not undo somebody else's change to a field that was typed back to its former value", () => {
-    const next = rebased(draft({ port: '1', uris: 'b' }), settings, { ...stored, port: 9 });
-    expect(writeOf(next, settings, kind, false)).toEqual({ uris: ['b'] });
+  it('notices a change to a field without an input only if a write repeats that field', () => {
+    const theirs = { ...stored, port: 9, old: 3, status: 'failed' };
+    const noticed = (of: ObjectKind) => changedFields(textsOf(stored, settings, of), textsOf(theirs, settings, of));
+    expect(noticed(kind)).toEqual(['port']);
+    expect(noticed({ ...kind, resend: 'all', readOnly: ['status'] })).toEqual(['port', 'old']);
   });
 
   it('recreates a deleted object with its former values', () => {
-    const next = rebased(draft({ port: '2' }), settings, undefined);
+    const next = { ...draft({ port: '2' }), stored: undefined };
     expect(writeOf(next, settings, kind, false)).toMatchObject({ port: 2, token_ttl: '90m', uris: ['a'] });
   });
 

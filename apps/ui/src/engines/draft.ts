@@ -1,13 +1,17 @@
+/* Converts between an engine's stored object and the texts of its form. `editor/draft.ts` edits and merges those. */
 import type { ObjectKind, Values } from './layouts/object-kind.ts';
 import { KEEP_SECRETS, displayOf, textOf, valueOf } from './setting.ts';
 import type { Setting } from './setting.ts';
+
+/** Texts by field name. */
+export type Texts = Readonly<Record<string, string | undefined>>;
 
 /** An object that is being edited. */
 export interface Draft {
   /** What the edits are based on; undefined for a new object. */
   readonly stored: Values | undefined;
-  /** Typed texts by field name. For a secret, no entry keeps it and '' removes it. */
-  readonly edits: ReadonlyMap<string, string>;
+  /** What the inputs hold, by field name. For a secret, no entry keeps it and '' removes it. */
+  readonly texts: ReadonlyMap<string, string>;
 }
 
 export interface Change {
@@ -16,16 +20,15 @@ export interface Change {
   readonly after: string;
 }
 
-const storedText = ({ stored }: Draft, setting: Setting): string =>
+const storedText = ({ stored }: Pick<Draft, 'stored'>, setting: Setting): string =>
   setting.isSecret ? '' : textOf(setting, stored?.[setting.name]);
 
 /** What the input of a setting shows. */
-export const draftText = (draft: Draft, setting: Setting): string =>
-  draft.edits.get(setting.name) ?? storedText(draft, setting);
+export const draftText = (draft: Draft, setting: Setting): string => draft.texts.get(setting.name) ?? '';
 
 const changed = (draft: Draft, settings: readonly Setting[]): readonly Setting[] =>
   settings.filter((setting) =>
-    setting.isSecret ? draft.edits.has(setting.name) : draftText(draft, setting) !== storedText(draft, setting),
+    setting.isSecret ? draft.texts.has(setting.name) : draftText(draft, setting) !== storedText(draft, setting),
   );
 
 const draftValue = (draft: Draft, setting: Setting): unknown =>
@@ -44,21 +47,29 @@ export const changesOf = (draft: Draft, settings: readonly Setting[]): readonly 
         };
   });
 
-/** The changes, and the stored values that the server would otherwise reset. @throws ApiError 400 */
-export function writeOf(draft: Draft, settings: readonly Setting[], kind: ObjectKind, canKeepSecrets: boolean): Values {
-  const resent = Object.entries(draft.stored ?? {}).filter(
+/** The stored values that the server would reset if a write omitted them. */
+const resentOf = (stored: Values | undefined, kind: ObjectKind): readonly (readonly [string, unknown])[] =>
+  Object.entries(stored ?? {}).filter(
     ([name, value]) =>
       value !== null && (kind.resend === 'all' ? !kind.readOnly?.includes(name) : kind.resend.includes(name)),
   );
+
+/** The changes, and the stored values that the server would otherwise reset. @throws ApiError 400 */
+export function writeOf(draft: Draft, settings: readonly Setting[], kind: ObjectKind, canKeepSecrets: boolean): Values {
   const edited = changed(draft, settings).map((setting): [string, unknown] => [
     setting.name,
     draftValue(draft, setting),
   ]);
-  return { ...Object.fromEntries([...resent, ...edited]), ...(canKeepSecrets && { [KEEP_SECRETS]: true }) };
+  const values = Object.fromEntries([...resentOf(draft.stored, kind), ...edited]);
+  return { ...values, ...(canKeepSecrets && { [KEEP_SECRETS]: true }) };
 }
 
-/** The same edits on top of what is stored now. If the object is gone, its former values become edits too. */
-export function rebased(draft: Draft, settings: readonly Setting[], current: Values | undefined): Draft {
-  const kept = current ? changed(draft, settings) : settings.filter((setting) => draftText(draft, setting) !== '');
-  return { stored: current, edits: new Map(kept.map((setting) => [setting.name, draftText(draft, setting)])) };
+/**
+ * A stored object as the editing model compares it: the texts of its inputs, without the empty ones. A field that has
+ * no input, such as a deprecated one, is there as JSON if a write repeats it, so that a change to it is noticed too.
+ */
+export function textsOf(stored: Values, settings: readonly Setting[], kind: ObjectKind): Texts {
+  const texts = new Map(resentOf(stored, kind).map(([name, value]) => [name, JSON.stringify(value)]));
+  for (const setting of settings) texts.set(setting.name, storedText({ stored }, setting));
+  return Object.fromEntries([...texts].filter(([, text]) => text !== ''));
 }

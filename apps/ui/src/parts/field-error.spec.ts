@@ -26,6 +26,7 @@ it("finds the field by the error's code, whatever its text says", () => {
 it.each([
   ['ttl: too long', 'Lifetime', 'Lifetime: too long'],
   ['ca_pem: expected PEM', 'CA certificates', 'CA certificates: expected PEM'],
+  ['invalid ttl: too long', 'Lifetime', 'invalid ttl: too long'],
   ['"a b" is invalid', 'Common name', '"a b" is invalid'],
   ['ttl must not exceed max_lease_ttl', 'Lifetime', 'Lifetime must not exceed Max lease TTL'],
   ['the mount has no max_lease_ttl', 'Max lease TTL', 'the mount has no Max lease TTL'],

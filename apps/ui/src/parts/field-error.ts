@@ -26,15 +26,16 @@ function findField<F extends NamedField>(fields: readonly F[], word: string): F 
 }
 
 /**
- * Finds the field that a message names: at its start, or anywhere by a name that cannot be an ordinary word.
- * Only the place of the message depends on this, so a message that names no field loses nothing.
+ * Finds the field that a message names: at its start, also after "invalid", or anywhere by a name that cannot be an
+ * ordinary word. Only the place of the message depends on this, so a message that names no field loses nothing.
  */
 function fieldNamedIn<F extends NamedField>(fields: readonly F[], message: string): F | undefined {
   const start = message.toLowerCase();
   const byLabel = fields.find(({ label }) => start.startsWith(`${label.toLowerCase()}:`));
   if (byLabel) return byLabel;
   for (const { 0: word, index } of message.matchAll(API_NAME)) {
-    const field = index === 0 || word.includes('_') ? findField(fields, word) : undefined;
+    const isFirst = index === 0 || start.slice(0, index) === 'invalid ';
+    const field = isFirst || word.includes('_') ? findField(fields, word) : undefined;
     if (field) return field;
   }
   return fields.find(({ label }) => start.startsWith(`${label.toLowerCase()} `));

@@ -6,7 +6,7 @@ import { FormFailure } from './form-failure.tsx';
 import { useAction } from './use-action.ts';
 import type { ControlAction } from './use-action.ts';
 
-interface QuestionProps<T> extends Pick<ControlAction<T>, 'done' | 'after'> {
+interface QuestionProps<T> extends Pick<ControlAction<T>, 'done' | 'after' | 'onFailure'> {
   readonly title: string;
   /** What follows from it. */
   readonly children: ReactNode;
@@ -24,7 +24,7 @@ interface QuestionProps<T> extends Pick<ControlAction<T>, 'done' | 'after'> {
 
 /** Asks before something is done. Focus goes in, Escape closes, focus returns. */
 export function Question<T>(props: QuestionProps<T>): ReactElement {
-  const { title, children, action, takesAway = false, isReady = true, act, close } = props;
+  const { title, children, action, takesAway = false, isReady = true, act, close, onFailure = () => undefined } = props;
   const titleId = useId();
   const dialog = useRef<HTMLDialogElement>(null);
   const { run, isBusy, failure } = useAction();
@@ -33,8 +33,10 @@ export function Question<T>(props: QuestionProps<T>): ReactElement {
     const shown = dialog.current;
     shown?.showModal();
     return () => {
+      // The form behind the dialog may just have focused the field that an error is about.
+      const next = document.querySelector('[aria-invalid=true]:focus') ?? before;
       shown?.close();
-      if (before instanceof HTMLElement) before.focus();
+      if (next instanceof HTMLElement) next.focus();
     };
   }, []);
   const after = (result: T): void => {
@@ -42,7 +44,7 @@ export function Question<T>(props: QuestionProps<T>): ReactElement {
     props.after?.(result);
   };
   const go = (): void =>
-    run({ act: () => asConfirmed(act), done: props.done, failed: props.failed ?? UNCHANGED, after });
+    run({ act: () => asConfirmed(act), done: props.done, failed: props.failed ?? UNCHANGED, after, onFailure });
   return (
     <dialog ref={dialog} className="question" aria-labelledby={titleId} onCancel={close}>
       <form

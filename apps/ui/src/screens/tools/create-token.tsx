@@ -52,15 +52,12 @@ export function CreateToken(): ReactElement {
   const resource = document && resourcesOf(document, MOUNT).find(({ template }) => template.startsWith('create'));
   // Without policies or a role, the server would copy all policies of the caller, even root.
   const kind = { ...TOKEN, required: role === '' ? ['policies'] : [] };
-  const { groups, draft, setDraft, body } = useDraft(kind, resource?.fields ?? [], {
-    stored: undefined,
-    edits: new Map(),
-  });
+  const { groups, draft, edit, body } = useDraft(kind, resource?.fields ?? []);
   if (!document) return error ? <Failure error={error} path="sys/internal/specs/openapi" retry={refetch} /> : <Wait />;
   if (created) return <NewToken created={created} close={close} />;
   const [mayChild, mayOrphan] = [may(`${MOUNT}create`, 'update'), may(`${MOUNT}create-orphan`, 'update')];
   const create = async (): Promise<void> => {
-    if (role === '' && listItems('policies', draft.edits.get('policies') ?? '').length === 0)
+    if (role === '' && listItems('policies', draft.texts.get('policies') ?? '').length === 0)
       throw new ApiError(400, 'Policies: expected at least one policy');
     const plain = wantsOrphan || !mayChild ? 'create-orphan' : 'create';
     const path = role === '' ? plain : `create/${segmentOf('Token role', role)}`;
@@ -75,7 +72,7 @@ export function CreateToken(): ReactElement {
             <NamePicker reference={{ folder: `${MOUNT}roles/`, noun: 'role' }} text={role} type={setRole} />
           </div>
         )}
-        <DraftFields mount={MOUNT} groups={groups} draft={draft} change={setDraft} canRemoveSecrets={false} />
+        <DraftFields mount={MOUNT} groups={groups} draft={draft} edit={edit} canRemoveSecrets={false} />
         {role === '' && mayChild && mayOrphan && (
           <CheckField label="Orphan: stays valid after your own token ends" value={wantsOrphan} set={setWantsOrphan} />
         )}

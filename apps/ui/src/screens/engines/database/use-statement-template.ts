@@ -27,18 +27,17 @@ export function useStatementTemplate(
   mount: string,
   kind: ObjectKind,
   draft: Draft,
-  change: (draft: Draft) => void,
+  edit: (name: string, text: string) => void,
 ): string | undefined {
   const isNewRole = !draft.stored && Object.values(kind.groups).flat().includes(FIELD);
-  const connection = useSettled(isNewRole ? (draft.edits.get('db_name') ?? '') : '');
+  const connection = useSettled(isNewRole ? (draft.texts.get('db_name') ?? '') : '');
   const path = `${mount}config/${connection}`;
   const { may } = useCapabilities(connection === '' ? [] : [path]);
   const plugin = useStored(path, kind, may(path, 'read')).data?.values?.plugin_name;
   const template = typeof plugin === 'string' ? TEMPLATES.get(plugin.replace(/-.*/, '')) : undefined;
-  const text = draft.edits.get(FIELD) ?? '';
+  const text = draft.texts.get(FIELD) ?? '';
   const prefill = useEffectEvent((statements: string) => {
-    if (text === '' || [...TEMPLATES.values()].includes(text))
-      change({ ...draft, edits: new Map(draft.edits).set(FIELD, statements) });
+    if (text === '' || [...TEMPLATES.values()].includes(text)) edit(FIELD, statements);
   });
   useEffect(() => {
     if (template !== undefined) prefill(template);

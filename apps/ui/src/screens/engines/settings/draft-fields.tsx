@@ -12,26 +12,21 @@ interface DraftFieldsProps {
   readonly mount: string;
   readonly groups: readonly SettingGroup[];
   readonly draft: Draft;
-  readonly change: (draft: Draft) => void;
+  readonly edit: (name: string, text: string | undefined) => void;
   /** Offers to remove stored secrets. */
   readonly canRemoveSecrets: boolean;
 }
 
 /** The inputs of an object, by group. */
-export function DraftFields({ mount, groups, draft, change, canRemoveSecrets }: DraftFieldsProps): ReactElement {
-  const edit = ({ name }: Setting, text: string | undefined): void => {
-    const edits = new Map(draft.edits);
-    if (text === undefined) edits.delete(name);
-    else edits.set(name, text);
-    change({ ...draft, edits });
-  };
+export function DraftFields({ mount, groups, draft, edit, canRemoveSecrets }: DraftFieldsProps): ReactElement {
+  const type = ({ name }: Setting, text: string): void => edit(name, text === '' ? undefined : text);
   const members = (setting: Setting): ReactElement => (
     <Picker
       key={setting.name}
       kind={setting.name === 'group_ids' ? 'group' : 'entity'}
       label={setting.label}
       value={listItems(setting.name, draftText(draft, setting))}
-      set={(ids) => edit(setting, ids.join('\n'))}
+      set={(ids) => type(setting, ids.join('\n'))}
     />
   );
   const input = (setting: Setting): ReactElement =>
@@ -44,15 +39,15 @@ export function DraftFields({ mount, groups, draft, change, canRemoveSecrets }: 
           reference={referenceOf(mount, setting.label === 'Policies' ? 'policies' : setting.name)}
           text={draftText(draft, setting)}
           isStored={draft.stored !== undefined}
-          type={(text) => edit(setting, setting.isSecret && text === '' ? undefined : text)}
+          type={(text) => type(setting, text)}
         />
         {setting.isSecret && !setting.isRequired && canRemoveSecrets && draft.stored && (
           <label className="check">
             <input
               type="checkbox"
               aria-label={`Remove the stored value: ${setting.label}`}
-              checked={draft.edits.get(setting.name) === ''}
-              onChange={({ target }) => edit(setting, target.checked ? '' : undefined)}
+              checked={draft.texts.get(setting.name) === ''}
+              onChange={({ target }) => edit(setting.name, target.checked ? '' : undefined)}
             />
             Remove the stored value
           </label>

@@ -4,12 +4,12 @@ import { ApiError } from '../../../api/api-error.ts';
 import { useCapabilities } from '../../../api/capabilities.ts';
 import { useDraftGuard } from '../../../editor/drafts.ts';
 import type { FormField } from '../../../engines/api-document.ts';
-import type { Draft } from '../../../engines/draft.ts';
 import { isList, nameProblem } from '../../../engines/layouts/object-kind.ts';
 import type { ObjectKind, Values } from '../../../engines/layouts/object-kind.ts';
 import { declaredFields, settingOf } from '../../../engines/setting.ts';
 import { useApiDocument } from '../../../engines/use-api-document.ts';
 import { useStored } from '../../../engines/use-stored.ts';
+import type { ActionFailure } from '../../../parts/action.ts';
 import { Failure } from '../../../parts/failure.tsx';
 import { FormFailure } from '../../../parts/form-failure.tsx';
 import { Question } from '../../../parts/question.tsx';
@@ -57,22 +57,13 @@ interface ObjectFormProps extends ObjectEditorProps {
   readonly stored: Values | undefined;
 }
 
-function ObjectForm({
-  mount,
-  kind,
-  name: given,
-  suggested,
-  saved,
-  children,
-  fields,
-  stored,
-}: ObjectFormProps): ReactElement {
-  const first = { stored, edits: new Map(Object.entries((!stored && suggested) || {})) };
-  const { groups, draft, setDraft, changes, body, save } = useDraft(kind, fields, first);
-  const statementProblem = useStatementTemplate(mount, kind, draft, setDraft);
+function ObjectForm(props: ObjectFormProps): ReactElement {
+  const { mount, kind, name: given, suggested, saved, children, fields, stored } = props;
+  const { groups, draft, edit, changes, body, save, isFieldError } = useDraft(kind, fields, stored, suggested);
+  const statementProblem = useStatementTemplate(mount, kind, draft, edit);
   const [isEdited, setEdited] = useState(false);
-  const edit = (next: Draft): void => {
-    setDraft(next);
+  const type: typeof edit = (field, text) => {
+    edit(field, text);
     setEdited(true);
   };
   const [typedName, setName] = useState(suggested?.name ?? '');
@@ -98,6 +89,12 @@ function ObjectForm({
     setEdited(false);
     return warnings;
   };
+  // The dialog would cover the field.
+  const showAtField = ({ error }: ActionFailure): void => {
+    if (!isFieldError(error)) return;
+    setProblem(error);
+    setReviewing(false);
+  };
   return (
     <>
       {kind.note && <p className="read">{kind.note}</p>}
@@ -112,7 +109,7 @@ function ObjectForm({
         }}
       >
         {isList(kind) && given === undefined && <SettingInput setting={NAME} text={typedName} type={setName} />}
-        <DraftFields mount={mount} groups={groups} draft={draft} change={edit} canRemoveSecrets={!isList(kind)} />
+        <DraftFields mount={mount} groups={groups} draft={draft} edit={type} canRemoveSecrets={!isList(kind)} />
         {kind.check && <ConnectionTest path={mount + kind.check} body={body} tested={draft} />}
         <FormFailure what="Not saved." error={problem} />
         <p className="row">
@@ -128,6 +125,7 @@ function ObjectForm({
           act={commit}
           done={`Saved ${subject}.`}
           after={(warnings) => saved(name, warnings)}
+          onFailure={showAtField}
           close={() => setReviewing(false)}
         >
           <ChangeTable changes={changes} isNew={!draft.stored} />

@@ -1,60 +1,82 @@
 import { useState } from 'react';
 import { useQueryClient } from '@tanstack/react-query';
-import { ApiError } from '../../../api/api-error.ts';
 import { isGranted } from '../../../api/capabilities.ts';
-import { assertUnchanged } from '../../../api/conflict.ts';
 import { checkedWrite } from '../../../api/preconditions.ts';
+import { useFormDraft } from '../../../editor/use-form-draft.ts';
 import type { FormField } from '../../../engines/api-document.ts';
-import { changesOf, rebased, writeOf } from '../../../engines/draft.ts';
-import type { Change, Draft } from '../../../engines/draft.ts';
+import { changesOf, textsOf, writeOf } from '../../../engines/draft.ts';
+import type { Change, Draft, Texts } from '../../../engines/draft.ts';
 import { isList } from '../../../engines/layouts/object-kind.ts';
 import type { ObjectKind, Values } from '../../../engines/layouts/object-kind.ts';
 import { KEEP_SECRETS, groupsOf } from '../../../engines/setting.ts';
 import type { SettingGroup } from '../../../engines/setting.ts';
 import { readStored, send } from '../../../engines/stored-object.ts';
+import { locateError } from '../../../parts/field-error.ts';
 
 interface Editing {
   readonly groups: readonly SettingGroup[];
   readonly draft: Draft;
-  readonly setDraft: (draft: Draft) => void;
+  /** @param text undefined empties the input; a stored secret then stays */
+  readonly edit: (name: string, text: string | undefined) => void;
   readonly changes: readonly Change[];
   /** The body of the write. @throws ApiError 400 */
   readonly body: () => Values;
   /** @returns the server's warnings @throws ApiError; after a 409 the draft is based on what is stored now */
   readonly save: (path: string) => Promise<readonly string[]>;
+  /** Whether an error of `save` is about one of the inputs. */
+  readonly isFieldError: (error: unknown) => boolean;
 }
 
-/** The state of an object's form. */
-export function useDraft(kind: ObjectKind, fields: readonly FormField[], first: Draft): Editing {
+/**
+ * The editing model for the form of an engine's object.
+ *
+ * @param initial undefined for a new object
+ * @param suggested the texts that a new object starts with
+ */
+export function useDraft(
+  kind: ObjectKind,
+  fields: readonly FormField[],
+  initial?: Values,
+  suggested: Texts = {},
+): Editing {
   const queries = useQueryClient();
-  const [draft, setDraft] = useState(first);
+  const [stored, setStored] = useState(initial);
   const groups = groupsOf(fields, kind);
   const settings = groups.flatMap((group) => group.settings);
-  const body = (): Values =>
-    writeOf(
-      draft,
-      settings,
-      kind,
-      fields.some(({ name }) => name === KEEP_SECRETS),
-    );
-  const assertCurrent = async (path: string): Promise<void> => {
+  // A new object in a list needs another name, and must not replace the one that has it.
+  const isNew = isList(kind) && !stored;
+  const labelOf = (name: string): string => `"${settings.find((setting) => setting.name === name)?.label ?? name}"`;
+  const form = useFormDraft(initial ? textsOf(initial, settings, kind) : suggested, {
+    isNew,
+    canRecreate: true,
+    labelOf,
+  });
+  const texts = Object.entries(form.values).filter((entry): entry is [string, string] => entry[1] !== undefined);
+  const draft = { stored, texts: new Map(texts) };
+  const canKeepSecrets = fields.some(({ name }) => name === KEEP_SECRETS);
+  const body = (): Values => writeOf(draft, settings, kind, canKeepSecrets);
+  const check = async (path: string): Promise<void> => {
+    if (!stored && !(await isGranted(queries, 'read', path))) return;
     const { values: current } = await readStored(path, kind);
-    // Also fields without an input, such as deprecated ones, if the write repeats them.
-    const written = [...new Set([...settings.map(({ name }) => name), ...Object.keys(body())])];
-    try {
-      assertUnchanged(draft.stored, current, written);
-    } catch (error) {
-      // A new object needs another name, and must not replace the one that has it.
-      if (!(error instanceof ApiError) || (isList(kind) && !draft.stored)) throw error;
-      setDraft(rebased(draft, settings, current));
-      throw new ApiError(409, `${error.message}. The preview now starts from what is stored: check it, and save again`);
-    }
+    if (!stored && !current) return;
+    if (!isNew) setStored(current);
+    form.check(current && textsOf(current, settings, kind));
   };
   const save = async (path: string): Promise<readonly string[]> => {
-    const check = async (): Promise<void> => {
-      if (draft.stored || (await isGranted(queries, 'read', path))) await assertCurrent(path);
-    };
-    return (await checkedWrite(check, () => send('POST', path, body()))).warnings ?? [];
+    const { warnings } = await checkedWrite(
+      () => check(path),
+      () => send('POST', path, body()),
+    );
+    return warnings ?? [];
   };
-  return { groups, draft, setDraft, changes: changesOf(draft, settings), body, save };
+  const inputs = settings.map(({ name, label }) => ({ name, label, value: draft.texts.get(name) ?? '' }));
+  return {
+    groups,
+    draft,
+    edit: (name, text) => form.bind(name).set(text),
+    changes: changesOf(draft, settings),
+    body,
+    save,
+    isFieldError: (error) => locateError(error, inputs) !== undefined,
+  };
 }
