@@ -37,7 +37,7 @@ const BEFORE = {
  */
 const asked = (told) => ({
   'POST sys/policies/acl/{name}': () => ({ name: 'shop', policy: RULES, cas: -1 }),
-  'GET sys/policies/acl/{name}': () => ({ name: 'shop', detailed: true }),
+  'GET sys/policies/acl/{name}': () => ({ name: 'shop' }),
   'LIST sys/policies/acl': () => ({}),
   'POST sys/policies/trial/acl/{name}': () => ({ name: 'shop', policy: RULES.replace('kv', 'v1/kv') }),
   'DELETE sys/policies/acl/{name}': () => ({ name: 'gone' }),

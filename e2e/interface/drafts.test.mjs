@@ -184,6 +184,61 @@ describe('a draft', () => {
     assert.equal((await read(path)).rate, 3000);
   });
 
+  it('does not overwrite a policy that is recreated to the same version during the save', async () => {
+    const path = 'sys/policies/acl/reborn';
+    await write(path, { policy: rule('first') });
+    await open('policies/reborn');
+    await typePolicy(rule('mine'));
+    await beforeNextWrite(page, async () => {
+      await must(server, 'DELETE', path);
+      await write(path, { policy: rule('theirs') });
+    });
+    await press('Save policy');
+    await see('+path "theirs"');
+    await page.unrouteAll();
+    assert.equal((await read(path)).policy, rule('theirs'));
+  });
+
+  it('does not patch a secret that is recreated to the same version, for a user without metadata', async (t) => {
+    await write('sys/policies/acl/data', { policy: 'path "secret/data/*" { capabilities = ["read", "patch"] }' });
+    const { auth } = await write('auth/token/create', { policies: ['data'] });
+    const { page: user } = await openPage(browser);
+    t.after(() => user.close());
+    await put('reborn', { A: 'first' });
+    await signInByToken(user, `${server.url}/ui/secret/secret/reborn`, auth.client_token);
+    await press('Edit', user);
+    await user.getByLabel('New value of A').fill('mine');
+    await beforeNextWrite(user, async () => {
+      await must(server, 'DELETE', 'secret/metadata/reborn');
+      await put('reborn', { A: 'theirs' });
+    });
+    await press('Save', user);
+    await see('Save mine as version 2', user);
+    assert.deepEqual((await read('secret/data/reborn')).data, { A: 'theirs' });
+  });
+
+  it("merges an engine's settings, and shows the server's error at its field", async () => {
+    const path = 'auth/approle/role/app';
+    await write('sys/auth/approle', { type: 'approle' });
+    await write(path, { token_ttl: '1h', token_max_ttl: '9h' });
+    await open('configure/auth/approle/?kind=role%2F&name=app');
+    const ttl = page.getByLabel('Token TTL', { exact: true });
+    await ttl.fill('soon');
+    await press('Review changes');
+    await press('Save');
+    await see('Not saved. Token TTL: ');
+    await page.locator('[data-field=token_ttl][aria-invalid=true]:focus').waitFor();
+    await ttl.fill('2h');
+    await write(path, { token_ttl: '3h', token_max_ttl: '8h' });
+    await press('Review changes');
+    await press('Save');
+    await see('"Token TTL" is now "3h"');
+    await press('Save');
+    await see('Saved the role app.');
+    const { token_ttl, token_max_ttl } = await read(path);
+    assert.deepEqual([token_ttl, token_max_ttl], [7200, 28_800]);
+  });
+
   it('names what a restore drops, what a version added, and a version that cannot be undeleted', async () => {
     for (let version = 1; version <= 10; version++) await put('ten', { [`KEY${version}`]: 'v' });
     await write('secret/delete/ten', { versions: [2] });

@@ -3,6 +3,7 @@ import { useQuery } from '@tanstack/react-query';
 import { ask, askData, askNames } from '../api/ask.ts';
 import type { CallOptions } from '../api/call.ts';
 import { useMayTry } from '../api/capabilities.ts';
+import { ifMatch } from '../api/preconditions.ts';
 import { useSettled } from '../parts/use-settled.ts';
 import type { Data } from '@coffer/api-types';
 
@@ -13,7 +14,8 @@ export const trialPath = (name: string): string => `sys/policies/trial/acl/${nam
 
 type Stored = Data<'GET sys/policies/acl/{name}'>;
 
-export type Policy = Pick<Stored, 'name' | 'policy' | 'version'> & Partial<Stored>;
+export type Policy = Pick<Stored, 'name' | 'policy' | 'version'> &
+  Partial<Stored> & { readonly etag?: string | undefined };
 
 export type Change = Trial['changes'][number];
 
@@ -29,8 +31,12 @@ export const usePolicyNames = (enabled = true): UseQueryResult<readonly string[]
   });
 
 /** @throws ApiError */
-export const readPolicy = (name: string, options: Pick<CallOptions, 'signal' | 'isReusable'>): Promise<Policy> =>
-  askData('GET sys/policies/acl/{name}', { name, detailed: true }, options);
+export async function readPolicy(name: string, options: Pick<CallOptions, 'signal' | 'isReusable'>): Promise<Policy> {
+  let etag: string | undefined;
+  const onEtag = (received: string | undefined): void => void (etag = received);
+  const stored = await askData('GET sys/policies/acl/{name}', { name }, { ...options, onEtag });
+  return { ...stored, etag };
+}
 
 /** @param isThere false: there is nothing to read */
 export const usePolicy = (name: string, isThere: boolean): UseQueryResult<Policy> =>
@@ -58,7 +64,9 @@ export function useTrial(name: string, text: string, isOn: boolean): UseQueryRes
 
 /** Changes only the text, as the preview assumes. @param saved has version -1 for a new policy @throws ApiError */
 export async function savePolicy(name: string, policy: string, saved: Policy): Promise<void> {
-  await ask('POST sys/policies/acl/{name}', { name, policy, cas: saved.version });
+  // A policy that is deleted and created again repeats its versions, so `cas` alone would not notice that.
+  const condition = saved.etag === undefined ? {} : { headers: ifMatch(saved.etag) };
+  await ask('POST sys/policies/acl/{name}', { name, policy, cas: saved.version }, condition);
 }
 
 /** @throws ApiError */

@@ -13,7 +13,7 @@ export interface PolicyDraft {
 /** One policy on the server. Both functions throw `ApiError`. */
 export interface PolicyStore {
   readonly read: () => Promise<Policy>;
-  /** Writes the text, if `replaced` is still the latest version. */
+  /** Writes the text, if `replaced` is still the policy's state. */
   readonly write: (text: string, replaced: Policy) => Promise<void>;
 }
 

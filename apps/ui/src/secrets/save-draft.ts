@@ -6,12 +6,12 @@ import type { SecretDraft, Snapshot } from './secret-draft.ts';
 
 /** One secret on the server. What the user may not do is undefined. All functions throw `ApiError`. */
 export interface SecretStore {
-  /** Reads the latest state without its values. */
+  /** Reads the latest state, without its values where the user's policies allow that. */
   readonly readHead: (() => Promise<Snapshot>) | undefined;
   /** Reads a version with its values; by default the latest. */
   readonly read: ((version?: number) => Promise<Snapshot>) | undefined;
-  /** Sends a JSON merge patch, if `cas` is still the latest version. @returns the new version */
-  readonly patch: ((patch: Values, cas: number) => Promise<number>) | undefined;
+  /** Sends a JSON merge patch, if `patched` is still the secret's state. @returns the new version */
+  readonly patch: ((patch: Values, patched: Snapshot) => Promise<number>) | undefined;
   /** Writes a whole secret, if `replaced` is still its state. @returns the new version */
   readonly write: (json: string, replaced: Snapshot) => Promise<number>;
 }
@@ -73,7 +73,7 @@ export async function saveDraft(draft: SecretDraft, store: SecretStore): Promise
   const latest = (await readLatest?.()) ?? draft.base;
   if (!isSameState(draft.base, latest)) return { rebased: await rebaseOn(draft, latest, store) };
   try {
-    if (patch && store.patch) return { version: await store.patch(patch, latest.version) };
+    if (patch && store.patch) return { version: await store.patch(patch, latest) };
     const json = draft.json ?? JSON.stringify(mergedValues({ ...draft, base: latest }));
     return { version: await store.write(json, latest) };
   } catch (error) {

@@ -118,11 +118,18 @@ export const readLatest = (place: Place, how?: ReadOptions): Promise<StoredVersi
 export const readValues = async (place: Place, version = 0, how?: ReadOptions): Promise<Values> =>
   (await readVersion(place, version, how)).values;
 
-/** Sends a JSON merge patch. @param cas undefined if it is unknown @returns the new version @throws ApiError */
-export const sendPatch = async (place: Place, data: Values, cas: number | undefined): Promise<number> =>
-  written(
-    await ask('PATCH {kv}/data/{path}', { ...versioned(place), ...(cas !== undefined && { options: { cas } }), data }),
-  );
+/**
+ * Sends a JSON merge patch.
+ *
+ * @param cas undefined if it is unknown
+ * @param etag of a read of the values, if there was one
+ * @returns the new version
+ * @throws ApiError
+ */
+export async function sendPatch(place: Place, data: Values, cas: number | undefined, etag?: string): Promise<number> {
+  const fields = { ...versioned(place), ...(cas !== undefined && { options: { cas } }), data };
+  return written(await ask('PATCH {kv}/data/{path}', fields, etag === undefined ? {} : { headers: ifMatch(etag) }));
+}
 
 /** @param replaced what the caller has read, if anything @throws ApiError if the secret has changed since */
 function unlessChanged<T>(

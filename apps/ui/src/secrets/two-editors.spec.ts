@@ -207,7 +207,9 @@ class Editor {
     return {
       readHead: isVersioned ? () => request(() => server.head(), true) : undefined,
       read: mayRead ? (version) => request(() => server.read(version), version === undefined) : undefined,
-      patch: mayPatch ? (patch, cas) => request(() => this.#commit(server.patched(patch, cas), seen)) : undefined,
+      patch: mayPatch
+        ? (patch, { version }) => request(() => this.#commit(server.patched(patch, version), seen))
+        : undefined,
       write: (json, replaced) => request(() => this.#commit(server.replaced(json, replaced), seen)),
     };
   }

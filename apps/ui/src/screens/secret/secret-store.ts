@@ -44,6 +44,7 @@ export const readSnapshot = (place: Place, version = 0): Promise<Snapshot> =>
 
 function headReader(place: Place, { headSource }: Known): SecretStore['readHead'] {
   if (headSource === 'subkeys') return () => orAbsent(readOutline(place).then((found) => ({ ...found, exists: true })));
+  if (headSource === 'data') return () => readSnapshot(place);
   return headSource && (() => orAbsent(readMetadata(place).then(headOf)));
 }
 
@@ -53,7 +54,8 @@ export function storeOf(place: Place, secret: Known): SecretStore {
   return {
     readHead: headReader(place, secret),
     read: secret.mayRead ? (version) => readSnapshot(place, version) : undefined,
-    patch: isVersioned && secret.mayPatch ? (patch, cas) => sendPatch(place, patch, cas) : undefined,
+    patch:
+      isVersioned && secret.mayPatch ? (patch, { version, etag }) => sendPatch(place, patch, version, etag) : undefined,
     write: async (json, { version, values, etag }) => {
       const replaced = secret.mayRead && values ? { values, etag } : undefined;
       if (isVersioned) return writeSecret(place, json, version, replaced);

@@ -31,8 +31,8 @@ export interface Known {
   readonly readNeeds: Condition | undefined;
   readonly mayWrite: boolean;
   readonly mayPatch: boolean;
-  /** Where the latest version can be learnt without a value, an approval or MFA. */
-  readonly headSource: 'subkeys' | 'metadata' | undefined;
+  /** Where the latest version can be learnt without an approval or MFA. `data` reads values, so it comes last. */
+  readonly headSource: 'subkeys' | 'metadata' | 'data' | undefined;
   /** A secret, where there is none yet. */
   readonly mayMake: boolean;
   /** The whole of it at once, whatever is there. */
@@ -70,7 +70,7 @@ export function useSecret(place: Place): Known {
     refetchOnWindowFocus: usesSubkeys,
     refetchOnReconnect: usesSubkeys,
   });
-  const headSource = (['subkeys', 'metadata'] as const).find((kind) =>
+  const headSource = (['subkeys', 'metadata', 'data'] as const).find((kind) =>
     mayAtOnce(`${place.mount.path}${kind}/${place.path}`, 'read'),
   );
   const deletedVersion = deletedVersionOf(outline.error);
