@@ -65,6 +65,8 @@ export function FormFailure({ error, what }: FormFailureProps): ReactElement | n
     const located = form && locateError(error, controlsOf(form));
     if (!located) return undefined;
     const host = Object.assign(document.createElement('div'), { id, className: 'field-error' });
+    // The element that `aria-errormessage` names must itself be a live region.
+    host.setAttribute('aria-live', 'assertive');
     const detach = attach(located.field.control, host);
     setPlaced({ host, error: located.error });
     return () => {
