@@ -145,6 +145,16 @@ describe('an explanation', () => {
     });
   });
 
+  it.each([
+    ['far', '10.0.0.0/8', '10.0.0.1', true],
+    ['near', '127.0.0.0/8', '10.0.0.1', false],
+  ])("does not take the caller's address for that of %s", async (name, cidr, address, allowed) => {
+    await server.write(`auth/userpass/users/${name}`, { password: 'pw', policies: 'shop', token_bound_cidrs: cidr });
+    expect(await explain({ name })).toMatchObject({ uncertain: true });
+    const fromThere = await explain({ name, client_address: address });
+    expect([fromThere.allowed, fromThere.uncertain]).toEqual([allowed, undefined]);
+  });
+
   it('takes the name of a created token', async () => {
     await server.write('auth/token/create', { display_name: 'ci', policies: ['shop'] });
     expect(await explain({ name: 'token-ci' })).toMatchObject({
@@ -173,6 +183,52 @@ describe('an explanation', () => {
   ])('rejects %j', async (body, message) => {
     const { status, text } = await post(EXPLAIN, { path: STRIPE, ...body });
     expect([status, text]).toEqual([400, expect.stringContaining(message)]);
+  });
+});
+
+describe('a name with its namespace', () => {
+  const ROOT_ANN = 'ann (userpass) in the root namespace';
+  const TENANT_ANN = 'ann (userpass) in bank/';
+  const entityIds = { root: '', tenant: '' };
+  const namesFound = async (prefix: string, name: string) => {
+    const { data } = await server.write(prefix + SEARCH, { name, path: 'cubbyhole/visit' });
+    return (data.entries as unknown as readonly Found[]).map((found) => found.client_name);
+  };
+
+  beforeAll(async () => {
+    await server.write('sys/namespaces/bank');
+    await server.write('bank/sys/auth/userpass', { type: 'userpass' });
+    await server.write('bank/auth/userpass/users/ann', { password: 'pw' });
+    const namesake = (await server.write('bank/auth/userpass/login/ann', { password: 'pw' })).auth;
+    Object.assign(entityIds, { root: ann.entity_id, tenant: namesake.entity_id });
+    for (const { client_token: token } of [ann, namesake]) await server.call({ path: 'bank/cubbyhole/visit', token });
+  });
+
+  it("never stands for a tenant's user of the same name", async () => {
+    const removal = await post('bank/sys/access/remove', { name: ROOT_ANN, dry_run: true });
+    const explanation = await post(`bank/${EXPLAIN}`, { name: ROOT_ANN, path: STRIPE });
+    const list = await server.call({ path: `bank/identity/entity/id?list=true&search=${encodeURI(ROOT_ANN)}` });
+    const incident = await server.write('bank/sys/incidents/report', { entity_id: ROOT_ANN });
+    expect([removal.status, explanation.status, incident.data.tokens]).toEqual([400, 400, []]);
+    expect(list.text).not.toContain(entityIds.tenant);
+  });
+
+  it.each([
+    ['', ROOT_ANN, 'root'],
+    ['', TENANT_ANN, 'tenant'],
+    ['bank/', TENANT_ANN, 'tenant'],
+  ] as const)('in %j, finds %j', async (prefix, name, whose) => {
+    const { data } = await server.write(`${prefix}sys/access/remove`, { name, dry_run: true });
+    expect(data.entity_id).toBe(entityIds[whose]);
+  });
+
+  it.each(['', 'bank/'])('in %j, finds only her audit entries', async (prefix) => {
+    expect(await namesFound(prefix, ROOT_ANN)).toEqual([ROOT_ANN]);
+    expect(await namesFound(prefix, TENANT_ANN)).toEqual(['ann (userpass)']);
+  });
+
+  it('is in the subject of a verdict', async () => {
+    expect((await explain({ name: TENANT_ANN })).subject).toBe('userpass/ann, in the namespace bank/');
   });
 });
 

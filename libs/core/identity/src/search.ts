@@ -99,7 +99,7 @@ export async function searchList<T extends Registered, I>(
   if (query.sort && query.sort !== 'id' && query.sort !== 'name') throw badRequest('sort: expected id or name');
   const { limit = Infinity } = pageOf(query);
   const text = foldName(query.search?.trim() ?? '');
-  const qualified = qualifiedName(query.search ?? '');
+  const qualified = qualifiedName(query.search ?? '', request.namespace.path);
   // A group's members may be of an ancestor namespace, which reveals only their names.
   const isLocal = ({ namespaceId }: T): boolean => namespaceId === request.namespace.id;
   const describe = (record: T) =>

@@ -25,4 +25,6 @@ it.each([
   ['anna (userpass)', 'userpass/ann', false],
   ['anna (userpass)', 'ann (userpass)', false],
   ['ann (LDAP)', 'userpass/ann', false],
+  ['ann (userpass)', 'ann (userpass) in the root namespace', false],
+  ['ann (userpass) in the root namespace', 'ann (userpass) in the root namespace', true],
 ])('finds %j by %j: %s', (printed, filter, isFound) => expect(matchesName(printed, filter)).toBe(isFound));

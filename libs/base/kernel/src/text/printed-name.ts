@@ -9,8 +9,8 @@ const CREATED_TOKEN = /^token\S* from /;
 export const isGeneratedEntityName = (name: string): boolean => /^entity_[\da-f]{8}[\da-f.-]*$/.test(name);
 
 interface Login {
-  /** Empty, or with a trailing slash. */
-  readonly namespace: string;
+  /** A whole path: empty, or with a trailing slash. Undefined if the name has none. */
+  readonly namespace: string | undefined;
   /** Without `auth/`, and with a trailing slash. */
   readonly mount: string;
   readonly subject: string;
@@ -24,9 +24,9 @@ function mountOf(method: string): string | undefined {
 }
 
 function loginOf(printed: string): Login | undefined {
-  const [, quotable, method = '', place = ''] = SUBJECT_AND_METHOD.exec(printed) ?? [];
+  const [, quotable, method = '', place] = SUBJECT_AND_METHOD.exec(printed) ?? [];
   if (quotable === undefined || CREATED_TOKEN.test(printed)) return undefined;
-  const namespace = place.endsWith('/') ? place : '';
+  const namespace = place === 'the root namespace' ? '' : place;
   if (isGeneratedEntityName(method)) return { namespace, mount: 'entity/', subject: method };
   const mount = mountOf(method);
   const subject = quotable.startsWith('"') ? quotable.slice(1, -1).replaceAll(/\\(.)/g, '$1') : quotable;
@@ -35,13 +35,23 @@ function loginOf(printed: string): Login | undefined {
 
 /**
  * Returns a name in the form `MOUNT/NAME` or `entity/NAME`: `userpass/ann` for `ann (userpass)`. Any other text is only
- * trimmed.
+ * trimmed. So is the name of a login outside `seenFrom`, which must not pass for a client of the same name within it.
+ *
+ * @param seenFrom the path of the namespace in which the result is looked up, if that is known
  */
-export function qualifiedName(typed: string): string {
+export function qualifiedName(typed: string, seenFrom?: string): string {
   const text = typed.trim();
   const login = loginOf(text);
-  return login ? login.namespace + login.mount + login.subject : text;
+  if (!login) return text;
+  const { namespace, mount, subject } = login;
+  if (namespace === undefined) return mount + subject;
+  const isWithin = seenFrom === undefined ? namespace !== '' : namespace.startsWith(seenFrom);
+  return isWithin ? namespace.slice(seenFrom?.length) + mount + subject : text;
 }
+
+/** Returns the path of the namespace that a printed name ends with, if it has one. */
+export const namespaceInName = (printed: string): string | undefined =>
+  loginOf(printed.trim().replace(CREATED_TOKEN, ''))?.namespace;
 
 /**
  * Returns all names that stand for a client with this printed name, each as `qualifiedName` would return it. A token
@@ -51,7 +61,7 @@ export function spellingsOf(printed: string): readonly string[] {
   const login = loginOf(printed.replace(CREATED_TOKEN, ''));
   // It may be a token without a login, or already have the form `MOUNT/NAME`.
   if (!login) return [printed, `token/${printed}`, `auth/${printed}`, printed.replaceAll('/', '-')];
-  const { namespace, mount, subject } = login;
+  const { namespace = '', mount, subject } = login;
   const displayName = mount.replaceAll('/', '-') + subject;
   const qualified = mount + subject;
   return [printed, subject, qualified, `auth/${qualified}`, namespace + qualified, displayName, `token/${displayName}`];

@@ -1,20 +1,26 @@
 /* Finds a person or a secret in an entry by the names that screens print. It uses nothing but the entry. */
-import { foldName, qualifiedName, spellingsOf } from '@coffer/kernel';
+import { foldName, namespaceInName, qualifiedName, spellingsOf } from '@coffer/kernel';
 import { mountPointOf } from './log-entry.ts';
 import type { LogEntry } from './log-entry.ts';
 import { callerName } from './logged-name.ts';
 
-/** The client whose entries are wanted. An entry needs to match only one of the members. */
+/** The client whose entries are wanted. An entry needs to match only its name or one of its entities. */
 export interface WantedClient {
-  /** As `wantedName` returns it. */
+  /** Qualified and folded. */
   readonly name: string;
+  /** The path of the client's namespace, if its name was given with one. */
+  readonly namespace?: string | undefined;
   readonly entityIds: readonly string[];
 }
 
 /** What stands between the mount and the name of a versioned secret. */
 const PLACE_OF_SECRET = /^(?:data|metadata|detailed-metadata|subkeys|delete|undelete|destroy)\//;
 
-export const wantedName = (typed: string): string => foldName(qualifiedName(typed));
+export const wantedClient = (typed: string, entityIds: readonly string[]): WantedClient => ({
+  name: foldName(qualifiedName(typed, '')),
+  namespace: namespaceInName(typed),
+  entityIds,
+});
 
 /** A failed login has no caller, but its path may name the user. */
 function namesInLoginPath(entry: LogEntry): readonly string[] {
@@ -34,9 +40,14 @@ function namesOf(entry: LogEntry): readonly string[] {
   return namespace === '' ? names : names.flatMap((name) => [name, namespace + name]);
 }
 
-export function isOfClient(entry: LogEntry, { name, entityIds }: WantedClient): boolean {
+/** A caller's name has a namespace only if it differs from the request's. */
+const namespaceOfCaller = (entry: LogEntry): string =>
+  namespaceInName(callerName(entry) ?? '') ?? entry.request?.namespace?.path ?? '';
+
+export function isOfClient(entry: LogEntry, { name, namespace, entityIds }: WantedClient): boolean {
   const loggedIds = [entry.auth?.entity_id, entry.auth?.actor_entity_id].flatMap((id) => (id ? [id] : []));
   if (loggedIds.some((id) => entityIds.includes(id))) return true;
+  if (namespace !== undefined && namespace !== namespaceOfCaller(entry)) return false;
   return [...loggedIds, ...namesOf(entry)].some((each) => foldName(each) === name);
 }
 

@@ -9,7 +9,7 @@ import { decodeCursor, encodeCursor } from './cursor.ts';
 import type { Cursor } from './cursor.ts';
 import { isOfCaller } from './entry-filter.ts';
 import type { EntryFilter } from './entry-filter.ts';
-import { wantedName } from './entry-names.ts';
+import { wantedClient } from './entry-names.ts';
 import type { WantedClient } from './entry-names.ts';
 import type { LogEntry, Outcome } from './log-entry.ts';
 import { mergeScans } from './merge-scans.ts';
@@ -100,7 +100,7 @@ export class LogSearch {
     const entityIds: string[] = [];
     for (const id of await clients().readableEntityIds(caller, namespace, name))
       entityIds.push(...(await identity.linkedIds(id)));
-    return { name: wantedName(name), entityIds };
+    return wantedClient(name, entityIds);
   }
 
   async #search(question: LogQuestion, namespace: NamespaceRef): Promise<LogAnswer> {

@@ -87,7 +87,7 @@ export class ClientDirectory implements Clients {
     if (name.length > 2 * NAME_LENGTH_MAX)
       throw badRequest(`name has more than ${String(2 * NAME_LENGTH_MAX)} characters`);
     const places: Located[] = [];
-    for (const path of new Set([name, qualifiedName(name)])) {
+    for (const path of new Set([name, qualifiedName(name, namespace.path)])) {
       places.push({ namespace, path });
       const below = await this.deps.namespaces().resolve(namespace.path, path);
       if (below.namespace.id === namespace.id || !maySearch(caller, below.namespace)) continue;

@@ -71,7 +71,8 @@ export const explainPaths: readonly PathDeclaration<Explanations>[] = [
         const isLikeness = policies.length > 0 || entityId !== '';
         if (name) {
           if (accessor || isLikeness) throw badRequest('name: cannot be combined with accessor, policies or entity_id');
-          const [first, ...others] = await explainNamed(review, coreContext(context), name, asked);
+          const question = { ...asked, name, isAddressAssumed: fields.client_address === undefined };
+          const [first, ...others] = await explainNamed(review, coreContext(context), question);
           return { data: { path, operation, ...described(first), other_logins: others.map(verdictOf) } };
         }
         const told = await (accessor

@@ -30,7 +30,7 @@ async function find(report: ReportBuilder, sent: string): Promise<Found> {
   const { principal, request } = report.caller;
   assert(principal !== undefined, 'a path that needs sudo has a caller');
   const own = await report.inventory(request.namespace);
-  const spellings = [sent, qualifiedName(sent)];
+  const spellings = [sent, qualifiedName(sent, request.namespace.path)];
   const others = own.clients.filter(
     ({ type, name, objects }) =>
       spellings.includes(name) && (['group', 'token', 'agent'].includes(type) || objects.includes(`auth/${name}`)),
