@@ -14,10 +14,27 @@ it('makes the same change once', () => {
   expect(mergeText(rule('a'), rule('a') + rule('b'), rule('a') + rule('b'))).toBe(rule('a') + rule('b'));
 });
 
-it('keeps my line where both changed it, and says so', () => {
+it('keeps my rule where both changed it, and says so', () => {
   const merged = mergeText(rule('a'), rule('a', 'list'), rule('a', 'deny'));
   expect(merged).toBe(rule('a', 'list'));
   expect(overwrites(rule('a'), rule('a', 'deny'), merged)).toBe(true);
+});
+
+it.each([
+  ['on separate lines', rule],
+  ['around a comment', (path: string, capability?: string) => rule(path, capability).replace('\n', '\n  # }\n')],
+])('makes no rule of their path and my capabilities, %s', (_, ruleOf) => {
+  const [base, mine, theirs] = [ruleOf('dev/*'), ruleOf('dev/*', 'delete'), ruleOf('*')];
+  const merged = mergeText(base, mine, theirs);
+  expect(merged).toBe(mine);
+  expect(overwrites(base, theirs, merged)).toBe(true);
+});
+
+it('keeps changes of neighboring rules', () => {
+  const [base, theirs] = [rule('{{a}}') + rule('b'), rule('{{a}}') + rule('b', 'deny')];
+  const merged = mergeText(base, rule('{{a}}', 'list') + rule('b'), theirs);
+  expect(merged).toBe(rule('{{a}}', 'list') + rule('b', 'deny'));
+  expect(overwrites(base, theirs, merged)).toBe(false);
 });
 
 it('loses no typed line, and no change of theirs without saying so', () => {

@@ -1,22 +1,40 @@
-/* The editing model for a text: its fields are runs of lines. */
+/* The editing model for a text: its fields are blocks, such as a policy's rules, and the lines between them. */
 import { diffArrays } from 'diff';
 
-/** Replaces the lines from `start` up to `end` of a base. */
+/** Braces in a string or a comment open no block. */
+const STRING_OR_COMMENT = /"(?:[^"\\]|\\.)*"|(?:#|\/\/).*/g;
+
+/**
+ * Splits a text into lines, and keeps those of a block together. One user's path with another's capabilities would be
+ * a rule that nobody has written.
+ */
+function partsOf(text: string): string[] {
+  const parts: string[] = [];
+  let depth = 0;
+  for (const line of text.split('\n')) {
+    parts.push(depth > 0 ? [parts.pop(), line].join('\n') : line);
+    const code = line.replaceAll(STRING_OR_COMMENT, '');
+    depth = Math.max(0, depth + code.split('{').length - code.split('}').length);
+  }
+  return parts;
+}
+
+/** Replaces the parts from `start` up to `end` of a base. */
 interface Hunk {
   readonly start: number;
   readonly end: number;
-  readonly lines: readonly string[];
+  readonly parts: readonly string[];
 }
 
 /** The edits that turn `base` into `text`. */
 function hunksBetween(base: string, text: string): readonly Hunk[] {
   const hunks: Hunk[] = [];
   let at = 0;
-  for (const { added, removed, value } of diffArrays(base.split('\n'), text.split('\n'))) {
+  for (const { added, removed, value } of diffArrays(partsOf(base), partsOf(text))) {
     const end = added ? at : at + value.length;
     if (added || removed) {
       const open = hunks.at(-1)?.end === at ? hunks.pop() : undefined;
-      hunks.push({ start: open?.start ?? at, end, lines: [...(open?.lines ?? []), ...(added ? value : [])] });
+      hunks.push({ start: open?.start ?? at, end, parts: [...(open?.parts ?? []), ...(added ? value : [])] });
     }
     at = end;
   }
@@ -27,23 +45,23 @@ const overlap = (a: Hunk, b: Hunk): boolean => a.start < b.end && b.start < a.en
 
 const isSame = (a: Hunk, b: Hunk): boolean => JSON.stringify(a) === JSON.stringify(b);
 
-/** The three-way merge. Where both changed the same lines, it has `mine`: see `overwrites`. */
+/** The three-way merge. Where both changed the same parts, it has `mine`: see `overwrites`. */
 export function mergeText(base: string, mine: string, theirs: string): string {
   const own = hunksBetween(base, mine);
   const kept = hunksBetween(base, theirs).filter((hunk) => !own.some((my) => overlap(my, hunk) || isSame(my, hunk)));
-  const lines = base.split('\n');
+  const parts = partsOf(base);
   // From the end, so that the positions of the remaining hunks stay valid.
   for (const hunk of [...kept, ...own].sort((a, b) => a.start - b.start || a.end - b.end).toReversed())
-    lines.splice(hunk.start, hunk.end - hunk.start, ...hunk.lines);
-  return lines.join('\n');
+    parts.splice(hunk.start, hunk.end - hunk.start, ...hunk.parts);
+  return parts.join('\n');
 }
 
 /** Whether saving `mine` would undo a part of somebody's change from `original` to `theirs`. */
 export function overwrites(original: string, theirs: string, mine: string): boolean {
   const own = hunksBetween(theirs, mine);
   const restores = (my: Hunk, undo: Hunk): boolean =>
-    my.start <= undo.end && undo.start <= my.end && my.lines.some((line) => undo.lines.includes(line));
-  // A deletion leaves no lines to overlap with.
+    my.start <= undo.end && undo.start <= my.end && my.parts.some((part) => undo.parts.includes(part));
+  // A deletion leaves no parts to overlap with.
   const replacesGap = (my: Hunk, undo: Hunk): boolean =>
     undo.start === undo.end && my.start === undo.start && my.start === my.end;
   return hunksBetween(theirs, original).some((undo) =>

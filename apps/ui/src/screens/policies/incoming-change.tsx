@@ -20,7 +20,7 @@ export function IncomingChange({ draft }: { readonly draft: PolicyDraft }): Reac
       <p role="alert">
         <b>Not saved: someone else changed this policy in the meantime.</b>{' '}
         {overwrites(original, base.policy, text)
-          ? 'You changed the same lines: saving overwrites their change there.'
+          ? 'You changed the same rules: saving overwrites their change there.'
           : 'The editor now has both changes. Review it and save again.'}
       </p>
       {hunks.map(({ oldStart, lines }) => (
