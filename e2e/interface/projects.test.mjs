@@ -246,6 +246,7 @@ describe('projects in the web UI', () => {
     await press('Delete');
     await page.getByRole('link', { name: 'blog', exact: true }).waitFor();
     await page.getByRole('link', { name: 'shop', exact: true }).waitFor({ state: 'detached' });
+    assert.deepEqual(await page.getByText('takes the policy from its holders').allInnerTexts(), []);
     assert.equal((await get('secret/data/shop/dev')).status, 200);
     assert.equal((await get('secret/data/shop/dev', as('dan'))).status, 403);
   });

@@ -2,7 +2,7 @@
 import { ApiError } from '@coffer/api-client';
 import type { ApiClient } from '@coffer/api-client';
 import { visibleLine } from '@coffer/kernel';
-import { ProjectError, applyPlan, conflictError, policyPath } from '@coffer/projects';
+import { ProjectError, applyPlan, conflictError, isWarnedByPlan } from '@coffer/projects';
 import type { CommandPlan, SendRequest, Step } from '@coffer/projects';
 import type { CommandContext } from '../command.ts';
 import { CommandError, failure } from '../command-error.ts';
@@ -19,9 +19,7 @@ export const senderOf =
       // Collecting a held read would not resume the command.
       ...((isOptional || request.method === 'GET') && NEVER_HELD),
     };
-    // The plan has named a deleted policy's holders, apart from the project's own group.
-    const reportsWarnings = request.method === 'DELETE' && request.path.startsWith(policyPath(''));
-    const sent = { ...request, headers, reportsWarnings };
+    const sent = { ...request, headers, reportsWarnings: isWarnedByPlan(request) };
     try {
       const response = await client.send({ ...sent, wrapTtl: '', onEtag: (value) => (etag = value) });
       return { status: 200, data: response?.data ?? undefined, etag, isHeld: Boolean(response?.wrap_info) };

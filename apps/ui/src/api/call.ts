@@ -37,6 +37,8 @@ export interface CallOptions {
   readonly isBackground?: boolean;
   /** A read for display only: if it took an approval or an MFA code, the page may reuse its response for a while. */
   readonly isReusable?: boolean;
+  /** The caller has shown what the request affects. Its warnings appear only if one has a code, such as a site's. */
+  readonly reportsWarnings?: boolean;
   /** Gets the ETag of a successful read. */
   readonly onEtag?: (etag: string | undefined) => void;
 }
@@ -163,7 +165,8 @@ async function sendOnce(
   }
   const end = response.headers.get(END_HEADER);
   if (end !== null) throw recordEnd(sentHalf, end);
-  if (method !== 'GET') showWarnings(headerWarnings(response.headers.get('x-coffer-warning')));
+  const areWarningsKnown = options.reportsWarnings === true && !response.headers.has('x-coffer-codes');
+  if (method !== 'GET' && !areWarningsKnown) showWarnings(headerWarnings(response.headers.get('x-coffer-warning')));
   if (response.ok) return response;
   const text = await overNetwork(response.text(), signal);
   // Screens take the status 404 for a missing object, about which a proxy knows nothing.

@@ -4,6 +4,7 @@ import {
   ProjectError,
   groupPath,
   isName,
+  isWarnedByPlan,
   optionalRequest,
   projectNamesIn,
   projectOf,
@@ -45,6 +46,7 @@ const sender =
       const text = await callText(method === 'LIST' ? 'GET' : method, path, {
         body,
         isBackground: isOptional || signal !== undefined,
+        reportsWarnings: isWarnedByPlan(request),
         onEtag: (received) => (etag = received),
         ...(query && { query }),
         ...(signal && { signal }),

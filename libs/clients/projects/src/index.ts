@@ -9,6 +9,7 @@ export { planDeletion } from './delete.ts';
 export * from './members.ts';
 export * from './names.ts';
 export type { CommandPlan, Plan, Step } from './plan.ts';
+export { isWarnedByPlan } from './planned-warnings.ts';
 export * from './request.ts';
 export { listMembers } from './role-groups.ts';
 export type { Member } from './role-groups.ts';
