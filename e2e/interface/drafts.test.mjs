@@ -121,6 +121,27 @@ describe('a draft', () => {
     await page.getByRole('heading', { name: 'Policies' }).waitFor();
   });
 
+  it("in a form's JSON field is dropped only after a question", async () => {
+    await put('noted', { A: '1' });
+    await open('engine/secret/?at=metadata/{path}&name=noted');
+    await page.getByRole('textbox', { name: 'Custom metadata' }).pressSequentially('{');
+    await page.getByRole('link', { name: 'Policies' }).click();
+    await press('Discard');
+    await page.getByRole('heading', { name: 'Policies' }).waitFor();
+  });
+
+  it('that is rejected after the user has left is reported', async () => {
+    await open('engine/secret/?at=metadata/{path}&name=left');
+    await page.getByLabel('delete_version_after').fill('soon');
+    await beforeNextWrite(page, async () => {
+      await page.getByRole('link', { name: 'Policies' }).click();
+      await page.getByRole('heading', { name: 'Policies' }).waitFor();
+    });
+    await press('Write');
+    await page.getByRole('status').filter({ hasText: 'Not written.' }).waitFor();
+    await page.unrouteAll();
+  });
+
   it('of a new secret outlasts Escape, and gets its errors at their fields', async () => {
     await open('secrets');
     await press('New secret');

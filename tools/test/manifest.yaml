@@ -678,7 +678,7 @@ tasks:
   interface/crowd: { tier: rotating, seconds: 40, needs: [chromium, netns] }
   interface/reviews: { tier: rotating, seconds: 45, needs: [chromium, netns] }
   interface/developer: { tier: rotating, seconds: 46, needs: [chromium, netns, oathtool] }
-  interface/drafts: { tier: rotating, seconds: 33, needs: [chromium, netns] }
+  interface/drafts: { tier: rotating, seconds: 38, needs: [chromium, netns] }
   interface/editors: { tier: rotating, seconds: 19, needs: [chromium, netns] }
   interface/engines: { tier: rotating, seconds: 38, needs: [chromium, netns, oathtool, openssl, postgresql, ssh] }
   interface/environment-layouts: { tier: rotating, seconds: 45, needs: [chromium, netns] }

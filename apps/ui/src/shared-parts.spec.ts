@@ -9,7 +9,7 @@ const FILES = globSync('**/*.{ts,tsx}', { cwd: SOURCE }).filter((file) => !file.
 const RULES: readonly (readonly [string, RegExp, RegExp])[] = [
   ['the refresh after a write to api/freshness.ts', /\binvalidateQueries\(/, /^(?:session|shell|screens\/gate)\//],
   ['the busy state of an action to useAction', /\bsetBusy\(|\bisBusy: true/, /^(?:parts\/use-action|screens\/gate\/)/],
-  ['the failure of a button to ActionButton', /\bsay\(notDone\(/, /^parts\/action-button/],
+  ['the failure of a button to ActionButton', /\bsay\(notDone\(/, /^parts\/(?:action-button|use-action)/],
   ['requests to api/call.ts', /(?<![\w.])fetch\(|\bXMLHttpRequest\(/, /^api\//],
 ];
 

@@ -92,7 +92,10 @@ export default function CodeMirror(props: CodeMirrorProps): ReactElement {
       EditorView.contentAttributes.of({ 'aria-label': label, tabindex: '0' }),
       EditorView.updateListener.of(({ docChanged, state }) => {
         const typed = state.doc.toString();
-        if (docChanged && typed !== now.current.text) now.current.change?.(typed);
+        if (!docChanged || typed === now.current.text) return;
+        now.current.change?.(typed);
+        // The draft guard listens for it, and the browser sends none for the keys that the editor handles itself.
+        host.dispatchEvent(new Event('input'));
       }),
     ];
     const view = new EditorView({ root, parent: root, doc: now.current.text, extensions });
@@ -131,5 +134,5 @@ export default function CodeMirror(props: CodeMirrorProps): ReactElement {
     view.dispatch({ effects: EditorView.scrollIntoView(view.state.doc.line(line).from, { y: 'center' }) });
   }, [line, label, language, isReadOnly]);
 
-  return <div ref={place} className="code-editor" />;
+  return <div ref={place} className="code-editor" data-filled={text !== '' || undefined} />;
 }

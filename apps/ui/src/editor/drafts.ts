@@ -5,10 +5,8 @@
 import { useCallback, useEffect, useId } from 'react';
 import { Observable } from '../api/observable.ts';
 
-type TextControl = HTMLInputElement | HTMLTextAreaElement;
-
 /** A choice is quickly made again, and a search is no draft. */
-const TEXT_CONTROL = 'textarea, input:not([type=checkbox], [type=radio], [type=search], [role=search] *)';
+const TEXT_CONTROL = 'textarea, .code-editor, input:not([type=checkbox], [type=radio], [type=search], [role=search] *)';
 const SHOWN_ERROR = '.refused[role=alert]:not(:empty), [aria-invalid=true]';
 
 /** Of the forms that the user has typed into: whether they were submitted since. */
@@ -37,8 +35,12 @@ export function watchForms(page: Element): () => void {
   return () => listening.abort();
 }
 
+/** A code editor keeps its text in a shadow tree. */
+const isFilled = (control: Element): boolean =>
+  'value' in control ? control.value !== '' : control.hasAttribute('data-filled');
+
 const hasText = (form: HTMLFormElement): boolean =>
-  isSubmitted.has(form) && [...form.querySelectorAll<TextControl>(TEXT_CONTROL)].some(({ value }) => value !== '');
+  isSubmitted.has(form) && [...form.querySelectorAll(TEXT_CONTROL)].some(isFilled);
 
 /** Submitted text is a draft again while its form shows an error. */
 const isUnsaved = (form: HTMLFormElement): boolean =>

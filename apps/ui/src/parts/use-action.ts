@@ -1,7 +1,9 @@
-import { useRef, useState } from 'react';
+import { useEffect, useRef, useState } from 'react';
 import { useQueryClient } from '@tanstack/react-query';
+import { Cancelled } from '../api/api-error.ts';
 import { runAction } from './action.ts';
 import type { Action, ActionFailure } from './action.ts';
+import { notDone } from './not-done.ts';
 import { say } from './said.tsx';
 
 /** An action, and what its control does with the outcome. */
@@ -30,6 +32,13 @@ export function useAction(): ActionState {
   const isRunning = useRef(false);
   const [isBusy, setBusy] = useState(false);
   const [failure, setFailure] = useState(NO_FAILURE);
+  const isMounted = useRef(false);
+  useEffect(() => {
+    isMounted.current = true;
+    return () => {
+      isMounted.current = false;
+    };
+  }, []);
   const start = async <T>(action: ControlAction<T>): Promise<void> => {
     isRunning.current = true;
     setBusy(true);
@@ -43,6 +52,8 @@ export function useAction(): ActionState {
     } else {
       setFailure({ what: outcome.what, error: outcome.error });
       action.onFailure?.(outcome);
+      // The user has closed the dialog or left the page, and would take silence for success.
+      if (!isMounted.current && !(outcome.error instanceof Cancelled)) say(notDone(outcome.what, outcome.error));
     }
   };
   return {
