@@ -35,7 +35,7 @@ export function world(log = silentLog) {
         ? ({
             prefix: `auth/${accessor}/`,
             type: accessor === 'userpass_1' ? { aliasName: (name: string) => name.normalize('NFC').toLowerCase() } : {},
-            entry: { type: accessor.replace(/_1$/, ''), local: false, namespace: ROOT_NAMESPACE },
+            entry: { path: `${accessor}/`, type: accessor.replace(/_1$/, ''), local: false, namespace: ROOT_NAMESPACE },
           } as unknown as LiveMount)
         : undefined,
   } as unknown as Router;

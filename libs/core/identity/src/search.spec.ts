@@ -54,7 +54,8 @@ describe('searching entities and groups', () => {
     const members = `group/id/${team}/members`;
     expect(await names(members)).toEqual(all);
     expect(await names(members, { after: all[1], limit: 3 })).toEqual(all.slice(2, 5));
-    expect(await names(members, { search: 'a ' })).toEqual(['a b']);
+    expect(await names(members, { search: 'a b' })).toEqual(['a b']);
+    expect(await names(members, { search: ' a ' })).toEqual(['a b', 'a%', 'A/b']);
     expect(await names(`group/id/${team}/subgroups`)).toEqual(['sub']);
     expect(await names('group/id/unknown/members')).toEqual([]);
   });
