@@ -22,6 +22,7 @@ const NAMED_MAX = 10;
 const forceField = field.bool('Forget the version even if mounts use it. They cannot start again.', {
   default: false,
   usedBy: ['delete'],
+  sinceFormat: 8,
 });
 
 /** @throws RequestError `unsupported-path` for a type of plugin that there is not */

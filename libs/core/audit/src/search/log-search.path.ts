@@ -26,7 +26,9 @@ export const logSearchPaths: readonly PathDeclaration<LogSearch>[] = [
       path: field.string('Request path, or a secret such as "secret/shop/db". A trailing "*" matches a prefix.'),
       operation: field.string('Operation: read, create, update, patch, delete, list or scan.'),
       mount: field.string('Mount path, such as "secret/" or "auth/userpass/".'),
-      name: field.string('The caller, by any of its names, such as "ann", "userpass/ann" or "ann (userpass)".'),
+      name: field.string('The caller, by any of its names, such as "ann", "userpass/ann" or "ann (userpass)".', {
+        sinceFormat: 8,
+      }),
       entity_id: field.string('Entity ID of the caller, or of the agent that acted for it.'),
       display_name: field.string('Display name of the caller, such as "userpass-ann".'),
       client_name: field.string('Exact name of the caller, such as "worker (AppRole)".'),
