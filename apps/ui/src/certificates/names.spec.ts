@@ -1,21 +1,13 @@
-import { execFileSync } from 'node:child_process';
-import { X509Certificate } from 'node:crypto';
 import { commonNameOf, serialDigits, wholeSerial } from './names.ts';
 
-/** As the server lists the issuer of a certificate. */
-function issuerOf(subject: string): string {
-  const command = 'req -x509 -newkey ed25519 -nodes -keyout /dev/null -config /dev/null -utf8 -multivalue-rdn -subj';
-  const pem = execFileSync('openssl', [...command.split(' '), subject], { encoding: 'utf8', stdio: 'pipe' });
-  return new X509Certificate(pem).issuer.split('\n').reverse().join(',');
-}
-
+// These are the issuers of certificates that OpenSSL wrote, as the server lists them.
 it.each([
-  ['/O=Acme/CN=Acme, Inc. Issuing CA', 'Acme, Inc. Issuing CA'],
-  ['/CN=real/O=x,CN=fake', 'real'],
-  ['/CN=A \\+ B "Bäckerei" \\\\ <1>+OU=unit', 'A + B "Bäckerei" \\ <1>'],
-  ['/O=Acme', undefined],
-])('reads the common name of %s', (subject, name) => {
-  expect(commonNameOf(issuerOf(subject))).toBe(name);
+  ['CN=Acme\\, Inc. Issuing CA,O=Acme', 'Acme, Inc. Issuing CA'],
+  ['O=x\\,CN=fake,CN=real', 'real'],
+  ['OU=unit + CN=A \\+ B \\"Bäckerei\\" \\\\ \\<1\\>', 'A + B "Bäckerei" \\ <1>'],
+  ['O=Acme', undefined],
+])('reads the common name of %s', (issuer, name) => {
+  expect(commonNameOf(issuer)).toBe(name);
 });
 
 it.each([
