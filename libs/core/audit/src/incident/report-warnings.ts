@@ -41,7 +41,8 @@ function logGaps({ subject, family, trail, isCutShort, omitted, scope }: Investi
     trail.omitsDeleted && 'requests in a child namespace that was deleted are left out: repeat in the root namespace',
     isCutShort && 'the search ran out of time: set start_time and end_time, and search period by period',
     Boolean(scope.device?.options.exclude) && 'the audit device excludes fields: requests may have been overlooked',
-    omitted > 0 &&
+    omitted === 1 && `1 request beyond ${String(REQUESTS_MAX)} is not listed; the other lists include it`,
+    omitted > 1 &&
       `${String(omitted)} requests beyond ${String(REQUESTS_MAX)} are not listed; the other lists include them`,
   ]);
 }
@@ -78,7 +79,10 @@ function traceGaps({ wrappings, scope, outsiders }: Investigation, { secrets }: 
     withoutEnd.length > 0 &&
       `the logs do not show what became of the response wrapped in ${labelsOf(withoutEnd)}: ${orRepeat}` +
         'treat a token or lease in it as leaked until it expires',
-    gone > 0 &&
+    gone === 1 &&
+      '1 secret was moved or deleted after it was read, and has the status not-found: ' +
+        'change its values wherever it is now',
+    gone > 1 &&
       `${String(gone)} secrets were moved or deleted after they were read, and have the status not-found: ` +
         'change their values wherever they are now',
   ]);
@@ -104,6 +108,7 @@ export function adviceOf(investigation: Investigation, findings: Findings): read
     roles.some(({ status }) => status === 'manual') &&
       'static roles without a rotate-role endpoint need manual rotation',
     findings.unhandled.length > 0 && 'a response does not undo the requests that need review: check each',
-    failures > 0 && `${String(failures)} actions failed: see the error of each`,
+    failures === 1 && '1 action failed: see its error',
+    failures > 1 && `${String(failures)} actions failed: see the error of each`,
   ]);
 }
