@@ -1,4 +1,5 @@
 /* `X-Coffer-ETag` and `X-Coffer-If-Match`, for ordinary users of a namespace. */
+import { generateKeyPairSync } from 'node:crypto';
 import { ROOT_TOKEN, TestServer } from './test-server.fixture.ts';
 import type { Reply } from './test-server.fixture.ts';
 
@@ -10,6 +11,7 @@ const rule = (path: string, capabilities: string, more = '') =>
 const APPROVAL = 'control_group = { factor "f" {\nidentity { group_names = ["leads"] } } }';
 const CONFLICT = { status: 400, details: [{ type: 'cas-mismatch' }] };
 const INVENTED = 'A'.repeat(43);
+const PUBLIC_KEY = generateKeyPairSync('ec', { namedCurve: 'P-256' }).publicKey.export({ type: 'spki', format: 'pem' });
 
 function client(token: string) {
   const send = async (method: string, path: string, body?: object, more = {}) => {
@@ -36,6 +38,7 @@ async function user(name: string, policy: string) {
 await server.write('sys/namespaces/team');
 await server.write('team/auth/token/roles/user', { allowed_entity_aliases: '*', orphan: true });
 await server.write('team/sys/auth/userpass', { type: 'userpass' });
+await server.write('team/sys/auth/jwt', { type: 'jwt' });
 for (const [path, type] of Object.entries({ kv1: 'kv', kv2: 'kv-v2', pki: 'pki' }))
   await server.write(`team/sys/mounts/${path}`, { type });
 const root = client(ROOT_TOKEN);
@@ -67,6 +70,25 @@ it.each<[string, (index: number) => object]>([
   const etag = await admin.etagOf(path);
   const replies = await Promise.all(Array.from({ length: 10 }, (_, at) => admin.writeIf(etag, path, body(at + 1))));
   expect(replies.filter(({ status }) => status >= 300)).toMatchObject(Array(9).fill(CONFLICT));
+});
+
+it.each<[string, (index: number) => object]>([
+  ['sys/quotas/tenant/team', (a) => ({ max_mounts: 100 + a })],
+  ['sys/events/webhooks/hook', (a) => ({ url: 'https://receiver.invalid', event_types: `never/${String(a)}` })],
+  ['sys/sync/config', (a) => ({ queue_capacity: a })],
+  ['team/auth/jwt/config', (a) => ({ jwt_validation_pubkeys: PUBLIC_KEY, bound_issuer: String(a) })],
+])('lets one of concurrent writes to %s succeed, although only the leader reads it', async (path, body) => {
+  for (const start of [0, 10]) {
+    const read = await server.call({ path, headers: { 'x-coffer-details': 'true' } });
+    // This changes the tenant's usage.
+    await server.write('team/auth/token/create', { policies: ['default'], ttl: '1h' });
+    const headers = { 'x-coffer-details': 'true', 'x-coffer-if-match': String(read.headers['x-coffer-etag']) };
+    const replies = await Promise.all(
+      [1, 2, 3].map((at) => server.call({ method: 'POST', path, headers, body: body(start + at) })),
+    );
+    const rejected = replies.filter(({ status }) => status >= 300).map(({ text }) => text);
+    expect(rejected).toEqual(Array(2).fill(expect.stringContaining('cas-mismatch')));
+  }
 });
 
 it("ignores a lease quota's counter, but not its limit", async () => {

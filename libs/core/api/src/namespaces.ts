@@ -36,6 +36,8 @@ export interface NamespaceTree extends Namespaces {
     namespace: NamespaceRef,
     change: (before: TenantQuota | undefined) => TenantQuota | undefined,
   ): Promise<void>;
+  /** Reads in the transaction, which is then not committed if the quota changes meanwhile. */
+  readQuota(tx: Transaction, namespace: NamespaceRef): Promise<TenantQuota | undefined>;
   /** Names of those right below. */
   childNames(parent: NamespaceRef): MaybePromise<readonly string[]>;
   /** As a transaction sees it: what it writes there is not written where the namespace goes meanwhile. */

@@ -25,12 +25,15 @@ export function servedPaths<S>(
 }
 
 function served<S>(
-  { removes, ...operation }: OperationDeclaration<S, Fields>,
+  { removes, comparedBy, ...operation }: OperationDeclaration<S, Fields>,
   service: () => S,
 ): OperationDeclaration<unknown, Fields> {
   return {
     ...operation,
     handler: (_, fields, context) => operation.handler(service(), fields, context),
+    ...(comparedBy && {
+      comparedBy: comparedBy === true || ((_, fields, context) => comparedBy(service(), fields, context)),
+    }),
     ...(removes && { removes: (_, fields, context) => removes(service(), fields, context) }),
   };
 }

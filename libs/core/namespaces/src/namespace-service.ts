@@ -133,6 +133,13 @@ export class NamespaceService implements NamespaceTree {
     return lineage;
   }
 
+  async readQuota(tx: Transaction, namespace: NamespaceRef): ReturnType<NamespaceTree['readQuota']> {
+    const { parentPath, name } = splitPath(namespace.path);
+    const parent = await this.#at(parentPath);
+    const record = parent && (await this.#child(tx, parent, name));
+    return record?.id === namespace.id ? record.quota : undefined;
+  }
+
   async changeQuota(...[tx, namespace, change]: Parameters<NamespaceTree['changeQuota']>): Promise<void> {
     const { parentPath, name } = splitPath(namespace.path);
     const parent = await this.#at(parentPath);

@@ -51,7 +51,7 @@ const usageShape = {
   }),
 };
 
-export const tenantShape = { ...usageShape, ...limitsShape };
+export const tenantShape = { ...usageShape, usage: usageShape.usage.volatile(), ...limitsShape };
 
 export const usageResponse = returns.data({
   ...usageShape,

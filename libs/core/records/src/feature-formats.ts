@@ -18,7 +18,7 @@ export const FEATURE_FORMATS = {
   deferredTokenLeases: 8,
   /** An overwrite by a copy or move obeys `cas_required`. Its `cas` could not be sent before. */
   overwriteCas: 8,
-  /** An ETag leaves out volatile properties. An older leader would reject such an ETag from a standby. */
+  /** An ETag leaves out volatile properties, and reads on the leader have one. An older leader would reject both. */
   stableEtags: 8,
 } as const;
 

@@ -52,6 +52,7 @@ export const configPaths: readonly PathDeclaration<SyncService>[] = [
     read: {
       summary: 'Read the configuration of secrets sync',
       runs: 'active',
+      comparedBy: true,
       response,
       handler: async (service: SyncService, _fields, context) =>
         shown(service, await readConfig(coreContext(context).transaction)),

@@ -132,6 +132,7 @@ export const webhookPaths: readonly PathDeclaration<EventService>[] = [
     read: {
       summary: 'Read a webhook and its delivery status',
       runs: 'active',
+      comparedBy: true,
       response: returns.data(webhookShape),
       handler: async ({ webhooks }: EventService, fields, context) => {
         const found = await webhooks.get(coreContext(context).transaction, context.request.namespace, fields.name);

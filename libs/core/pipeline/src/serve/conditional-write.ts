@@ -40,12 +40,18 @@ async function etagOf(run: ServingRun, response: Response | undefined): Promise<
   return hmac.digest('base64url');
 }
 
+/** The handler that a write repeats the read with; undefined if the path has none. */
+function comparedReader(run: ServingRun): ServingRun['declared']['handler'] | undefined {
+  const { read } = run.path.operations;
+  return read?.comparedBy === true ? read.handler : (read?.comparedBy ?? plainReader(run));
+}
+
 /** Whether the request asks for an ETag, and a write to its path could repeat it. */
 export function wantsEtag(run: ServingRun): boolean {
   const { request, path } = run;
   if (!wantsDetails(request) || request.operation !== 'read' || Object.keys(request.data).length > 0) return false;
   const { update, patch, delete: remove } = path.operations;
-  return (update ?? patch ?? remove) !== undefined && plainReader(run) !== undefined;
+  return (update ?? patch ?? remove) !== undefined && comparedReader(run) !== undefined;
 }
 
 const isComparable = (response: Response | undefined): boolean =>
@@ -54,6 +60,8 @@ const isComparable = (response: Response | undefined): boolean =>
 /** For a read that `wantsEtag`. */
 export async function withEtag(run: ServingRun, outcome: Answered): Promise<Answered> {
   if (!isComparable(outcome.response)) return outcome;
+  // An older node may be the leader by the time of the write, and would reject it.
+  if (!plainReader(run) && !(await formatAllows(run.services.barrier, 'stableEtags'))) return outcome;
   return { ...outcome, etag: await etagOf(run, outcome.response) };
 }
 
@@ -69,7 +77,7 @@ export class ConditionalWrite {
     const etag = run.request.headers[IF_MATCH_HEADER];
     if (typeof etag !== 'string' || !ETAG.test(etag))
       throw badRequest('X-Coffer-If-Match: expected the value of the X-Coffer-ETag header of a read');
-    const read = plainReader(run);
+    const read = comparedReader(run);
     if (!read || isRead(run.operation) || runsWhere(run.declared.runs, run.operation) === 'local')
       throw badRequest('X-Coffer-If-Match: supported only for a write to a path whose read returns X-Coffer-ETag');
     this.#run = run;

@@ -91,6 +91,12 @@ const quotaPath: PathDeclaration<TenantQuotaService> = definePath('quotas/tenant
     summary: 'Read a tenant quota and its usage',
     runs: 'active',
     response: returns.data(tenantShape),
+    comparedBy: async (quotas: TenantQuotaService, { path }, context) => {
+      const namespace = await find(quotas, path);
+      if (!namespace) return undefined;
+      const quota = await quotas.deps.namespaces().readQuota(coreContext(context).transaction, namespace);
+      return quota && { data: { path: namespace.path, ...describeLimits(quota) } };
+    },
     handler: async (quotas: TenantQuotaService, { path }) => {
       const namespace = await find(quotas, path);
       if (!namespace?.quota) return undefined;

@@ -110,7 +110,7 @@ function describe(config: Config) {
 }
 
 const settingsResponse = returns.settings(configFields, ['skip_jwks_validation', 'keep_stored_secrets'], {
-  status: schema.string('`valid`, or `invalid` if the keys cannot be loaded.'),
+  status: schema.string('`valid`, or `invalid` if the keys cannot be loaded.').volatile(),
 });
 
 const LIMITS = ['bound_issuer', 'jwt_supported_algs', 'oidc_discovery_ca_pem', 'jwks_ca_pem'];
@@ -127,6 +127,10 @@ export const configPath = definePath('config', {
     // It asks the provider, which not every node may reach.
     runs: 'active',
     response: settingsResponse,
+    comparedBy: async (_: JwtMount, _fields, { view }) => {
+      const config = await configs.get(view);
+      return config && { data: describe(config) };
+    },
     handler: async (engine: JwtMount, _fields, { view }) => {
       const config = await configs.get(view);
       if (!config) return undefined;

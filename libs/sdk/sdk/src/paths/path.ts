@@ -38,6 +38,12 @@ export interface OperationDeclaration<E, F extends Fields> {
    * the read barrier; the default of read, list and scan. `local`: about this very node (seal status, metrics).
    */
   readonly runs?: 'active' | 'any' | 'local';
+  /**
+   * Gives an ETag to a read that runs on the active node. A conditional write calls this in its transaction. It has no
+   * effects, and returns the read's data in the same order, apart from `volatile` properties. `true`: the read's own
+   * handler does that.
+   */
+  readonly comparedBy?: true | Handler<E, F>;
   /** Overrides the `effect` of the path. Only this applies to a read, or where `runs` is not `active`. */
   readonly effect?: WriteEffect;
   /**
