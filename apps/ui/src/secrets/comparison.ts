@@ -27,6 +27,8 @@ export interface Side extends Column {
   readonly seen: 'values' | 'keys' | 'absent' | 'nothing';
   /** The latest; 0 if there is none, and undefined if it is unknown. */
   readonly version: number | undefined;
+  /** When that version was written, if its keys were read. A recreated secret repeats the version, but not this. */
+  readonly writtenAt?: string | undefined;
 }
 
 /** A secret's keys by environment. Of the values, it holds only their references, and no hash. */
@@ -37,7 +39,7 @@ export interface Comparison {
   readonly keysByPath: ReadonlyMap<string, readonly string[] | undefined>;
 }
 
-type Found = Pick<Side, 'seen' | 'version'> & { readonly contents: Contents };
+type Found = Pick<Side, 'seen' | 'version' | 'writtenAt'> & { readonly contents: Contents };
 
 /** `keys`: values are read only without access to `subkeys`. `prompt`: also if that needs approval or MFA. */
 type Wanted = 'keys' | 'values' | 'prompt';
@@ -56,12 +58,13 @@ async function readContents(client: QueryClient, place: Place, wanted: Wanted): 
   const mayOutline = subkeys?.mayAtOnce('read') === true;
   try {
     if (wanted === 'prompt' || (data.mayAtOnce('read') && (wanted === 'values' || !mayOutline))) {
-      const { values, version } = await readLatest(place, wanted === 'prompt' ? FOR_DISPLAY : { isBackground: true });
-      return { seen: 'values', version, contents: { values } };
+      const how = wanted === 'prompt' ? FOR_DISPLAY : ({ isBackground: true } as const);
+      const { values, version, writtenAt } = await readLatest(place, how);
+      return { seen: 'values', version, writtenAt, contents: { values } };
     }
     if (!mayOutline) return undefined;
-    const { names, version } = await readOutline(place);
-    return { seen: 'keys', version, contents: { keys: names } };
+    const { names, version, writtenAt } = await readOutline(place);
+    return { seen: 'keys', version, writtenAt, contents: { keys: names } };
   } catch (error) {
     if (error instanceof ApiError && error.status === 404) return absent(deletedVersionOf(error) ?? 0);
     throw error;
@@ -91,9 +94,9 @@ export async function compareEnvironments(
         accessTo(client, dataPath(place)),
         unlessDenied(readContents(client, place, prompted.includes(environment.folder) ? 'prompt' : 'values')),
       ]);
-      const { contents, seen, version } = found ?? (await readState(client, place));
+      const { contents, seen, version, writtenAt } = found ?? (await readState(client, place));
       const references = contents && 'values' in contents ? referencesIn(contents.values) : [];
-      return { contents, side: { environment, place, access, seen, version, references } };
+      return { contents, side: { environment, place, access, seen, version, writtenAt, references } };
     }),
   );
   const sides = read.map(({ side }) => side);

@@ -13,6 +13,7 @@ function side(name: string, seen: Side['seen'], capabilities: string, version: n
     references: [],
     seen,
     version,
+    writtenAt: 'first',
   };
 }
 
@@ -59,9 +60,14 @@ it('first offers a promotion that changes something and goes towards production,
 
 describe('the write', () => {
   let writes: unknown[];
-  const stored = (data: object, version: number) => ({ data: { data, metadata: { version } } });
+  let condition: string | null;
+  const stored = (data: object, version: number, writtenAt = 'first') => ({
+    data: { data, metadata: { version, created_time: writtenAt } },
+  });
   const [DEV, PROD] = [stored({ A: 'new', B: 'unchosen', N: null }, 5), stored({ A: 'old', C: 'kept' }, 3)];
   const WRITER = side('prod', 'values', 'read update', 3);
+  const READER = side('prod', 'values', 'read patch', 3);
+  const RECREATED = { prod: stored({ A: 'theirs' }, 3, 'second') };
   const PATCHER = side('prod', 'keys', 'patch', 3);
 
   beforeAll(() => {
@@ -79,11 +85,12 @@ describe('the write', () => {
   async function run(to: Side, effect: Effect, now: object, key = 'A'): Promise<number | undefined> {
     const responses: Record<string, object> = { dev: DEV, prod: PROD, write: { data: { version: 4 } }, ...now };
     writes = [];
-    jest.spyOn(globalThis, 'fetch').mockImplementation((url, { method, body } = {}) => {
+    jest.spyOn(globalThis, 'fetch').mockImplementation((url, { method, body, headers } = {}) => {
+      condition = new Headers(headers).get('x-coffer-if-match');
       if (method !== 'GET') writes.push([method, JSON.parse(body as string)]);
-      return Promise.resolve(
-        Response.json(responses[method === 'GET' ? String((url as string).split('/').at(-1)) : 'write']),
-      );
+      const name = method === 'GET' ? String((url as string).split('/').at(-1)).replace('?depth=1', '') : 'write';
+      const etag = (url as string).includes('/data/') ? { 'x-coffer-etag': `of ${name}` } : {};
+      return Promise.resolve(Response.json(responses[name], { headers: etag }));
     });
     const plan: Promotion = { from: side('dev', 'values', 'read', 5), to, keys: [{ key, effect }] };
     return promote(plan, await promotedValues(plan));
@@ -99,12 +106,21 @@ describe('the write', () => {
   it.each([
     ['the source has a new version', WRITER, 'changed', { dev: stored({ A: 'other' }, 6) }, 'A', 'dev has changed'],
     ['the target has a new version', WRITER, 'changed', { prod: stored({ A: 'old' }, 4) }, 'A', 'prod has changed'],
+    ['the source was recreated', WRITER, 'changed', { dev: stored({ A: 'x' }, 5, 'second') }, 'A', 'dev has changed'],
+    ['the target was recreated', WRITER, 'changed', RECREATED, 'A', 'prod has changed'],
+    ['the target of a patch was recreated', READER, 'changed', RECREATED, 'A', 'prod has changed'],
+    ['a target with unread values was recreated', PATCHER, 'replaced', RECREATED, 'A', 'prod has changed'],
     ['the preview showed another effect', WRITER, 'added', {}, 'A', 'has changed'],
     ['the target was undeleted', side('prod', 'absent', 'read update', 3), 'added', {}, 'B', 'prod has changed'],
     ['a patch would remove the key', PATCHER, 'added', {}, 'N', 'A patch cannot copy'],
   ] as const)('is not sent if %s', async (_, to, effect, now, key, message) => {
     await expect(run(to, effect, now, key)).rejects.toThrow(message);
     expect(writes).toEqual([]);
+  });
+
+  it("is a patch with the target's ETag, if its values were compared", async () => {
+    await run(READER, 'changed', {});
+    expect([writes, condition]).toEqual([[['PATCH', { data: { A: 'new' }, options: { cas: 3 } }]], 'of prod']);
   });
 
   it('is no success without a new version', async () => {

@@ -2,9 +2,18 @@ import { mergeKeys, patchProblem, selectKeys } from '@coffer/secret-files';
 import type { KeyState, Values } from '@coffer/secret-files';
 import { ApiError, detailOf } from '../api/api-error.ts';
 import { keepsVersions } from '../api/mounts.ts';
+import { checkedWrite } from '../api/preconditions.ts';
 import type { Comparison, Side } from './comparison.ts';
-import { FOR_DISPLAY, deletedVersionOf, overwriteSecret, readLatest, sendPatch, writeSecret } from './store.ts';
-import type { Stored } from './store.ts';
+import {
+  FOR_DISPLAY,
+  deletedVersionOf,
+  overwriteSecret,
+  readLatest,
+  readOutline,
+  sendPatch,
+  writeSecret,
+} from './store.ts';
+import type { Outline, Stored } from './store.ts';
 
 /** `set`: added or replaced. `replaced`: by a value that may be the same. `skipped`: the source does not have it. */
 export type Effect = 'added' | 'changed' | 'unchanged' | 'replaced' | 'set' | 'skipped';
@@ -75,11 +84,14 @@ const outdated = (...sides: readonly Side[]): ApiError =>
     `${sides.map((side) => side.environment.name).join(' or ')} has changed since the comparison. Compare again`,
   );
 
+const isCompared = (side: Side, { version, writtenAt }: Omit<Outline, 'names'>): boolean =>
+  version === side.version && writtenAt === side.writtenAt;
+
 /** @throws ApiError 409 if the secret is not the one that was compared */
 async function readAgain(side: Side, options?: typeof FOR_DISPLAY): Promise<Stored> {
   try {
     const latest = await readLatest(side.place, options);
-    if (side.seen === 'values' && latest.version === side.version) return latest;
+    if (side.seen === 'values' && isCompared(side, latest)) return latest;
   } catch (error) {
     if (!(error instanceof ApiError) || error.status !== 404) throw error;
     if (side.seen === 'absent' && (deletedVersionOf(error) ?? 0) === side.version)
@@ -108,7 +120,10 @@ export async function promotedValues(plan: Promotion): Promise<Promoted> {
   // Never a kept response: the write's ETag covers only the target.
   const { selected, absent } = selectKeys((await readAgain(from)).values, writtenKeys(plan));
   if (absent.length > 0) throw outdated(from);
-  if (writeOperation(to) === 'patch') return { values: patchOf(plan, selected) };
+  if (writeOperation(to) === 'patch') {
+    const values = patchOf(plan, selected);
+    return { values, replaced: to.seen === 'values' ? await readAgain(to, FOR_DISPLAY) : undefined };
+  }
   // A deleted target is read too, if possible: undeleting keeps the version, so check-and-set does not notice it.
   const isRead = to.seen === 'values' || !isVersioned || (to.version !== 0 && to.access.may('read'));
   const replaced = isRead ? await readAgain(to, FOR_DISPLAY) : undefined;
@@ -117,6 +132,15 @@ export async function promotedValues(plan: Promotion): Promise<Promoted> {
   const previewed = new Map(keys.map(({ key, effect }) => [key, effect]));
   if (changes.some(({ key, change }) => previewed.get(key) !== change)) throw outdated(from, to);
   return { values: data, replaced };
+}
+
+/** Only a read of the values has an ETag. If just the keys were compared, they are read again before the write. */
+function patchTarget(to: Side, { values, replaced }: Promoted): Promise<number> {
+  const send = (): Promise<number> => sendPatch(to.place, values, to.version, replaced?.etag);
+  const check = async (): Promise<void> => {
+    if (!isCompared(to, await readOutline(to.place))) throw outdated(to);
+  };
+  return to.seen === 'keys' ? checkedWrite(check, send) : send();
 }
 
 /** @returns the new version; none in KV version 1 @throws ApiError */
@@ -128,7 +152,7 @@ export async function promote({ to }: Promotion, { values, replaced }: Promoted)
       return undefined;
     }
     return await (isPatch
-      ? sendPatch(to.place, values, to.version)
+      ? patchTarget(to, { values, replaced })
       : writeSecret(to.place, JSON.stringify(values), to.version ?? 0, replaced));
   } catch (error) {
     if (detailOf(error, 'cas-mismatch')) throw outdated(to);

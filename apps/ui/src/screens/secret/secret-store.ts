@@ -1,7 +1,8 @@
 import { ApiError } from '../../api/api-error.ts';
 import { keepsVersions } from '../../api/mounts.ts';
+import { checkedWrite } from '../../api/preconditions.ts';
 import type { SecretStore } from '../../secrets/save-draft.ts';
-import { absent } from '../../secrets/secret-draft.ts';
+import { absent, isSameState } from '../../secrets/secret-draft.ts';
 import type { Snapshot } from '../../secrets/secret-draft.ts';
 import {
   FOR_DISPLAY,
@@ -48,14 +49,25 @@ function headReader(place: Place, { headSource }: Known): SecretStore['readHead'
   return headSource && (() => orAbsent(readMetadata(place).then(headOf)));
 }
 
+/** Without an ETag, the state is checked again after each dialog: `cas` does not notice a recreated secret. */
+function patcher(place: Place, readHead: SecretStore['readHead']): SecretStore['patch'] {
+  return (patch, patched) => {
+    const send = (): Promise<number> => sendPatch(place, patch, patched.version, patched.etag);
+    if (patched.etag !== undefined || !readHead) return send();
+    return checkedWrite(async () => {
+      if (!isSameState(patched, await readHead())) throw new ApiError(409, 'Somebody else changed this secret');
+    }, send);
+  };
+}
+
 /** A secret as the user's policies let them read and write it. */
 export function storeOf(place: Place, secret: Known): SecretStore {
   const isVersioned = keepsVersions(place.mount);
+  const readHead = headReader(place, secret);
   return {
-    readHead: headReader(place, secret),
+    readHead,
     read: secret.mayRead ? (version) => readSnapshot(place, version) : undefined,
-    patch:
-      isVersioned && secret.mayPatch ? (patch, { version, etag }) => sendPatch(place, patch, version, etag) : undefined,
+    patch: isVersioned && secret.mayPatch ? patcher(place, readHead) : undefined,
     write: async (json, { version, values, etag }) => {
       const replaced = secret.mayRead && values ? { values, etag } : undefined;
       if (isVersioned) return writeSecret(place, json, version, replaced);
