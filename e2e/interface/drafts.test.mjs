@@ -130,11 +130,28 @@ describe('a draft', () => {
     await page.getByRole('heading', { name: 'Policies' }).waitFor();
   });
 
+  it('is dropped only after a question while its write is running', async () => {
+    await open('engine/secret/?at=metadata/{path}&name=running');
+    await page.getByLabel('delete_version_after').fill('soon');
+    await beforeNextWrite(page, async () => {
+      await page.getByRole('link', { name: 'Policies' }).click();
+      await press('Keep editing');
+    });
+    await press('Write');
+    await see('Not written.');
+    await page.unrouteAll();
+    assert.equal(await page.getByLabel('delete_version_after').inputValue(), 'soon');
+    await page.getByRole('link', { name: 'Policies' }).click();
+    await press('Discard');
+    await page.getByRole('heading', { name: 'Policies' }).waitFor();
+  });
+
   it('that is rejected after the user has left is reported', async () => {
     await open('engine/secret/?at=metadata/{path}&name=left');
     await page.getByLabel('delete_version_after').fill('soon');
     await beforeNextWrite(page, async () => {
       await page.getByRole('link', { name: 'Policies' }).click();
+      await press('Discard');
       await page.getByRole('heading', { name: 'Policies' }).waitFor();
     });
     await press('Write');
@@ -143,6 +160,7 @@ describe('a draft', () => {
   });
 
   it('of a new secret outlasts Escape, and gets its errors at their fields', async () => {
+    await put('first', { A: '1' });
     await open('secrets');
     await press('New secret');
     const [keys, values] = ['Key', 'Value'].map((label) => page.getByLabel(label, { exact: true }));

@@ -2,18 +2,25 @@ import { useEffect, useSyncExternalStore } from 'react';
 import type { ReactElement, RefObject } from 'react';
 import { useBlocker } from '@tanstack/react-router';
 import { Question } from '../parts/question.tsx';
-import { confirmDiscard, discardQuestion, hasDraft, hasTypedText, watchForms } from './drafts.ts';
+import { confirmDiscard, discardQuestion, hasDraft, hasTypedText, isUserActing, watchForms } from './drafts.ts';
 
 interface Target {
   readonly pathname: string;
   readonly search: unknown;
 }
 
+interface Navigation {
+  readonly current: Target;
+  readonly next: Target;
+  readonly action: string;
+}
+
 const pageOf = ({ pathname, search }: Target): string => JSON.stringify([pathname, search]);
 
 /** A link to the page itself keeps the draft. Tabs that differ only in the fragment ask through `ChoiceBar`. */
-async function shouldBlockFn({ current, next }: { readonly current: Target; readonly next: Target }): Promise<boolean> {
-  if (pageOf(current) === pageOf(next) || !hasDraft()) return false;
+async function shouldBlockFn({ current, next, action }: Navigation): Promise<boolean> {
+  const isByHistory = action !== 'PUSH' && action !== 'REPLACE';
+  if (pageOf(current) === pageOf(next) || !hasDraft(undefined, isByHistory || isUserActing())) return false;
   return !(await confirmDiscard());
 }
 

@@ -15,6 +15,11 @@ const isSubmitted = new WeakMap<HTMLFormElement, boolean>();
 const editors = new Set<string>();
 /** The user has just agreed to leave, so the navigation that follows does not ask again. */
 let isLeaving = false;
+/** The forms whose action is running. */
+const running = new Set<EventTarget>();
+let lastSubmit: Event | undefined;
+/** The browser is handling a click or a key. */
+let isUserEvent = false;
 
 const formsIn = (scope: Element): readonly HTMLFormElement[] => [...scope.querySelectorAll('form')];
 
@@ -24,16 +29,41 @@ export function watchForms(page: Element): () => void {
     const form = target instanceof Element && target.matches(TEXT_CONTROL) && target.closest('form');
     if (form) isSubmitted.set(form, false);
   };
-  const submitted = ({ target }: Event): void => {
+  const submitted = (event: Event): void => {
+    const { target } = event;
+    lastSubmit = event;
     if (target instanceof HTMLFormElement && isSubmitted.has(target)) isSubmitted.set(target, true);
+  };
+  const acted = (): void => {
+    isUserEvent = true;
+    setTimeout(() => (isUserEvent = false));
   };
   const listening = new AbortController();
   const options = { capture: true, signal: listening.signal };
   page.addEventListener('input', typed, options);
   page.addEventListener('paste', typed, options);
   page.addEventListener('submit', submitted, options);
+  document.addEventListener('click', acted, options);
+  document.addEventListener('keydown', acted, options);
   return () => listening.abort();
 }
+
+/** Runs an action. If a form's submit has started it, the form's text is a draft until it ends. */
+export async function guardingSubmit<T>(act: () => T | Promise<T>): Promise<T> {
+  const form = lastSubmit?.eventPhase === Event.NONE ? undefined : lastSubmit?.target;
+  if (!form) return act();
+  // A navigation that follows from this click is the action's own.
+  isUserEvent = false;
+  running.add(form);
+  try {
+    return await act();
+  } finally {
+    running.delete(form);
+  }
+}
+
+/** Tells a navigation by the user from one by an action, such as to the object that it has created. */
+export const isUserActing = (): boolean => isUserEvent;
 
 /** A code editor keeps its text in a shadow tree. */
 const isFilled = (control: Element): boolean =>
@@ -44,15 +74,22 @@ const hasText = (form: HTMLFormElement): boolean =>
 
 /** Submitted text is a draft again while its form shows an error. */
 const isUnsaved = (form: HTMLFormElement): boolean =>
-  hasText(form) && (isSubmitted.get(form) === false || form.querySelector(SHOWN_ERROR) !== null);
+  isSubmitted.get(form) === false || form.querySelector(SHOWN_ERROR) !== null;
 
 /** Whether the user has typed into a dialog. It closes by itself once that is saved. */
 export const hasTypedText = (dialog: Element): boolean => formsIn(dialog).some(hasText);
 
-/** Whether leaving would drop a draft. @param scope limits it to the forms within an element */
-export function hasDraft(scope?: Element): boolean {
+/**
+ * Whether leaving would drop a draft.
+ *
+ * @param scope limits it to the forms within an element
+ * @param isByUser false if a running action may be what leaves the page
+ */
+export function hasDraft(scope?: Element, isByUser = true): boolean {
   if (isLeaving) return false;
-  return (!scope && editors.size > 0) || formsIn(scope ?? document.body).some(isUnsaved);
+  if (!scope && editors.size > 0) return true;
+  const filled = formsIn(scope ?? document.body).filter(hasText);
+  return filled.some((form) => isUnsaved(form) || (isByUser && running.has(form)));
 }
 
 /** The open question. Its function takes the user's decision. */

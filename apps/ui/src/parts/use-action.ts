@@ -1,6 +1,7 @@
 import { useEffect, useRef, useState } from 'react';
 import { useQueryClient } from '@tanstack/react-query';
 import { Cancelled } from '../api/api-error.ts';
+import { guardingSubmit } from '../editor/drafts.ts';
 import { runAction } from './action.ts';
 import type { Action, ActionFailure } from './action.ts';
 import { notDone } from './not-done.ts';
@@ -43,7 +44,7 @@ export function useAction(): ActionState {
     isRunning.current = true;
     setBusy(true);
     setFailure(NO_FAILURE);
-    const outcome = await runAction(queries, action);
+    const outcome = await runAction(queries, { ...action, act: () => guardingSubmit(action.act) });
     isRunning.current = false;
     setBusy(false);
     if (outcome.isDone) {
