@@ -58,3 +58,17 @@ it('loses no typed line, and no change of theirs without saying so', () => {
     });
   }
 });
+
+it.each([
+  [
+    'its brace is on the next line',
+    (path: string, may: string) => `path "${path}"\n{\n  capabilities = ["${may}"]\n}\n`,
+  ],
+  [
+    'a comment has a brace',
+    (path: string, may: string) => `path "${path}" { /* } */\n  capabilities = ["${may}"]\n}\n`,
+  ],
+])('keeps a rule whole if %s', (_, written) => {
+  const mine = written('*', 'read');
+  expect(mergeText(written('dev/*', 'read'), mine, written('dev/*', 'delete'))).toBe(mine);
+});

@@ -2,7 +2,7 @@
 import { diffArrays } from 'diff';
 
 /** Braces in a string or a comment open no block. */
-const STRING_OR_COMMENT = /"(?:[^"\\]|\\.)*"|(?:#|\/\/).*/g;
+const STRING_OR_COMMENT = /"(?:[^"\\]|\\.)*"|(?:#|\/\/).*|\/\*.*?\*\//g;
 
 /**
  * Splits a text into lines, and keeps those of a block together. One user's path with another's capabilities would be
@@ -12,8 +12,10 @@ function partsOf(text: string): string[] {
   const parts: string[] = [];
   let depth = 0;
   for (const line of text.split('\n')) {
-    parts.push(depth > 0 ? [parts.pop(), line].join('\n') : line);
     const code = line.replaceAll(STRING_OR_COMMENT, '');
+    // A block's header may be on the line before its brace.
+    const continues = depth > 0 || (parts.length > 0 && code.trimStart().startsWith('{'));
+    parts.push(continues ? [parts.pop(), line].join('\n') : line);
     depth = Math.max(0, depth + code.split('{').length - code.split('}').length);
   }
   return parts;
