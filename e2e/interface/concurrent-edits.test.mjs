@@ -132,11 +132,8 @@ describe('a change during an MFA dialog', () => {
     await passMfa();
     await page.getByLabel('Maximum leases').fill('2000');
     await press('Save');
-    // A read and a write with its ETag; then both without.
-    for (let dialog = 0; dialog < 4; dialog++) await passMfa(login);
-    await see('Write without checking again?');
-    assert.equal((await read(QUOTA)).max_leases, 1000);
-    await press('Write anyway');
+    // A read, and a write with its ETag, which leaves out the counter.
+    for (let dialog = 0; dialog < 2; dialog++) await passMfa(login);
     await see(/^Saved/);
     assert.equal((await read(QUOTA)).max_leases, 2000);
   });
