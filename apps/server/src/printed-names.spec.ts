@@ -7,7 +7,6 @@ const EXPLAIN = 'sys/internal/explain';
 const STRIPE = 'kv/data/shop/stripe';
 const NAMES = [
   'ann',
-  ' ann ',
   'userpass/ann',
   'auth/userpass/ann',
   'userpass-ann',

@@ -46,7 +46,7 @@ async function tokensOf(client: ApiClient, accessors: readonly string[]): Promis
 
 /** Undefined unless the owner is an entity's ID, or a name such as `entity/NAME`. */
 function entityPathOf(owner: string): string | undefined {
-  const name = qualifiedName(owner);
+  const name = qualifiedName(owner.trim());
   const rest = name.replace(/^entity\//, '');
   if (/^[0-9a-f-]{36}(\.\w+)?$/.test(rest)) return `identity/entity/id/${rest}`;
   return rest !== name || isGeneratedEntityName(rest) ? `identity/entity/name/${rest}` : undefined;

@@ -15,7 +15,7 @@ const MATCHES_MAX = 5;
 /** The entities, groups and userpass users that match a search, as far as the token may list them. */
 export function useIdentityChoices(query: string): readonly Choice[] {
   const navigate = useNavigate();
-  const qualified = qualifiedName(query);
+  const qualified = qualifiedName(query.trim());
   const search = useSettled(qualified === query.trim() ? longestWord(query) : qualified);
   const { data: entities } = useRows({ kind: 'entity' }, { search, limit: MATCHES_MAX }, search !== '');
   const { data: groups } = useRows({ kind: 'group' }, { search, limit: MATCHES_MAX }, search !== '');

@@ -28,7 +28,7 @@ function scoreOf({ name, note = '' }: Choice, words: readonly string[]): number 
 export function ranked(choices: readonly Choice[], query: string): readonly Choice[] {
   const words = query.toLowerCase().split(/\s+/).filter(Boolean);
   const scored = choices.flatMap((choice) => {
-    const score = choice.printedNames?.some((name) => isNameOf(name, query)) ? 0 : scoreOf(choice, words);
+    const score = choice.printedNames?.some((name) => isNameOf(name, query.trim())) ? 0 : scoreOf(choice, words);
     return score === undefined ? [] : [{ choice, score }];
   });
   const best = words.length === 0 ? scored : scored.sort((a, b) => a.score - b.score);

@@ -10,7 +10,7 @@ export const isUnused = ({ type, last_used: time }: Client, reportTime: string):
 /** Whether the filter names the row's client or secret, or the row has each of its words. */
 export function matches(row: Row & { readonly how?: string }, filter: string): boolean {
   const secret = row.path.replace(/\/(?:data|metadata)\//, '/');
-  if (secret === filter.trim() || [row.name, row.login].some((name) => isNameOf(name, filter))) return true;
+  if (secret === filter.trim() || [row.name, row.login].some((name) => isNameOf(name, filter.trim()))) return true;
   const grants = row.grants.flatMap(({ policy, group, via }) => [policy, group, ...via]);
   const conditions = row.conditions.map(({ description }) => description);
   const cells = [row.type, row.name, row.login, row.namespace, row.path, row.how, row.capabilities, grants, conditions];

@@ -41,7 +41,7 @@ function UsersOf({ mount, search, found, choose }: NewUsersProps & { readonly mo
     .flatMap(({ aliases }) => aliases ?? [])
     .filter((alias) => alias.mount_accessor === mount.accessor);
   const isWanted = (name: string): boolean =>
-    name.includes(search.toLowerCase()) || isNameOf(`${name} (${mount.path})`, search);
+    name.includes(search.toLowerCase()) || isNameOf(`${name} (${mount.path})`, search.trim());
   const users = names.filter((name) => isWanted(name) && !known.some((alias) => alias.name.toLowerCase() === name));
   // An alias without an entity gets a new one, as at a first login.
   const create = async (name: string): Promise<void> => {

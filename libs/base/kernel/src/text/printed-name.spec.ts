@@ -2,7 +2,7 @@ import { loginName } from './client-name.ts';
 import { matchesName, qualifiedName } from './printed-name.ts';
 
 it.each([
-  [' ann ', 'ann'],
+  [' ann ', ' ann '],
   ['userpass/ann', 'userpass/ann'],
   ['ann (userpass)', 'userpass/ann'],
   ['ann (auth/eu/staff/)', 'eu/staff/ann'],

@@ -34,13 +34,13 @@ function loginOf(printed: string): Login | undefined {
 }
 
 /**
- * Returns a name in the form `MOUNT/NAME` or `entity/NAME`: `userpass/ann` for `ann (userpass)`. Any other text is only
- * trimmed. So is the name of a login outside `seenFrom`, which must not pass for a client of the same name within it.
+ * Returns a name in the form `MOUNT/NAME` or `entity/NAME`: `userpass/ann` for `ann (userpass)`. Any other text is left
+ * as it is. So is the name of a login outside `seenFrom`, which must not pass for a client of the same name within it.
+ * Callers trim what a user has typed: on the server, a name with a space would slip past a policy's parameter rules.
  *
  * @param seenFrom the path of the namespace in which the result is looked up, if that is known
  */
-export function qualifiedName(typed: string, seenFrom?: string): string {
-  const text = typed.trim();
+export function qualifiedName(text: string, seenFrom?: string): string {
   const login = loginOf(text);
   if (!login) return text;
   const { namespace, mount, subject } = login;
@@ -51,7 +51,7 @@ export function qualifiedName(typed: string, seenFrom?: string): string {
 
 /** Returns the path of the namespace that a printed name ends with, if it has one. */
 export const namespaceInName = (printed: string): string | undefined =>
-  loginOf(printed.trim().replace(CREATED_TOKEN, ''))?.namespace;
+  loginOf(printed.replace(CREATED_TOKEN, ''))?.namespace;
 
 /**
  * Returns all names that stand for a client with this printed name, each as `qualifiedName` would return it. A token
@@ -78,4 +78,4 @@ export function isNameOf(printed: string, typed: string): boolean {
  * `userpass/ann` finds `ann (userpass)`, but not `anna (userpass)`.
  */
 export const matchesName = (printed: string, filter: string): boolean =>
-  printed.toLowerCase().includes(filter.trim().toLowerCase()) || isNameOf(printed, filter);
+  printed.toLowerCase().includes(filter.trim().toLowerCase()) || isNameOf(printed, filter.trim());

@@ -27,6 +27,8 @@ export const logSearchPaths: readonly PathDeclaration<LogSearch>[] = [
       operation: field.string('Operation: read, create, update, patch, delete, list or scan.'),
       mount: field.string('Mount path, such as "secret/" or "auth/userpass/".'),
       name: field.string('The caller, by any of its names, such as "ann", "userpass/ann" or "ann (userpass)".', {
+        spelling: 'folded',
+        asWritten: true,
         sinceFormat: 8,
       }),
       entity_id: field.string('Entity ID of the caller, or of the agent that acted for it.'),

@@ -44,7 +44,7 @@ async function find(report: ReportBuilder, sent: string): Promise<Found> {
       clients: agentId ? clientsOfEntity(own, agentId) : others,
     };
   // A token that no login issued goes by its client name, such as `token-ci`. It never hides a user of that name.
-  const unowned = own.clients.filter(({ type, login }) => type === 'token' && login === sent.trim());
+  const unowned = own.clients.filter(({ type, login }) => type === 'token' && login === sent);
   if (unowned.length > 0 && !(await report.deps.clients().has(principal, request.namespace, sent)))
     return { name: sent, entityId: '', inventory: own, clients: unowned };
   const named = await report.deps.clients().find(principal, request.namespace, sent);
