@@ -29,7 +29,7 @@ export function IncidentForm({ failure, submit }: IncidentFormProps): ReactEleme
       onSubmit={(event) => {
         event.preventDefault();
         const [start, end] = [fromLocal(since), fromLocal(until)];
-        submit({ [field]: value, ...(start && { start_time: start }), ...(end && { end_time: end }) });
+        submit({ [field]: value.trim(), ...(start && { start_time: start }), ...(end && { end_time: end }) });
       }}
     >
       <label className="field">
