@@ -68,7 +68,20 @@ it.each([
     'a comment has a brace',
     (path: string, may: string) => `path "${path}" { /* } */\n  capabilities = ["${may}"]\n}\n`,
   ],
+  [
+    'a comment of several lines has a brace',
+    (path: string, may: string) => `path "${path}" { /*\n}\n*/\n  capabilities = ["${may}"]\n}\n`,
+  ],
 ])('keeps a rule whole if %s', (_, written) => {
   const mine = written('*', 'read');
   expect(mergeText(written('dev/*', 'read'), mine, written('dev/*', 'delete'))).toBe(mine);
+});
+
+it('merges no rule into a comment', () => {
+  const base = rule('a') + rule('b');
+  const mine = rule('a') + rule('a/private', 'deny') + rule('b');
+  const theirs = `/*\n${base}*/\n`;
+  const merged = mergeText(base, mine, theirs);
+  expect(merged).toBe(mine);
+  expect(overwrites(base, theirs, merged)).toBe(true);
 });

@@ -2,7 +2,15 @@
 import { diffArrays } from 'diff';
 
 /** Braces in a string or a comment open no block. */
-const STRING_OR_COMMENT = /"(?:[^"\\]|\\.)*"|(?:#|\/\/).*|\/\*.*?\*\//g;
+const STRING_OR_COMMENT = /"(?:[^"\\\n]|\\.)*"|(?:#|\/\/).*|\/\*[^]*?(?:\*\/|$)/g;
+
+/** Removes strings and comments. A comment of several lines becomes an empty block, so that no rule is merged into it. */
+function codeOf(text: string): string {
+  return text.replaceAll(STRING_OR_COMMENT, (found) => {
+    const lineBreaks = found.replaceAll(/[^\n]/g, '');
+    return lineBreaks === '' ? '' : `comment {${lineBreaks}}`;
+  });
+}
 
 /**
  * Splits a text into lines, and keeps those of a block together. One user's path with another's capabilities would be
@@ -11,8 +19,9 @@ const STRING_OR_COMMENT = /"(?:[^"\\]|\\.)*"|(?:#|\/\/).*|\/\*.*?\*\//g;
 function partsOf(text: string): string[] {
   const parts: string[] = [];
   let depth = 0;
-  for (const line of text.split('\n')) {
-    const code = line.replaceAll(STRING_OR_COMMENT, '');
+  const codeLines = codeOf(text).split('\n');
+  for (const [index, line] of text.split('\n').entries()) {
+    const code = codeLines[index] ?? '';
     // A block's header may be on the line before its brace.
     const continues = depth > 0 || (parts.length > 0 && code.trimStart().startsWith('{'));
     parts.push(continues ? [parts.pop(), line].join('\n') : line);
