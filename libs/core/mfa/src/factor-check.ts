@@ -29,14 +29,18 @@ export interface FactorCheckDeps {
 /** One text for all that is wrong with a code: nobody learns that it was right and used. */
 const WRONG: MfaFailure = { cause: 'wrong-code', reason: 'MFA credentials not supplied or incorrect' };
 
-/** Whether an entity has a key of one of the methods. */
-export async function hasKey(
+/**
+ * Whether an entity has no other way to satisfy an enforcement than to enroll. Enrolling takes only the password, so it
+ * must not replace a key that the entity has, or a provider, whose users Coffer does not know.
+ */
+export async function mustEnroll(
   tx: Transaction,
-  methodIds: readonly string[],
+  methods: readonly Method[],
   entityIds: readonly string[],
 ): Promise<boolean> {
-  const keys = await Promise.all(methodIds.map((id) => readKey(tx, id, entityIds)));
-  return keys.some((key) => key !== undefined);
+  if (!methods.every(isTotp)) return false;
+  const keys = await Promise.all(methods.map(({ id }) => readKey(tx, id, entityIds)));
+  return keys.every((key) => key === undefined);
 }
 
 /** Looks at what a client shows for one login. A code counts for all rules that take it: it is used up at the end. */
@@ -86,8 +90,7 @@ export class FactorCheck {
       );
       throw refused(rule, `failed to sanitize MFA creds, ${errorsInAList(missing)}`);
     }
-    // A key that is there must be used: the password alone would do to get another one.
-    const mayEnrol = !(await hasKey(tx, rule.methodIds, entityIds));
+    const mayEnrol = await mustEnroll(tx, methods, entityIds);
     const failures: MfaFailure[] = [];
     for (const method of shown) {
       const failure = isTotp(method)

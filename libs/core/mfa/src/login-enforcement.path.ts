@@ -3,7 +3,7 @@ import { UUID } from '@coffer/kernel';
 import { IDS_MAX, badRequest, definePath, field, listResponse, returns } from '@coffer/sdk';
 import type { FieldValues, Infer, NamespaceRef, PathDeclaration, RequestContext } from '@coffer/sdk';
 import type { MfaService } from './mfa-service.ts';
-import { allMethods, isTotp, methodsOf, readConfig, writeConfig } from './records.ts';
+import { allMethods, readConfig, writeConfig } from './records.ts';
 import type { LoginRule, MfaConfig } from './records.ts';
 import { enforcementShape } from './responses.ts';
 
@@ -66,11 +66,6 @@ async function save(service: MfaService, sent: Sent, context: RequestContext): P
   const before = known ?? { id: service.newId(namespace), name: sent.name, ...empty };
   const rule = changed(before, sent);
   refuseUnknownMethods(rule, config);
-  const methods = methodsOf(config, rule);
-  if (!methods.every(isTotp) && methods.some((method) => isTotp(method) && method.selfEnrolment))
-    context.warn(
-      'a TOTP method of this enforcement has enable_self_enrollment: a user without a TOTP secret can enroll with the password alone, and so skip the other methods',
-    );
   await service.refuseUnknownSubjects(transaction, namespace, addedTo(before, rule));
   const rules = known ? config.rules.map((other) => (other === known ? rule : other)) : [...config.rules, rule];
   writeConfig(transaction, namespace, { ...config, rules });

@@ -291,6 +291,25 @@ describe('users without a key', () => {
     await expect(validate(id, { [method]: [weak.code()] })).rejects.toThrow('failed to satisfy enforcement all');
   });
 
+  it('get none by which they skip a provider', async () => {
+    const { ask, rule, logIn, enrol, waiting, validate, enrolIn, method } = await newUser();
+    const settings = { integration_key: 'i', secret_key: 's', api_hostname: '127.0.0.1:1' };
+    const duo = String((await ask('update', 'mfa/method/duo', settings))?.data?.method_id);
+    await rule('all', [duo, method]);
+    const { demand } = await logIn('ann');
+    expect(demand?.rules[0]?.any.map(({ mayEnrol }) => mayEnrol)).toEqual([false, false]);
+    await expect(enrolIn(await waiting('ann'))).rejects.toThrow('identity/mfa/method/totp/generate');
+
+    // Another enforcement lets them enroll, which must not satisfy the first.
+    await rule('more', [method]);
+    const id = await waiting('ann');
+    const pending = await enrolIn(id);
+    await expect(validate(id, { [method]: [pending.code()] })).rejects.toThrow('failed to satisfy enforcement all');
+
+    const generated = await enrol(method, 'ann');
+    expect((await logIn('ann', `${method}:${generated.code()}`)).auth).toBeDefined();
+  });
+
   it('get none where the method does not say so, or no login waits', async () => {
     const { waiting, enrolIn, ...w } = await newUser();
     const closed = await w.makeMethod();

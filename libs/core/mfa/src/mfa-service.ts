@@ -21,7 +21,7 @@ import type {
 import type { Transaction } from '@coffer/storage';
 import { OTPAUTH_TYPE } from '@coffer/totp';
 import { newKey } from './enrolment.ts';
-import { FactorCheck, hasKey } from './factor-check.ts';
+import { FactorCheck, mustEnroll } from './factor-check.ts';
 import type { FactorCheckDeps } from './factor-check.ts';
 import { pendingLoginError } from './failure.ts';
 import { Guesses } from './guesses.ts';
@@ -50,6 +50,11 @@ export interface MfaServiceDeps extends SweeperDeps {
 
 /** Told to who shows a code where none is needed. */
 const IN_VAIN = 'Found MFA header but failed to find MFA Enforcement Config';
+
+const ALREADY_ENROLLED = 'the user is already enrolled in MFA and must use the existing method';
+const USE_PROVIDER =
+  'cannot enroll at login, because the enforcement also accepts Duo, Okta or PingID: log in with that method, ' +
+  'and then write identity/mfa/method/totp/generate';
 
 /** Second factors of logins and of single requests: which are needed, and whether they were shown. */
 export class MfaService implements SecondFactor, StepUpMfa {
@@ -209,8 +214,9 @@ export class MfaService implements SecondFactor, StepUpMfa {
   ): Promise<SecondFactorDemand> {
     const offered = await Promise.all(
       rules.map(async (rule) => {
-        const mayEnrol = !(await hasKey(tx, rule.methodIds, ids.own));
-        return { name: rule.name, any: methodsOf(config, rule).map((method) => offer(method, mayEnrol)) };
+        const methods = methodsOf(config, rule);
+        const mayEnrol = await mustEnroll(tx, methods, ids.own);
+        return { name: rule.name, any: methods.map((method) => offer(method, mayEnrol)) };
       }),
     );
     const waiting = await addWaiting(tx, proven, this.#deps.random, this.#deps.clock.nowMs());
@@ -274,9 +280,9 @@ export class MfaService implements SecondFactor, StepUpMfa {
     const rules = this.#rulesFor(config, waiting.proven, ids).filter(({ methodIds }) => methodIds.includes(methodId));
     if (!method?.selfEnrolment || rules.length === 0)
       throw badRequest(`cannot enroll in MFA method "${methodId}": self-enrollment is not enabled for it`);
-    const enrolled = await Promise.all(rules.map(({ methodIds }) => hasKey(tx, methodIds, ids.own)));
-    if (!enrolled.includes(false))
-      throw badRequest('the user is already enrolled in MFA and must use the existing method');
+    const choices = rules.map((rule) => methodsOf(config, rule));
+    const needed = await Promise.all(choices.map((methods) => mustEnroll(tx, methods, ids.own)));
+    if (!needed.includes(true)) throw badRequest(choices.flat().every(isTotp) ? ALREADY_ENROLLED : USE_PROVIDER);
     const entity = await this.#entity(entityId, namespace.id);
     const given = Object.hasOwn(waiting.enrolling, methodId) ? waiting.enrolling[methodId] : undefined;
     const key = given ?? newKey(method, this.#deps.random);
