@@ -1,4 +1,4 @@
-/** Forms whose read and write both need MFA, while somebody else changes the object. */
+/** Somebody else changes an object while its form is being saved. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { codeOf } from '../harness/authenticator.mjs';
@@ -137,4 +137,77 @@ describe('a change during an MFA dialog', () => {
     await see(/^Saved/);
     assert.equal((await read(QUOTA)).max_leases, 2000);
   });
+});
+
+describe('a change between the last check of a form and its write', () => {
+  let server;
+  let browser;
+  let page;
+  const write = async (path, body) => (await must(server, 'POST', path, body))?.data;
+
+  before(async () => {
+    browser = await openChromium();
+    server = await startDevServer();
+    await write('sys/auth/userpass', { type: 'userpass' });
+    ({ page } = await openPage(browser));
+    await signInByToken(page, `${server.url}/ui/`, server.token);
+  });
+  after(() => Promise.all([browser?.close(), server?.stop()]));
+
+  const accessor = async () => (await must(server, 'GET', 'sys/auth/userpass')).data.accessor;
+  const FORMS = {
+    'an MFA method': async () => {
+      const { method_id: id } = await write('identity/mfa/method/totp', { issuer: 'first', method_name: 'phone' });
+      return {
+        screen: 'mfa',
+        button: 'Edit method phone',
+        edit: (dialog) => dialog.getByLabel('Issuer').fill('mine'),
+        path: `identity/mfa/method/totp/${id}`,
+        theirs: { issuer: 'theirs' },
+      };
+    },
+    'a login enforcement': async () => {
+      const ids = [];
+      for (const name of ['first', 'mine', 'theirs'])
+        ids.push((await write('identity/mfa/method/totp', { issuer: name, method_name: name })).method_id);
+      const path = 'identity/mfa/login-enforcement/people';
+      await write(path, { mfa_method_ids: [ids[0]], auth_method_accessors: [await accessor()] });
+      return {
+        screen: 'mfa',
+        button: 'Edit enforcement people',
+        edit: (dialog) => dialog.getByLabel('mine').check(),
+        path,
+        theirs: { mfa_method_ids: [ids[2]] },
+      };
+    },
+    'an alias': async () => {
+      const entity = await write('identity/entity', { name: 'ann' });
+      const alias = { name: 'first', canonical_id: entity.id, mount_accessor: await accessor() };
+      const { id } = await write('identity/entity-alias', alias);
+      return {
+        screen: `identity?entity=${entity.id}`,
+        button: /^Edit alias/,
+        edit: (dialog) => dialog.getByLabel('Alias name').fill('mine'),
+        path: `identity/entity-alias/id/${id}`,
+        theirs: { name: 'theirs' },
+      };
+    },
+  };
+
+  for (const [name, prepare] of Object.entries(FORMS))
+    it(`is kept in ${name}`, async () => {
+      const { screen, button, edit, path, theirs } = await prepare();
+      await page.goto(`${server.url}/ui/${screen}`);
+      await page.getByRole('button', { name: button }).click();
+      const dialog = page.getByRole('dialog');
+      await edit(dialog);
+      await page.route(`**/v1/${path}`, async (route) => {
+        if (route.request().method() === 'POST') await write(path, theirs);
+        await route.continue();
+      });
+      await dialog.getByRole('button', { name: 'Save', exact: true }).click();
+      await dialog.getByText('Somebody else changed').waitFor();
+      assert.partialDeepStrictEqual((await must(server, 'GET', path)).data, theirs);
+      await dialog.getByRole('button', { name: 'Cancel' }).click();
+    });
 });

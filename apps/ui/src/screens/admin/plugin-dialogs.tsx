@@ -4,6 +4,7 @@ import { ask } from '../../api/ask.ts';
 import { callText } from '../../api/call.ts';
 import { assertUnchanged } from '../../api/conflict.ts';
 import { checkedWrite } from '../../api/preconditions.ts';
+import { readEtag } from '../../api/read-etag.ts';
 import { Question } from '../../parts/question.tsx';
 import { FormDialog } from './form-dialog.tsx';
 import type { Field } from './form-field.tsx';
@@ -88,6 +89,7 @@ export function PinPlugin({
   const [known, setKnown] = useState(pinned);
   const act = async (): Promise<void> => {
     const check = async (): Promise<void> => {
+      await readEtag(`sys/plugins/pins/${type}/${name}`);
       const current = pinnedVersion(await readPins(), plugin);
       setKnown(current);
       assertUnchanged({ 'the pin': known }, { 'the pin': current });

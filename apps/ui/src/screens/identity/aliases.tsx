@@ -3,6 +3,7 @@ import { ApiError } from '../../api/api-error.ts';
 import { ask } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
 import { checkedWrite } from '../../api/preconditions.ts';
+import { readEtag } from '../../api/read-etag.ts';
 import { useFormDraft } from '../../editor/use-form-draft.ts';
 import type { Bound } from '../../editor/use-form-draft.ts';
 import { useAuthMounts } from './auth-mounts.ts';
@@ -91,6 +92,7 @@ function AliasDialog({ kind, owner, alias }: OwnerProps & { readonly alias?: Ali
     if (alias) {
       const { id } = alias;
       const check = async (): Promise<void> => {
+        await readEtag(`identity/${kind}-alias/id/${id}`);
         const current = (await readAliases(kind, owner.id)).find((other) => other.id === id);
         draft.check(current && valuesOf(current));
       };

@@ -3,11 +3,12 @@ import { ApiError } from '../../api/api-error.ts';
 import { ask } from '../../api/ask.ts';
 import { assertUnchanged } from '../../api/conflict.ts';
 import { checkedWrite } from '../../api/preconditions.ts';
+import { readEtag } from '../../api/read-etag.ts';
 import { useFormDraft } from '../../editor/use-form-draft.ts';
 import { useAuthMounts } from './auth-mounts.ts';
 import { Dialog } from './dialogs.tsx';
 import { CheckList, TextField } from './fields.tsx';
-import { listEnforcements, methodName, useMethods } from './mfa-api.ts';
+import { ENFORCEMENTS, listEnforcements, methodName, useMethods } from './mfa-api.ts';
 import type { Enforcement } from './mfa-api.ts';
 import { Picker } from './picker.tsx';
 
@@ -38,6 +39,7 @@ export function EnforcementDialog({ enforcement }: { readonly enforcement?: Enfo
     if (Object.values(targets).every((ids) => ids.length === 0))
       throw new ApiError(400, 'Choose at least one auth method, type, group or entity');
     const check = async (): Promise<void> => {
+      await readEtag(ENFORCEMENTS + name);
       const current = (await listEnforcements()).find((other) => other.name === name);
       if (enforcement) draft.check(current && valuesOf(current));
       else assertUnchanged(undefined, current);
@@ -61,7 +63,7 @@ export function EnforcementDialog({ enforcement }: { readonly enforcement?: Enfo
         <p className="warn">Matching users without a TOTP secret cannot log in. Enroll them first.</p>
       )}
       {selfEnrolls && chosen.some(({ type }) => type !== 'totp') && (
-        <p className="warn">With self-enrollment, a user without a TOTP secret can skip the other methods.</p>
+        <p>Users without a TOTP secret must use another method. They can set up TOTP after signing in.</p>
       )}
       <p>It applies to a login that matches any of the following.</p>
       <CheckList

@@ -2,6 +2,7 @@ import type { ReactElement } from 'react';
 import { assertUnchanged } from '../../api/conflict.ts';
 import { callText } from '../../api/call.ts';
 import { checkedWrite } from '../../api/preconditions.ts';
+import { readEtag } from '../../api/read-etag.ts';
 import { useFormDraft } from '../../editor/use-form-draft.ts';
 import type { Bound } from '../../editor/use-form-draft.ts';
 import { listed } from '../../words/time.ts';
@@ -21,6 +22,7 @@ export function MethodDialog({ type, method }: { readonly type: MethodType; read
   const save = async (): Promise<void> => {
     const body = bodyOf(type, draft.values, draft.edits);
     const check = async (): Promise<void> => {
+      if (method) await readEtag(methodPath(method));
       const stored = await listMethods();
       const current = stored.find((other) => (method ? other.id === method.id : other.name === name));
       if (method) draft.check(current && valuesOf(type, current));
