@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { writeOf } from '../../apps/ui/src/engines/draft.ts';
+import { textsOf, writeOf } from '../../apps/ui/src/engines/draft.ts';
 import { AUTH_METHODS } from '../../apps/ui/src/engines/layouts/auth-methods.ts';
 import { SECRETS_ENGINES } from '../../apps/ui/src/engines/layouts/secrets-engines.ts';
 import { KEEP_SECRETS, declaredFields, groupsOf } from '../../apps/ui/src/engines/setting.ts';
@@ -213,7 +213,7 @@ describe('the layouts of the web UI', () => {
         const [sample, texts] = samples(certificate, `ldap://127.0.0.1:${slapd.port}`)[mount + kind.path];
         await must(server, 'POST', path, sample);
         const stored = await read();
-        const draft = { stored, edits: new Map(Object.entries(texts)) };
+        const draft = { stored, texts: new Map(Object.entries({ ...textsOf(stored, settings, kind), ...texts })) };
         const warnings = await warningsFrom(
           server,
           'POST',
