@@ -32,8 +32,12 @@ describe('a request', () => {
     const bodies = new BodyBudget();
     const served = await serve({ bodyBytesMax: 1_000_000 }, undefined, new Promise(() => undefined), bodies);
     const socket = connect(served.port, '127.0.0.1').on('error', () => undefined);
-    socket.write(`POST /v1/a HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n${'1\r\n \r\n'.repeat(200)}`);
-    for (let turn = 0; turn < 1000 && bodies.bytes === 0; turn++) await new Promise((next) => setTimeout(next, 2));
+    socket.setNoDelay().write('POST /v1/a HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n');
+    // Node joins the chunks that arrive together.
+    for (let sent = 0; sent < 1000 && bodies.bytes <= 50_000; sent++) {
+      socket.write('1\r\n \r\n');
+      await new Promise((next) => setTimeout(next, 1));
+    }
     expect(bodies.bytes).toBeGreaterThan(50_000);
     socket.write('0\r\n\r\n');
     await until(() => served.seen.length !== 0);

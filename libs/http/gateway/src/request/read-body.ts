@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { concatSharing, discard } from '@coffer/kernel';
-import type { Clock } from '@coffer/kernel';
+import type { Clock, MaybePromise } from '@coffer/kernel';
 import { tooLargeForUnauthenticatedPath } from '@coffer/core-pipeline';
 import { RequestError } from '@coffer/sdk';
 import { SMALL_BYTES } from '../limits/body-budget.ts';
@@ -57,9 +57,19 @@ export async function readBody(
   if (message.destroyed) throw endedEarly();
   const { complete, readableLength } = message;
   if (complete && readableLength <= Math.min(SMALL_BYTES, large.fromBytes, limits.bodyBytesMax))
-    return (message.read() as Uint8Array | null) ?? NOTHING;
+    return joined(takeBuffered(message));
   return collect(message, response, limits, large, means);
 }
+
+/** Empties the message's buffer. Each call of `read` returns only one of its pieces. */
+function takeBuffered(message: IncomingMessage): Uint8Array[] {
+  const pieces: Uint8Array[] = [];
+  for (let piece: unknown = message.read(); piece !== null; piece = message.read()) pieces.push(piece as Uint8Array);
+  return pieces;
+}
+
+const joined = (pieces: Uint8Array[]): MaybePromise<Uint8Array> =>
+  pieces.length > 1 ? concatSharing(pieces) : (pieces[0] ?? NOTHING);
 
 function collect(
   message: IncomingMessage,
@@ -82,8 +92,7 @@ function collect(
       message.pause();
       for (const chunk of chunks.splice(0)) discard(chunk);
       // It has come in with the head, and waits in the message.
-      const waiting = message.read() as Uint8Array | null;
-      if (waiting) discard(waiting);
+      for (const piece of takeBuffered(message)) discard(piece);
       reject(error as Error);
     };
     const ask = (): void => {
@@ -97,12 +106,12 @@ function collect(
     };
     const reservation = bodies.body(response, () => refuse(noRoom()));
     message.on('data', (chunk: Uint8Array) => {
+      chunks.push(chunk);
       size += chunk.length;
       if (size > bodyBytesMax || size > openBytesMax) {
         refuse(size > bodyBytesMax ? tooLarge(bodyBytesMax) : tooLargeForUnauthenticatedPath(openBytesMax));
         return;
       }
-      chunks.push(chunk);
       reservation.resize(size + (chunks.length - 1) * PIECE_BYTES);
       if (size > large.fromBytes && !asked) ask();
     });
@@ -110,8 +119,7 @@ function collect(
       cancelTimeout?.();
       reservation.resize(size);
       reservation.work();
-      const pieces = chunks.splice(0);
-      resolve(pieces.length > 1 ? concatSharing(pieces) : (pieces[0] ?? NOTHING));
+      resolve(joined(chunks.splice(0)));
     });
     message.on('error', (cause) => refuse(endedEarly(cause)));
     message.on('aborted', () => refuse(endedEarly()));
