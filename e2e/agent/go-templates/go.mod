@@ -1,3 +1,3 @@
 module example.test/coffer/templates
 
-go 1.26
+go 1.27

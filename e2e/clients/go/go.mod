@@ -1,6 +1,6 @@
 module example.test/coffer/client
 
-go 1.24.0
+go 1.27
 
 require github.com/hashicorp/vault/api v1.23.0
 

@@ -1,6 +1,6 @@
 module coffer.test/controllers
 
-go 1.26.1
+go 1.27
 
 require (
 	github.com/cert-manager/cert-manager v1.19.6

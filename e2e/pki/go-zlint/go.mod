@@ -1,6 +1,6 @@
 module example.test/coffer/zlint
 
-go 1.26
+go 1.27
 
 tool github.com/zmap/zlint/v3/cmd/zlint
 
