@@ -8,7 +8,7 @@ ARG BASE_IMAGE=docker.io/library/debian:13-slim
 FROM --platform=$BUILDPLATFORM ${BASE_IMAGE} AS build
 USER root
 RUN apt-get update \
- && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends ca-certificates curl npm
+ && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends ca-certificates curl libatomic1 npm
 WORKDIR /src
 COPY . .
 ARG NPM_CONFIG_REGISTRY
@@ -33,7 +33,7 @@ USER root
 # image use `source` and `[[`, which dash rejects.
 RUN apt-get update \
  && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends \
-      busybox ca-certificates libstdc++6 procps tini \
+      busybox ca-certificates libatomic1 libstdc++6 procps tini \
  && apt-get clean && rm -rf /var/lib/apt/lists/* \
  && for name in $(busybox --list); do [ -e "/usr/bin/$name" ] || ln -s busybox "/usr/bin/$name" || exit; done \
  && dpkg-divert --local --no-rename /usr/bin/sh && ln -sf busybox /usr/bin/sh \

@@ -10,7 +10,7 @@ jobs:
     runs-on: ubuntu-24.04
     # The tests install Debian packages, and create network namespaces and loop devices.
     # Their image store is in /tmp, and cannot be on the container's overlayfs.
-    container: { image: 'node:24-bookworm', options: --privileged --init --volume /tmp }
+    container: { image: 'node:26-bookworm', options: --privileged --init --volume /tmp }
     timeout-minutes: 360
     strategy:
       fail-fast: false

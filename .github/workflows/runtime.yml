@@ -10,22 +10,16 @@ jobs:
   node:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
-    strategy:
-      fail-fast: false
-      matrix:
-        node: [24, 26]
     steps:
       - uses: actions/checkout@v5
         with: { fetch-depth: 0, persist-credentials: false }
       - uses: actions/setup-node@v5
-        with: { node-version: '${{ matrix.node }}', check-latest: true }
+        with: { node-version-file: .node-version, check-latest: true }
       - run: npm ci
-      - run: cp --remove-destination "$(command -v node)" node_modules/node/bin/node
       - run: npm test
       - name: Check that the tests ran on this Node
         run: test "$(node_modules/node/bin/node --version)" = "$(node --version)"
-      - if: matrix.node == 24
-        run: npm run release -- --node="$(node --version)"
+      - run: npm run release -- --node="$(node --version)"
   advisories:
     runs-on: ubuntu-24.04
     timeout-minutes: 10

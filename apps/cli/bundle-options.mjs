@@ -19,7 +19,17 @@ export const stamp = `${outdir}.stamp`;
 const PACKAGES = ['bcrypt', 'koffi', 'openpgp', 'pg', 'pg-protocol', '@grpc/grpc-js', 'google-auth-library'];
 
 /** Nest asks for these where somebody has installed them. */
-const NOT_INSTALLED = ['@nestjs/microservices', '@nestjs/websockets', 'class-transformer', 'class-validator'];
+const NOT_INSTALLED = [
+  '@nestjs/microservices',
+  '@nestjs/websockets',
+  'class-transformer',
+  'class-validator',
+  '@nestjs/axios',
+  '@nestjs/mongoose',
+  '@nestjs/sequelize',
+  '@nestjs/typeorm',
+  '@mikro-orm/core',
+];
 
 /** A thread finds its work by the file (`offLoopWork`), so that each module of that kind is a file of the bundle, too. */
 const works = globSync('{apps,libs}/**/src/**/*.work.ts', { cwd: root, exclude: ['**/node_modules', '**/dist'] });
@@ -57,13 +67,14 @@ const levelDb = {
 };
 
 /**
- * tsyringe, which `@peculiar/x509` uses, needs the metadata API when it loads but does not import it. Splitting can put it
- * in a file that runs before its importer's polyfill.
+ * Nest's decorators and tsyringe, which `@peculiar/x509` uses, need the metadata API but do not import it. Splitting can put
+ * them in a file that runs before their importer's polyfill.
  */
-const metadataBeforeTsyringe = {
-  name: 'metadata-before-tsyringe',
+const metadataFirst = {
+  name: 'metadata-first',
   setup(bundle) {
-    bundle.onLoad({ filter: /node_modules\/tsyringe\/dist\/\w+\/index\.js$/ }, async ({ path }) => ({
+    const filter = /node_modules\/(tsyringe\/dist\/\w+\/index|@nestjs\/common\/decorators\/.*)\.js$/;
+    bundle.onLoad({ filter }, async ({ path }) => ({
       contents: `import 'reflect-metadata';\n${await readFile(path, 'utf8')}`,
     }));
   },
@@ -85,17 +96,20 @@ const awsSchemas = {
 };
 
 /**
- * Nest's console logger, which the server replaces, creates date formats when it loads. That reads ICU's list of locales, and takes 20 ms.
- * They are created when used instead.
+ * Nest's console logger, which the server replaces, creates a date format when it loads. That reads ICU's list of locales, and takes 20 ms.
+ * It is created when used instead.
  */
 const nestDateFormats = {
   name: 'nest-date-formats',
   setup(bundle) {
     const eagerFormat = /(?<=^const dateTimeFormatter = )new Intl\.DateTimeFormat\([^;]*\)(?=;$)/m;
-    bundle.onLoad({ filter: /node_modules\/@nestjs\/common\/services\/.*logger\.service\.js$/ }, async ({ path }) => {
-      const source = await readFile(path, 'utf8');
-      return { contents: source.replace(eagerFormat, '{ format: (time) => $&.format(time) }') };
-    });
+    bundle.onLoad(
+      { filter: /node_modules\/@nestjs\/common\/.*\/format-log-timestamp\.util\.js$/ },
+      async ({ path }) => {
+        const source = await readFile(path, 'utf8');
+        return { contents: source.replace(eagerFormat, '{ format: (time) => $&.format(time) }') };
+      },
+    );
   },
 };
 
@@ -212,7 +226,7 @@ export const bundleOptions = {
   // Code as modules where a package has both: names of what is imported later are known then.
   mainFields: ['module', 'main'],
   format: 'esm',
-  target: 'node24',
+  target: 'node26',
   // With `module`, the AWS SDK resolves to ES modules, whose unused code is removed.
   conditions: ['@coffer/source', 'module'],
   define: { COFFER_BUILD_DATE: JSON.stringify(buildDate(root)) },
@@ -229,7 +243,7 @@ export const bundleOptions = {
   plugins: [
     worksKnowTheirFile,
     levelDb,
-    metadataBeforeTsyringe,
+    metadataFirst,
     awsSchemas,
     nestDateFormats,
     tediousWithoutEntra,

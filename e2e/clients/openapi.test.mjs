@@ -63,9 +63,9 @@ it('finds the fields of a response that are missing, retyped or undeclared', asy
   assert.deepEqual(validate(get, undefined), ['the body is missing']);
   const data = { ...body.data, cas_required: undefined, max_versions: '1', more: 1 };
   assert.deepEqual(validate(get, { ...body, data }).sort(), [
-    ".data should have required property 'cas_required'",
-    '.data.max_versions should be integer',
-    '.data.more is not declared',
+    "/data must have required property 'cas_required'",
+    '/data/max_versions must be integer',
+    '/data/more is not declared',
   ]);
 });
 

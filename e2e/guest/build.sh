@@ -3,7 +3,7 @@
 # Run it in a mount namespace, so that no mount outlives it.
 set -eu
 PATH=$PATH:/usr/sbin
-system=systemd-sysv,dbus,kmod,iproute2,passwd,procps,linux-image-cloud-amd64,tiny-initramfs
+system=systemd-sysv,dbus,kmod,iproute2,libatomic1,passwd,procps,linux-image-cloud-amd64,tiny-initramfs
 node=containerd,runc,containernetworking-plugins,nftables,iptables,conntrack
 mmdebstrap --quiet --variant=apt --include=$system,$node --dpkgopt=force-unsafe-io \
   --dpkgopt='path-exclude=/usr/share/locale/*' --dpkgopt='path-exclude=/usr/share/man/*' trixie root

@@ -15,7 +15,7 @@ import { hvacSuite } from '../clients/hvac-suite.mjs';
 import { buildControllerClients } from '../controllers/clients.mjs';
 import { guestImage } from '../guest/guest.mjs';
 import { kubeletPrograms } from '../guest/programs.mjs';
-import { muslRuntime, wineRuntime } from '../platforms/runtimes.mjs';
+import { wineRuntime } from '../platforms/runtimes.mjs';
 import { buildPlugins } from '../plugins/programs.mjs';
 import { latestRelease, programOf } from '../releases/releases.mjs';
 import { hvacPython } from '../vault/programs.mjs';
@@ -35,7 +35,6 @@ const DOWNLOADS = {
   kubernetes: kubernetesPrograms,
   mongodb: mongodbPrograms,
   moto: () => pythonPrograms('e2e-moto', motoRequirements),
-  musl: muslRuntime,
   nomad: nomadPrograms,
   'oauth2-proxy': oauth2ProxyPrograms,
   releases: () => programOf(latestRelease),

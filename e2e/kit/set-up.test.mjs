@@ -32,10 +32,10 @@ afterEach(() => fs.rmSync(folder, { recursive: true }));
 
 it("uses the machine's Node while it is supported, and the pinned one otherwise", WITH_PINNED, () => {
   program(PINNED, `echo v${NODE_VERSION}`);
-  for (const unsupported of ['v20.20.2', 'v24.21.0', 'v24.3.0', 'v26.0.0', 'v24.99.0-nightly']) {
+  for (const unsupported of ['v24.24.0', 'v26.7.0', 'v26.3.0', 'v28.0.0', 'v26.99.0-nightly']) {
     fs.rmSync(join(folder, 'node_modules/node'), { recursive: true, force: true });
-    provideNode(folder, program('machine', 'echo v24.100.0'));
-    assert.equal(versionInScripts(), 'v24.100.0');
+    provideNode(folder, program('machine', 'echo v26.100.0'));
+    assert.equal(versionInScripts(), 'v26.100.0');
     provideNode(folder, program('machine', `echo ${unsupported}`));
     assert.equal(versionInScripts(), `v${NODE_VERSION}`);
     assert.ok(fs.readFileSync(join(folder, 'machine'), 'utf8').includes(unsupported), 'it is not overwritten');
@@ -50,16 +50,16 @@ it('rejects a download with another hash, and keeps nothing of it', () => {
 it("falls back to the machine's Node where no pinned one runs, unless that is too old", () => {
   assert.equal(pinnedNode(folder, 'darwin-arm64'), undefined);
   program(PINNED, 'exit 127');
-  assert.throws(() => provideNode(folder, program('machine', 'echo v24.21.0')), /has Node 24.21.0.*install Node 24/);
-  provideNode(folder, program('machine', 'echo v26.15.1'));
+  assert.throws(() => provideNode(folder, program('machine', 'echo v26.7.0')), /has Node 26.7.0.*install Node 26/);
+  provideNode(folder, program('machine', 'echo v28.1.0'));
   provideNode(folder, join(folder, 'node_modules/.bin/node'));
-  assert.equal(versionInScripts(), 'v26.15.1');
+  assert.equal(versionInScripts(), 'v28.1.0');
 });
 
 it('keeps a later major version that was copied into the checkout', () => {
-  program('node_modules/node/bin/node', 'echo v26.15.1');
+  program('node_modules/node/bin/node', 'echo v28.1.0');
   provideNode(folder, program('machine', `echo v${NODE_VERSION}`));
-  assert.equal(versionInScripts(), 'v26.15.1');
+  assert.equal(versionInScripts(), 'v28.1.0');
 });
 
 it("rejects another platform's package unless it matches the lock file", () => {

@@ -11,7 +11,7 @@ const closed = (schema) =>
 /** @returns {(operation: object, body: unknown) => string[]} how a successful response breaks its declaration */
 export function responseValidator(document) {
   const { schemas } = document.components;
-  const ajv = new Ajv({ nullable: true, allErrors: true, format: false });
+  const ajv = new Ajv({ strict: false, allErrors: true, validateFormats: false });
   const compile = (name) => {
     // Older `sys/` paths repeat their data in the envelope.
     const parts = schemas[name].allOf?.map((part) => ({
@@ -27,8 +27,8 @@ export function responseValidator(document) {
     const name = body.wrap_info ? 'EmptyResult' : result;
     const validate = ajv.getSchema(name) ?? compile(name);
     if (validate(body)) return [];
-    return validate.errors.map(({ dataPath, message, params: { additionalProperty } }) =>
-      additionalProperty ? `${dataPath}.${additionalProperty} is not declared` : `${dataPath} ${message}`,
+    return validate.errors.map(({ instancePath, message, params: { additionalProperty } }) =>
+      additionalProperty ? `${instancePath}/${additionalProperty} is not declared` : `${instancePath} ${message}`,
     );
   };
 }

@@ -18,7 +18,7 @@ import { freePort, node, root } from '../harness/program.mjs';
 const NEWER = NODE_VERSION.replace(/\.\d+/, (minor) => minor.replace(/\d/g, '9'));
 const NAME = `node-v${NEWER}-${OWN_PLATFORM}`;
 const pinned = downloadNode(root, OWN_PLATFORM);
-const faulty = downloadNode(root, OWN_PLATFORM, '24.21.0');
+const faulty = downloadNode(root, OWN_PLATFORM, '26.7.0');
 const folder = fs.mkdtempSync(join(tmpdir(), 'coffer-runtime-'));
 const env = { ...process.env, CURL_CA_BUNDLE: join(folder, 'tls.pem'), no_proxy: '127.0.0.1' };
 let server;
@@ -94,16 +94,16 @@ it("takes the builder's own Node, if it is complete, supported and of the platfo
   const obtain = (more) => obtainRuntime({ root, platform: OWN_PLATFORM, from: join(folder, NAME), ...more });
   assert.equal(obtain().version, NEWER);
   assert.throws(() => obtain({ from: folder }), /a directory with bin\/node/);
-  assert.throws(() => obtain({ from: faulty }), /--node-from: expected Node .* got "24.21.0"/);
+  assert.throws(() => obtain({ from: faulty }), /--node-from: expected Node .* got "26.7.0"/);
   assert.throws(() => obtain({ platform: 'darwin-arm64' }), /not a standalone Node executable for darwin-arm64/);
   assert.throws(() => obtain({ version: NODE_VERSION }), new RegExp(`got ${NEWER}`));
   assert.throws(() => obtain({ checksums: 'file' }), /--node-checksums applies only/);
-  for (const version of ['24.21.0', '99.0.0', 'latest']) assert.throws(() => obtain({ version }), /--node: expected/);
+  for (const version of ['26.7.0', '99.0.0', 'latest']) assert.throws(() => obtain({ version }), /--node: expected/);
 });
 
 for (const program of ['coffer', 'operator', 'injector', 'csi-provider'])
   it(`${program} refuses a Node with the JSON.parse fault`, () =>
     assert.rejects(run(join(faulty, 'bin/node'), `apps/cli/dist/bundle/${program}.mjs`, '-help'), {
       code: 1,
-      stderr: /^coffer: Node v24\.21\.0 failed a self-test: its JSON\.parse returns wrong keys.*\n$/,
+      stderr: /^coffer: Node v26\.7\.0 failed a self-test: its JSON\.parse returns wrong keys.*\n$/,
     }));

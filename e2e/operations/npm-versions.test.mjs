@@ -12,7 +12,7 @@ import { blocksOf } from '../harness/printed-commands.mjs';
 import { Hopeless, eventually, freePorts, node, root } from '../harness/program.mjs';
 import { PATH, copySource } from './source-copy.mjs';
 
-const VERSIONS = ['10.9.11', '11.19.1', '12.2.3'];
+const VERSIONS = ['11.21.3', '12.2.3'];
 const NOBODY = 65534;
 const user = process.getuid() === 0 ? { uid: NOBODY, gid: NOBODY } : {};
 const home = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), 'coffer-npm-')));
@@ -26,7 +26,7 @@ before(() => {
     fs.cpSync(npm, join(home, version, 'package'), { recursive: true });
     fs.symlinkSync('package/bin/npm-cli.js', join(home, version, 'npm'));
   }
-  // npm 12 does not run on Node 20. The others get whichever Node this machine has.
+  // npm 12 gets a Node at a known path. The other gets whichever Node this machine has.
   fs.copyFileSync(node, join(home, VERSIONS.at(-1), 'node'));
   const setting = (name) => `${name}=${execFileSync('npm', ['config', 'get', name])}`;
   fs.writeFileSync(join(home, '.npmrc'), ['registry', 'cafile'].map(setting).join('').replace('cafile=null', ''));

@@ -1,6 +1,6 @@
 /**
  * Archives for other machines: each compiled file is of their platform, and that for arm64 serves under an emulator. Their Node comes from
- * the registry, and the emulator from Debian: qemu-user-static, libc6-arm64-cross, libstdc++6-arm64-cross.
+ * the registry, and the emulator from Debian: see `qemu` in tools/test/requirements.mjs.
  *
  *   COFFER_PLATFORMS=linux-arm64 node --test e2e/operations/other-platforms.test.mjs     # COFFER_PLATFORMS_NODE is `--node` of release.mjs
  */

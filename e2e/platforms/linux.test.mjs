@@ -38,7 +38,7 @@ it('has native modules for each platform, and no Node, scripts or dependencies',
 });
 
 it('rejects an old Node', () => {
-  const old = coffer.write('old.cjs', 'Object.defineProperty(process.versions, "node", { value: "22.18.0" })');
+  const old = coffer.write('old.cjs', 'Object.defineProperty(process.versions, "node", { value: "24.24.0" })');
   assert.match(coffer.run('version', { env: { NODE_OPTIONS: `--require "${old}"` }, status: 1 }), /is not supported/);
 });
 

@@ -1,18 +1,22 @@
 /**
  * `build.mjs COMMIT DIRECTORY [--source-maps]` builds a commit. `programOf` runs it under a lock.
  *
- * If this checkout has the locked version of each package that the release runs with, it is only bundled, without the
- * web UI and without the network. Otherwise it gets its own `npm ci` and full build.
+ * It is bundled without the web UI, and runs on the major version of Node that it was made for. It shares this checkout's
+ * packages if the lock files agree, and otherwise gets its own `npm ci`, which needs the network.
  */
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
+import { downloadNode } from '../../tools/node-runtime.mjs';
+import { OWN_PLATFORM } from '../../tools/release/platforms.mjs';
 import { extract } from './releases.mjs';
 
 const root = join(import.meta.dirname, '../..');
 const BUNDLER = /^node_modules\/@?esbuild(\/|$)/;
 const NODE = 'node_modules/node';
+/** Releases up to 0.6.0 truncate request bodies on Node 26. */
+const FORMER_NODE = '24.24.0';
 
 const lockOf = (directory) =>
   Object.entries(JSON.parse(fs.readFileSync(join(directory, 'package-lock.json'), 'utf8')).packages).filter(([path]) =>
@@ -49,22 +53,25 @@ function reusePackages(tree) {
     if (entry.link) fs.symlinkSync(relative(dirname(to), join(tree, entry.resolved)), to);
     else if (!entry.optional || fs.existsSync(from)) linkPackage(from, to);
   }
-  linkPackage(join(root, NODE), join(tree, NODE));
   return true;
+}
+
+/** @returns {string} a directory with the `bin/node` for that commit */
+function nodeFor(tree) {
+  const [wanted, own] = [tree, root].map((directory) => join(directory, '.node-version'));
+  const isSame = fs.existsSync(wanted) && fs.readFileSync(wanted).equals(fs.readFileSync(own));
+  return isSame ? join(root, NODE) : downloadNode(root, OWN_PLATFORM, FORMER_NODE);
 }
 
 function build(tree) {
   const run = (program, ...args) => execFileSync(program, args, { cwd: tree, stdio: ['ignore', 2, 2] });
-  if (reusePackages(tree)) {
-    fs.writeFileSync(join(tree, 'apps/ui/build.mjs'), '');
-    fs.cpSync(join(tree, 'apps/ui/index.html'), join(tree, 'apps/ui/dist/site/index.html'));
-    run(process.execPath, 'apps/cli/build.mjs');
-  } else {
-    console.error('This release needs other packages than the checkout has. Installing them needs the network.');
+  if (!reusePackages(tree))
     run('npm', 'ci', '--include=dev', '--ignore-scripts', '--prefer-offline', '--no-audit', '--no-fund');
-    linkPackage(join(root, NODE, 'bin'), join(tree, NODE, 'bin'));
-    run('npm', 'run', 'build');
-  }
+  fs.rmSync(join(tree, NODE), { recursive: true, force: true });
+  linkPackage(nodeFor(tree), join(tree, NODE));
+  fs.writeFileSync(join(tree, 'apps/ui/build.mjs'), '');
+  fs.cpSync(join(tree, 'apps/ui/index.html'), join(tree, 'apps/ui/dist/site/index.html'));
+  run(join(tree, NODE, 'bin/node'), 'apps/cli/build.mjs');
 }
 
 /** Older commits build none. @param {string} tree */

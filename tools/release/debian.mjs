@@ -15,7 +15,7 @@ Architecture: ${ARCHITECTURES[platform]}
 Maintainer: Coffer <maintainers@coffer.invalid>
 Section: admin
 Priority: optional
-Depends: libc6 (>= 2.28), libstdc++6, passwd, procps
+Depends: libatomic1, libc6 (>= 2.28), libstdc++6, passwd, procps
 Description: secrets service compatible with the HashiCorp Vault API
  Stores, issues and rotates secrets, on one node or in a replicated cluster.
 `;

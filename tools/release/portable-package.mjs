@@ -42,7 +42,7 @@ export function packPortablePackage({ root, scratch, into, tarFlags }) {
 
   const { name, version, description, license } = manifestOf(root);
   const bin = { coffer: 'lib/apps/cli/bin/coffer.cjs' };
-  const manifest = { name, version, description, license, bin, engines: { node: '^22.19 || >=24.24' } };
+  const manifest = { name, version, description, license, bin, engines: { node: '>=26.15' } };
   writeJson(join(scratch, 'package/package.json'), manifest);
 
   const tarball = join(into, `${name}-${version}.tgz`);

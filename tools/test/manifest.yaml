@@ -168,12 +168,6 @@ tasks:
     run: e2e/harness/downloads.mjs kubernetes
   setup/mongodb: { tier: setup, seconds: 15, needs: [micromamba], check: true, run: e2e/harness/downloads.mjs mongodb }
   setup/moto: { tier: setup, seconds: 60, needs: [python], check: true, run: e2e/harness/downloads.mjs moto }
-  setup/musl:
-    tier: setup
-    seconds: 25
-    needs: [root, debootstrap, patchelf, python]
-    check: true
-    run: e2e/harness/downloads.mjs musl
   setup/nomad: { tier: setup, seconds: 5, needs: [micromamba], check: true, run: e2e/harness/downloads.mjs nomad }
   setup/oauth2-proxy:
     tier: setup
@@ -181,7 +175,7 @@ tasks:
     needs: [micromamba]
     check: true
     run: e2e/harness/downloads.mjs oauth2-proxy
-  setup/releases: { tier: setup, seconds: 25, needs: [history], check: true, run: e2e/harness/downloads.mjs releases }
+  setup/releases: { tier: setup, seconds: 45, needs: [history], check: true, run: e2e/harness/downloads.mjs releases }
   setup/sync-clients: { tier: setup, seconds: 25, check: true, run: e2e/harness/downloads.mjs sync-clients }
   setup/vault: { tier: setup, seconds: 30, needs: [micromamba], check: true, run: e2e/harness/downloads.mjs vault }
   setup/wine:
@@ -812,7 +806,6 @@ tasks:
     { tier: rotating, seconds: 50, needs: [certmonger, netns, openssl, scepclient, strongswan, strongswan-curl] }
 
   platforms/linux: { tier: rotating, seconds: 105, needs: [openssl] }
-  platforms/musl: { tier: rotating, seconds: 90, needs: [musl, openssl] }
   platforms/wine: { tier: rotating, seconds: 190, needs: [netns, openssl, wine] }
 
   plugins/cluster: { tier: rotating, seconds: 39, needs: [go-plugins] }
@@ -827,7 +820,7 @@ tasks:
   plugins/soak: { tier: rotating, seconds: 330, needs: [go-plugins], run: e2e/plugins/soak.mjs }
 
   releases/changed-objects: { tier: core, seconds: 30, needs: [netns, openssl, releases, vault] }
-  releases/full-stop: { tier: rotating, seconds: 60, needs: [history, postgresql] }
+  releases/full-stop: { tier: rotating, seconds: 90, needs: [history, postgresql] }
   releases/requests: { tier: rotating, seconds: 306, needs: [mariadb, netns, postgresql, releases, slapd] }
   releases/rollback: { tier: rotating, seconds: 140, needs: [postgresql, releases] }
   releases/rolling-upgrade: { tier: core, seconds: 18, cores: all, needs: [releases] }
@@ -836,7 +829,7 @@ tasks:
     tier: rotating
     seconds: 134
     needs: [influxdb, mariadb, moto, netns, openssl, postgresql, rabbitmq, redis, releases, slapd, vault]
-  releases/unsupported-members: { tier: rotating, seconds: 65, needs: [history] }
+  releases/unsupported-members: { tier: rotating, seconds: 95, needs: [history] }
   releases/upgrades: { tier: rotating, seconds: 200, cores: all, needs: [releases] }
   releases/withdrawn-access: { tier: rotating, seconds: 15, needs: [releases] }
 

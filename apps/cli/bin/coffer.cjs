@@ -7,9 +7,8 @@ const { existsSync, readFileSync, writeFileSync } = require('node:fs');
 const { basename, join } = require('node:path');
 
 const [major, minor] = process.versions.node.split('.').map(Number);
-// Those with the APIs used here. The program itself tests for the fault in JSON.parse.
-if (!((major === 22 && minor >= 19) || (major === 24 && minor >= 5) || major > 24)) {
-  process.stderr.write(`coffer: Node ${process.version} is not supported. Use 24.24 or later, or a 22 from 22.19.\n`);
+if (major < 26 || (major === 26 && minor < 15)) {
+  process.stderr.write(`coffer: Node ${process.version} is not supported. Use 26.15 or later.\n`);
   process.exit(1);
 }
 
@@ -67,9 +66,7 @@ function restart() {
   const { replaceProcess } = require('./replace-process.cjs');
   if (!isWindows && existsSync('/bin/sh')) {
     const script = 'coffer_node=$1 coffer_launcher=$2; shift 2; . "$coffer_launcher"';
-    // Given no Node, the launcher takes the one in the PATH, and tests which of the server's V8 flags it has.
-    const node = major === 24 || args[0] !== 'server' ? process.execPath : '';
-    replaceProcess('/bin/sh', ['-c', script, join(__dirname, calledAs), node, LAUNCHER, ...args]);
+    replaceProcess('/bin/sh', ['-c', script, join(__dirname, calledAs), process.execPath, LAUNCHER, ...args]);
     return;
   }
   hardenEnvironment();

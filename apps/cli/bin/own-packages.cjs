@@ -34,8 +34,7 @@ function missing(specifier, { conditions, parentURL }) {
   });
 }
 
-// Node before 22.15 has no such hooks.
-registerHooks?.({
+registerHooks({
   resolve(specifier, context, next) {
     // Files of the bundle lie side by side. Node would look at each of a hundred, and for links on the way there.
     if (specifier.startsWith('./') && context.parentURL?.startsWith(bundleUrl))

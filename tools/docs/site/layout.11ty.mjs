@@ -1,6 +1,8 @@
 /** The frame of every page. Links are relative, so that the site works under any path. */
-import { escapeHtml } from 'markdown-it/lib/common/utils.mjs';
+import MarkdownIt from 'markdown-it';
 import { htmlName, navigation, sourceOf, titleOf } from './pages.mjs';
+
+const { escapeHtml } = new MarkdownIt().utils;
 
 let sections;
 

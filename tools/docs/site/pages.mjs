@@ -1,5 +1,7 @@
 /** Names, titles, order and searchable text of the pages. */
-import { unescapeAll } from 'markdown-it/lib/common/utils.mjs';
+import MarkdownIt from 'markdown-it';
+
+const { unescapeAll } = new MarkdownIt().utils;
 
 /** The folders of docs/, in the order of the navigation. */
 const SECTIONS = {

@@ -152,7 +152,8 @@ describe('a signal', () => {
     for (const [lines, signal] of signals.entries()) {
       while (!existsSync(OUTPUT) || readFileSync(OUTPUT, 'utf8').split('\n').length < lines + 2) await setTimeout(10);
       // A real signal would also reach the test runner's listeners.
-      for (const listener of process.listeners(signal)) if (!others.has(listener)) listener(signal);
+      for (const listener of process.listeners(signal) as NodeJS.SignalsListener[])
+        if (!others.has(listener)) listener(signal);
     }
     return result;
   }

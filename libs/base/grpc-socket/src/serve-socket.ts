@@ -37,7 +37,9 @@ export async function serveSocket(
   server.addService(service, methods);
   const injector = server.createConnectionInjector(ServerCredentials.createInsecure());
   const listener = createServer((socket) => {
-    const connection = Duplex.from({ readable: socket.pipe(replaceAuthority()), writable: socket });
+    const pair = { readable: socket.pipe(replaceAuthority()), writable: socket };
+    // Node documents a pair of its own streams, but its types list only pairs of web streams.
+    const connection = Duplex.from(pair as unknown as NodeJS.ReadWriteStream);
     socket.once('close', () => connection.destroy());
     connection.once('close', () => socket.destroy());
     injector.injectConnection(connection);

@@ -153,7 +153,7 @@ export class GuardedSocket extends Duplex {
   }
 
   /**
-   * Decrypts when the event loop has read all its sockets. Node 24.24 shares one buffer of 64 KiB among streams: a TCP
+   * Decrypts when the event loop has read all its sockets. Node shares one buffer of 64 KiB among streams: a TCP
    * read needs all of it, and a decrypted record keeps a part. Alternating, they would allocate one for each request.
    */
   #handOnAfterReads(later: LaterRecords): void {

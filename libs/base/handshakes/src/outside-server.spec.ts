@@ -81,8 +81,10 @@ describe('a server outside', () => {
       const parameters = der.sequence(der.integer(getDiffieHellman(group).getPrime()), der.integer(2));
       const lines = parameters.toString('base64').replace(/.{1,64}/g, '$&\n');
       const dhparam = `-----BEGIN DH PARAMETERS-----\n${lines}-----END DH PARAMETERS-----\n`;
-      await serve({ cert: certPem, key: keyPem, dhparam, ciphers: 'DHE-RSA-AES128-GCM-SHA256', maxVersion: 'TLSv1.2' });
-      expect(await bytesFrom(open({ rejectUnauthorized: false }))).toBe(outcome);
+      // Some builds of Node do not offer this suite by default.
+      const ciphers = 'DHE-RSA-AES128-GCM-SHA256';
+      await serve({ cert: certPem, key: keyPem, dhparam, ciphers, maxVersion: 'TLSv1.2' });
+      expect(await bytesFrom(open({ rejectUnauthorized: false, ciphers }))).toBe(outcome);
       server.close();
     }
   });

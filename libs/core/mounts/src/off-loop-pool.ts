@@ -116,7 +116,7 @@ export class OffLoopPool implements OffLoop {
       else task?.resolve(reply.value);
       this.#next();
     });
-    worker.on('error', (error) => this.#lost(thread, error));
+    worker.on('error', (error: Error) => this.#lost(thread, error));
     // Closed, or ended by what ran on it: whoever waits for the answer must not wait forever.
     worker.on('exit', () => this.#lost(thread, new Error('the worker thread exited')));
     return thread;

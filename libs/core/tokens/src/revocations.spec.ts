@@ -6,7 +6,7 @@ import { childKey, encode, tokenKey } from './records.ts';
 import { world } from './world.fixture.ts';
 
 type World = ReturnType<typeof world>;
-const turn = (): Promise<void> => new Promise(setImmediate);
+const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 /** Each is the child of the one before. */
 async function chain(w: World, length: number): Promise<readonly [CreatedToken, ...CreatedToken[]]> {

@@ -1,5 +1,5 @@
 import { generateKeyPairSync } from 'node:crypto';
-import type { KeyPairKeyObjectResult } from 'node:crypto';
+import type { KeyObject } from 'node:crypto';
 import type { JWK } from 'jose';
 import { offLoopWork } from '@coffer/sdk';
 import type { Effort } from '@coffer/sdk';
@@ -12,7 +12,7 @@ export interface BarePair {
 
 const CURVES: Readonly<Record<string, string>> = { ES256: 'P-256', ES384: 'P-384', ES512: 'P-521' };
 
-function generate(algorithm: string): KeyPairKeyObjectResult {
+function generate(algorithm: string): { publicKey: KeyObject; privateKey: KeyObject } {
   const namedCurve = CURVES[algorithm];
   if (namedCurve !== undefined) return generateKeyPairSync('ec', { namedCurve });
   return algorithm === 'EdDSA' ? generateKeyPairSync('ed25519') : generateKeyPairSync('rsa', { modulusLength: 2048 });

@@ -1,5 +1,5 @@
 import { generateKeyPairSync } from 'node:crypto';
-import type { KeyObject, KeyPairKeyObjectResult } from 'node:crypto';
+import type { KeyObject } from 'node:crypto';
 import { assert, der } from '@coffer/kernel';
 import { offLoopWork } from '@coffer/sdk';
 import type { Effort } from '@coffer/sdk';
@@ -39,7 +39,7 @@ function publicKeyIn(pkcs8: Uint8Array): Buffer {
 const membersOf = (sequence: Uint8Array): readonly DerElement[] =>
   derElements(derElements(sequence)[0]?.content ?? sequence);
 
-function generate(kind: number | string): KeyPairKeyObjectResult {
+function generate(kind: number | string): { publicKey: KeyObject; privateKey: KeyObject } {
   if (typeof kind === 'number') return generateKeyPairSync('rsa', { modulusLength: kind });
   if (/^(ed|ml-|slh-)/.test(kind)) return generateKeyPairSync(kind as 'ed25519');
   return generateKeyPairSync('ec', { namedCurve: kind });

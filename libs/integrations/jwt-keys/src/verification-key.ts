@@ -1,5 +1,5 @@
 import { createPublicKey } from 'node:crypto';
-import type { JsonWebKey, KeyObject } from 'node:crypto';
+import type { KeyObject, webcrypto } from 'node:crypto';
 import { isDearKey, normalizePem } from '@coffer/kernel';
 import { fitsKey, isSigningAlgorithm } from './algorithms.ts';
 import type { SigningAlgorithm } from './algorithms.ts';
@@ -54,7 +54,7 @@ export const KEYS_MAX = 100;
 
 function keyOf(jwk: unknown): VerificationKey | undefined {
   if (typeof jwk !== 'object' || jwk === null) return undefined;
-  const given = jwk as JsonWebKey;
+  const given = jwk as webcrypto.JsonWebKey & { readonly kid?: unknown };
   const { kid, alg, use, key_ops: uses } = given;
   if (use !== undefined && !SIGNING_USES.has(use)) return undefined;
   if (Array.isArray(uses) && !uses.includes('verify')) return undefined;
@@ -64,7 +64,7 @@ function keyOf(jwk: unknown): VerificationKey | undefined {
   return { key, ...(typeof kid === 'string' ? { id: kid } : {}), ...(alg === undefined ? {} : { algorithm: alg }) };
 }
 
-function imported(jwk: JsonWebKey): KeyObject | undefined {
+function imported(jwk: webcrypto.JsonWebKey): KeyObject | undefined {
   try {
     return createPublicKey({ key: jwk, format: 'jwk' });
   } catch {

@@ -1,5 +1,5 @@
 /**
- * `bundle.mjs ENTRY OUTPUT [--node=PATH] [--name=FILE]` bundles a plugin into one executable file, which needs only Node 20.16 or
+ * `bundle.mjs ENTRY OUTPUT [--node=PATH] [--name=FILE]` bundles a plugin into one executable file, which needs only Node 26 or
  * later. With `--node`, the file runs that Node directly, and needs no shell. `--name` replaces OUTPUT's file name.
  */
 import { createHash } from 'node:crypto';
@@ -43,7 +43,7 @@ async function bundled(entry) {
     write: false,
     platform: 'node',
     format: 'iife',
-    target: 'node20',
+    target: 'node26',
     conditions: ['@coffer/source'],
     define: { 'import.meta.url': '__fileUrl' },
     external: OPTIONAL,
@@ -52,7 +52,7 @@ async function bundled(entry) {
   });
   // Workers and forks would inherit the flag.
   return `'use strict';
-if (!process.getBuiltinModule) throw new Error('this plugin needs Node 20.16 or later, not ' + process.version);
+if (parseInt(process.versions.node) < 26) throw new Error('this plugin needs Node 26 or later, not ' + process.version);
 process.execArgv = [];
 process.argv[1] = process.getBuiltinModule('node:path').resolve(process.argv[1]);
 ((require, __fileUrl) => {

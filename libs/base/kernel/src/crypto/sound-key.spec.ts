@@ -1,10 +1,10 @@
 import { ECDH, createPrivateKey, createPublicKey, generateKeyPairSync } from 'node:crypto';
-import type { JsonWebKey, KeyObject } from 'node:crypto';
+import type { KeyObject, webcrypto } from 'node:crypto';
 import { isSoundKey } from './sound-key.ts';
 
 const rsa = generateKeyPairSync('rsa', { modulusLength: 1024 });
 const onCurve = (namedCurve: string) => generateKeyPairSync('ec', { namedCurve });
-const changed = (key: KeyObject, members: JsonWebKey): KeyObject =>
+const changed = (key: KeyObject, members: webcrypto.JsonWebKey): KeyObject =>
   createPublicKey({
     key: { ...key.export({ format: 'jwk' }), ...members },
     format: 'jwk',
@@ -16,7 +16,7 @@ describe('isSoundKey', () => {
     expect(pairs.flatMap((pair) => Object.values(pair)).map(isSoundKey)).not.toContain(false);
   });
 
-  it.each(['n', 'e', 'd', 'p', 'q', 'dp', 'dq', 'qi'])('refuses a secret RSA key with another %s', (name) => {
+  it.each(['n', 'e', 'd', 'p', 'q', 'dp', 'dq', 'qi'] as const)('refuses a secret RSA key with another %s', (name) => {
     const bytes = Buffer.from(String(rsa.privateKey.export({ format: 'jwk' })[name]), 'base64url');
     // As DER, since Node itself rejects some of these as a JWK.
     const key = rsa.privateKey.export({ format: 'der', type: 'pkcs1' });

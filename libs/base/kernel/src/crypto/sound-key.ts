@@ -1,5 +1,5 @@
 import { createECDH, createPublicKey } from 'node:crypto';
-import type { JsonWebKey, KeyObject } from 'node:crypto';
+import type { KeyObject, webcrypto } from 'node:crypto';
 
 const BEFORE_SECRET = Buffer.of(0x02, 1, 1, 0x04);
 
@@ -22,7 +22,7 @@ export function isSoundKey(key: KeyObject): boolean {
 }
 
 /** RFC 8017, section 3. Whether the factors are prime is not asked: that takes long. */
-function isSoundRsa(jwk: JsonWebKey): boolean {
+function isSoundRsa(jwk: webcrypto.JsonWebKey): boolean {
   const [n, e] = [numberOf(jwk.n), numberOf(jwk.e)];
   if (n % 2n === 0n || e % 2n === 0n || e < 3n || e >= n) return false;
   if (jwk.d === undefined) return true;

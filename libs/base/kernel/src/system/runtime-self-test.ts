@@ -1,4 +1,4 @@
-/** Whether `JSON.parse` returns a key of an earlier text in place of one with an escape, as that of Node 24.21 does. */
+/** Whether `JSON.parse` returns a key of an earlier text in place of one with an escape, as that of Node 26.7 does. */
 function confusesJsonKeys(): boolean {
   // The first object is kept, so that V8 still has its shape when it parses the second.
   const objects = ['{"selfTest":1,"cl\\\\":1}', '{"selfTest":1,"cl\\u00e9":1}'].map((text): unknown =>
@@ -12,7 +12,7 @@ export function selfTestRuntime(): void {
   if (!confusesJsonKeys()) return;
   process.stderr.write(
     `coffer: Node ${process.version} failed a self-test: its JSON.parse returns wrong keys, which would corrupt ` +
-      'secrets. Use the bundled Node, or 24.24 or a later 24.\n',
+      'secrets. Use the bundled Node, or 26.15 or later.\n',
   );
   process.exit(1);
 }

@@ -1,7 +1,7 @@
 import { isRawJson, jsonObjectIn, parseExactJson } from './exact-json.ts';
 
 describe('parseExactJson', () => {
-  it('keeps keys apart that differ only in an escape, which Node 24.21 confuses', () => {
+  it('keeps keys apart that differ only in an escape, which Node 26.7 confuses', () => {
     const texts = ['a\\', 'a"', 'a\n'].map((key) => `{"escaped":1,${JSON.stringify(key)}:2}`);
     expect(texts.map((text) => JSON.stringify(parseExactJson(text)))).toEqual(texts);
   });

@@ -1,5 +1,5 @@
 import { createPrivateKey, createPublicKey } from 'node:crypto';
-import type { JsonWebKey, KeyObject } from 'node:crypto';
+import type { KeyObject, webcrypto } from 'node:crypto';
 import { normalizePem } from '@coffer/kernel';
 import { CURVES } from './curves.ts';
 import { publicBlob } from './public-key.ts';
@@ -27,7 +27,7 @@ export function readPrivateKey(pem: string): KeyObject {
   }
 }
 
-function jwkFrom(bytes: Buffer): JsonWebKey {
+function jwkFrom(bytes: Buffer): webcrypto.JsonWebKey {
   const outer = new WireReader(bytes);
   if (outer.raw(MAGIC.length).toString('latin1') !== MAGIC)
     throw new WireError('ssh: invalid openssh private key format');
@@ -46,13 +46,13 @@ function jwkFrom(bytes: Buffer): JsonWebKey {
   throw new WireError(`ssh: unhandled key type ${algorithm}`);
 }
 
-function ed25519From(reader: WireReader): JsonWebKey {
+function ed25519From(reader: WireReader): webcrypto.JsonWebKey {
   const publicKey = reader.counted();
   const seed = reader.counted().subarray(0, 32);
   return { kty: 'OKP', crv: 'Ed25519', x: publicKey.toString('base64url'), d: seed.toString('base64url') };
 }
 
-function curveFrom(reader: WireReader): JsonWebKey {
+function curveFrom(reader: WireReader): webcrypto.JsonWebKey {
   const curve = CURVES.get(reader.text());
   const point = reader.counted();
   const secret = reader.natural();
@@ -61,10 +61,10 @@ function curveFrom(reader: WireReader): JsonWebKey {
   const padded = Buffer.concat([Buffer.alloc(curve.bytes - secret.length), secret]);
   const [x, y] = [point.subarray(1, 1 + curve.bytes), point.subarray(1 + curve.bytes)];
   const [xText, yText, d] = [x, y, padded].map((part) => part.toString('base64url'));
-  return { kty: 'EC', crv: curve.crv, x: xText, y: yText, d } as JsonWebKey;
+  return { kty: 'EC', crv: curve.crv, x: xText, y: yText, d } as webcrypto.JsonWebKey;
 }
 
-function rsaFrom(reader: WireReader): JsonWebKey {
+function rsaFrom(reader: WireReader): webcrypto.JsonWebKey {
   const [n, e, d, qi, p, q] = Array.from({ length: 6 }, () => reader.natural());
   const less = (exponent: Buffer, prime: Buffer): string => {
     const [wholeExponent, wholePrime] = [exponent, prime].map((each) => BigInt(`0x0${each.toString('hex')}`));

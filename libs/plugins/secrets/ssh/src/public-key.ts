@@ -1,5 +1,5 @@
 import { createPublicKey } from 'node:crypto';
-import type { JsonWebKey, KeyObject } from 'node:crypto';
+import type { KeyObject, webcrypto } from 'node:crypto';
 import { base64Fault } from '@coffer/byte-tools';
 import { CURVES } from './curves.ts';
 import { WireError, WireReader, counted, natural } from './wire.ts';
@@ -51,7 +51,7 @@ export function readPublicKey(line: string): PublicKey {
   return { algorithm, family, bits: bitsOf(jwk), blob };
 }
 
-function jwkFrom(reader: WireReader, family: Family, algorithm: string): JsonWebKey {
+function jwkFrom(reader: WireReader, family: Family, algorithm: string): webcrypto.JsonWebKey {
   if (family === 'ed25519') return { kty: 'OKP', crv: 'Ed25519', x: reader.counted().toString('base64url') };
   if (family === 'rsa') {
     const [e, n] = [reader.natural(), reader.natural()];
@@ -68,7 +68,7 @@ function jwkFrom(reader: WireReader, family: Family, algorithm: string): JsonWeb
 }
 
 /** @throws WireError where the numbers make no key, such as a point that is on no curve */
-function bitsOf(jwk: JsonWebKey): number {
+function bitsOf(jwk: webcrypto.JsonWebKey): number {
   let key;
   try {
     key = createPublicKey({ key: jwk, format: 'jwk' });
@@ -80,7 +80,7 @@ function bitsOf(jwk: JsonWebKey): number {
 }
 
 /** @throws WireError */
-function jwkOf(key: KeyObject): JsonWebKey {
+function jwkOf(key: KeyObject): webcrypto.JsonWebKey {
   try {
     return key.export({ format: 'jwk' });
   } catch {

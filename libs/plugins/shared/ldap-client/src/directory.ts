@@ -15,7 +15,6 @@ import { passwordChanges } from './password-changes.ts';
 import type { PasswordKind, Schema } from './password-changes.ts';
 import { openSocket } from './open-socket.ts';
 import { withAllRanges } from './ranged-values.ts';
-import './whole-values.ts';
 
 /** The code of a failure to connect to any server. */
 const NO_SERVER = 200;

@@ -37,6 +37,7 @@ export { bindPasswords, boundDn, changeOwnPassword, rotateBindPassword, rotation
 export type { RotatingConfig } from './bind-password.ts';
 export { bindCredential, hasNewRotationUrl, withBindPassword, withValidBindPassword } from './retired-bind-password.ts';
 export { defineBindRotation } from './rotate-root.path.ts';
+export type { BindRotation } from './rotate-root.path.ts';
 export { SCHEMAS } from './password-changes.ts';
 export type { Schema } from './password-changes.ts';
 export type { DirectoryGroups } from './directory-groups.ts';

@@ -31,7 +31,7 @@ export class MessageStream extends Duplex {
     this.#socket = socket;
     // Before the library listens nobody has asked anything: the first question fails.
     this.on('error', () => undefined);
-    socket.on('data', (bytes) => {
+    socket.on('data', (bytes: Buffer) => {
       if (socket.bytesRead > RECEIVED_MAX) this.destroy(new Error('the LDAP response is too large'));
       else this.#take(bytes);
     });

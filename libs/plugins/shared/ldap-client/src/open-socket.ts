@@ -5,7 +5,6 @@ import { parseUrl } from '@coffer/kernel';
 import { bareHost, tlsClientOptions } from '@coffer/outbound';
 import { connectOutside } from '@coffer/sdk';
 import { BerReader, ExtendedRequest, ProtocolOperation, StatusCodeParser } from 'ldapts';
-import type { MessageResponse } from 'ldapts';
 import { DirectoryError } from './directory-error.ts';
 import type { DirectorySettings } from './directory-fields.ts';
 import { lengthOf } from './message-stream.ts';
@@ -92,14 +91,15 @@ async function startTls(socket: Socket): Promise<void> {
     if (length > ANSWER_BYTES_MAX) throw new Error('the LDAP response is too large');
     if (received.length < length) continue;
     if (received.length > length) throw new Error('the server sent unencrypted data after StartTLS');
-    const reader = new BerReader(received);
+    const reader = new BerReader(received, { strict: true });
     reader.readSequence();
     reader.readInt();
     reader.readSequence(ProtocolOperation.LDAP_RES_EXTENSION);
     const status = reader.readEnumeration();
     reader.readString();
     const errorMessage = reader.readString() ?? '';
-    if (status !== 0) throw StatusCodeParser.parse({ status, errorMessage } as MessageResponse);
+    if (status !== 0)
+      throw StatusCodeParser.parse({ status, errorMessage } as Parameters<typeof StatusCodeParser.parse>[0]);
     return;
   }
 }

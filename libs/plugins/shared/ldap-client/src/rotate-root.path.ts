@@ -26,7 +26,7 @@ interface BindRotationSpec<E, C> {
 }
 
 /** What the engine lists in its `paths` and `taskTypes`. */
-interface BindRotation<E, C> {
+export interface BindRotation<E, C> {
   readonly rotateRootPath: PathDeclaration<E>;
   readonly rootRotation: RootRotation<E, C>;
 }

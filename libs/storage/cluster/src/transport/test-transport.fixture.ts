@@ -189,7 +189,7 @@ export class Tap {
         [outer, inner],
       ] as const) {
         this.#sockets.add(socket);
-        socket.on('data', (chunk) => {
+        socket.on('data', (chunk: Buffer) => {
           this.seen.push(chunk);
           other.write(chunk);
         });

@@ -1,5 +1,5 @@
 import { createPublicKey } from 'node:crypto';
-import type { JsonWebKey, KeyObject } from 'node:crypto';
+import type { KeyObject, webcrypto } from 'node:crypto';
 import { calculateJwkThumbprint } from 'jose';
 import type { JWK } from 'jose';
 import { SIGNING_ALGORITHMS } from '@coffer/jwt-keys';
@@ -27,7 +27,7 @@ const unsupported = (what: string): AcmeProblem =>
 /** @throws AcmeProblem */
 export async function accountKeyOf(given: Readonly<Record<string, unknown>>): Promise<AccountKey> {
   if (given.d !== undefined) throw unsupported('a private key was sent in jwk');
-  const key = imported(given as JsonWebKey);
+  const key = imported(given as webcrypto.JsonWebKey);
   const { modulusLength: bits = 0, namedCurve } = key.asymmetricKeyDetails ?? {};
   const fits = {
     rsa: bits >= RSA_BITS.least && bits <= RSA_BITS.most && !isDearKey(key) && isSoundKey(key),
@@ -39,7 +39,7 @@ export async function accountKeyOf(given: Readonly<Record<string, unknown>>): Pr
   return { key, jwk, thumbprint: await calculateJwkThumbprint(jwk) };
 }
 
-function imported(jwk: JsonWebKey): KeyObject {
+function imported(jwk: webcrypto.JsonWebKey): KeyObject {
   try {
     return createPublicKey({ key: jwk, format: 'jwk' });
   } catch (error) {

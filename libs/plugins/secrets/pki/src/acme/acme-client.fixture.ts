@@ -38,7 +38,7 @@ export class AcmeClient {
   }
 
   get jwk(): Json {
-    return createPublicKey(this.key).export({ format: 'jwk' });
+    return { ...createPublicKey(this.key).export({ format: 'jwk' }) };
   }
 
   get thumbprint(): string {

@@ -8,7 +8,7 @@ it.each([
   ['P-521', '512'],
 ])('checks one signature of %s at a time, and none of who has hung up', async (namedCurve, bits) => {
   const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve });
-  const key = await accountKeyOf(publicKey.export({ format: 'jwk' }));
+  const key = await accountKeyOf({ ...publicKey.export({ format: 'jwk' }) });
   const header = Buffer.from(JSON.stringify({ alg: `ES${bits}` })).toString('base64url');
   const signature = sign(`sha${bits}`, Buffer.from(`${header}.`), { key: privateKey, dsaEncoding: 'ieee-p1363' });
   const message = messageOf({ protected: header, payload: '', signature: signature.toString('base64url') });

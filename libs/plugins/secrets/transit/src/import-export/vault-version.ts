@@ -1,5 +1,5 @@
 import { createPrivateKey, createPublicKey } from 'node:crypto';
-import type { JsonWebKey, KeyObject } from 'node:crypto';
+import type { KeyObject, webcrypto } from 'node:crypto';
 import { isDearKey, isSoundKey, pemBringsOwnCurve, pemHoldsDearSecret } from '@coffer/kernel';
 import type { KeyVersion } from '../keys/key.ts';
 import { ed25519From, ed25519Parts, privateKeyOf, publicKeyOf } from '../keys/key-material.ts';
@@ -75,7 +75,7 @@ function pairFrom(kind: string, { key, public_key: pem }: VaultVersion): Pick<Ke
   return { secret: key ?? '', publicKey: der(publicKey, 'spki') };
 }
 
-function jwkOf({ curve, rsaBits, isEd25519 }: KeyType, version: VaultVersion): JsonWebKey | undefined {
+function jwkOf({ curve, rsaBits, isEd25519 }: KeyType, version: VaultVersion): webcrypto.JsonWebKey | undefined {
   if (isEd25519)
     return { kty: 'OKP', crv: 'Ed25519', x: Buffer.from(version.public_key, 'base64').toString('base64url') };
   if (curve) {

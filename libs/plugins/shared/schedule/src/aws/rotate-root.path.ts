@@ -41,7 +41,7 @@ interface KeyRotationSpec<E, C> {
 }
 
 /** What the engine lists in its `paths` and `taskTypes`. */
-interface KeyRotation<E, C> {
+export interface KeyRotation<E, C> {
   readonly rotateRootPath: PathDeclaration<E>;
   readonly rootRotation: RootRotation<E, C>;
   readonly removingFormerKey: DefinedTask<E>;
