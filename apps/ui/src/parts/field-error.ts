@@ -43,7 +43,7 @@ function fieldNamedIn<F extends NamedField>(fields: readonly F[], message: strin
 
 /** Finds the only field that holds a value which the message quotes, alone or in a list. */
 function fieldQuotedIn<F extends NamedField>(fields: readonly F[], message: string): F | undefined {
-  // eslint-disable-next-line tidy/error-text -- It looks for the user's own input, and only the message's place follows.
+  // eslint-disable-next-line tidy/error-text -- It looks for the user's own input, only to place the message.
   const isQuoted = (item: string): boolean => item.trim() !== '' && message.includes(`"${item.trim()}"`);
   const [first, ...others] = fields.filter(({ value = '' }) => value.split(/[,\n]/).some(isQuoted));
   return others.length === 0 ? first : undefined;
