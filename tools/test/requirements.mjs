@@ -42,7 +42,8 @@ export const REQUIREMENTS = {
   openbao: pathIn('COFFER_REFERENCE'),
   'asked-for-kubelet': { isMet: () => process.env.COFFER_KUBELET === '1', remedy: 'set COFFER_KUBELET=1' },
   python: { ...debian('python3-venv python3-pip'), isMet: () => succeeds('python3', '-c', 'import venv, pip') },
-  pyyaml: { ...debian('python3-yaml'), isMet: () => succeeds('python3', '-c', 'import yaml') },
+  // Only Debian's own Python finds Debian's libraries.
+  pyyaml: { ...debian('python3-yaml'), isMet: () => succeeds('/usr/bin/python3', '-c', 'import yaml') },
   'acme-clients': debian('lego certbot dehydrated uacme'),
   certmonger: debian('certmonger', 'getcert'),
   chromium: debian('chromium'),

@@ -76,7 +76,7 @@ describe('toYaml', () => {
     expect(toYaml('a\nb: c\n')).toBe('|\n  a\n  b: c');
   });
 
-  const hasPyYaml = spawnSync('python3', ['-c', 'import yaml']).status === 0;
+  const hasPyYaml = spawnSync('/usr/bin/python3', ['-c', 'import yaml']).status === 0;
   (hasPyYaml ? it : it.skip)('writes texts of all kinds so that PyYAML reads the same', () => {
     const random = seeded(3);
     const text = (): string => Array.from({ length: random(7) }, () => PARTS[random(PARTS.length)]).join('');
@@ -85,7 +85,7 @@ describe('toYaml', () => {
       { [text()]: text(), m: { [text()]: text(), list: [text(), [text()]] } },
     ]).flat();
     const input = JSON.stringify(values.map((value) => [`${toYaml(value)}\n`, value]));
-    const { stdout, stderr } = spawnSync('python3', ['-c', READ_AND_COMPARE], { input, encoding: 'utf8' });
+    const { stdout, stderr } = spawnSync('/usr/bin/python3', ['-c', READ_AND_COMPARE], { input, encoding: 'utf8' });
     expect([stdout, stderr]).toEqual(['', '']);
     expect(values.map((value) => parseYaml(toYamlFragment(value)))).toEqual(values);
   });
