@@ -1,14 +1,21 @@
-import { createHash } from 'node:crypto';
-import { AsnConvert } from '@peculiar/asn1-schema';
+import { createHash, timingSafeEqual } from 'node:crypto';
+import {
+  BasicOCSPResponse,
+  CertID,
+  OCSPRequest,
+  OCSPResponse,
+  OCSPResponseStatus,
+  Request,
+  TBSRequest,
+  id_pkix_ocsp_basic,
+} from '@peculiar/asn1-ocsp';
+import { AsnConvert, OctetString } from '@peculiar/asn1-schema';
 import {
   AlgorithmIdentifier,
   AuthorityInfoAccessSyntax,
   id_ad_ocsp,
   id_pe_authorityInfoAccess,
 } from '@peculiar/asn1-x509';
-import type { BaseBlock, Integer, OctetString } from 'asn1js';
-import { BasicOCSPResponse, OCSPResponse, id_PKIX_OCSP_Basic } from 'pkijs';
-import { der } from '@coffer/kernel';
 import { readCertificate } from './certificate.ts';
 import type { Certificate } from './certificate.ts';
 import { derElements } from './der.ts';
@@ -27,10 +34,6 @@ export interface OcspStatus {
 /** Clocks differ by so much, in milliseconds. */
 const LEEWAY_MS = 300_000;
 const SHA1 = '1.3.14.3.2.26';
-const INTEGER_TAG = 0x02;
-/** These are `OCSPResponseStatus` and `CertStatus` of RFC 6960, section 4.2.1. */
-const SUCCESSFUL = 0;
-const STATUS_BY_TAG = ['good', 'revoked', 'unknown'] as const;
 
 /** Addresses where the certificate says that its status can be asked. */
 export function ocspServersOf({ extensions }: Certificate): readonly string[] {
@@ -44,11 +47,14 @@ export function ocspServersOf({ extensions }: Certificate): readonly string[] {
 /** The question to a server, in DER: `application/ocsp-request`. */
 export function ocspRequest(certificate: Certificate, issuer: Certificate): Uint8Array {
   const [issuerNameHash, issuerKeyHash] = hashesOf(issuer);
-  const algorithm = der.sequence(der.objectId(SHA1), der.nothing());
-  const serial = der.element(INTEGER_TAG, serialBytes(certificate));
-  const certId = der.sequence(algorithm, der.octets(issuerNameHash), der.octets(issuerKeyHash), serial);
-  const requestList = der.sequence(der.sequence(certId));
-  return new Uint8Array(der.sequence(der.sequence(requestList)));
+  const reqCert = new CertID({
+    hashAlgorithm: new AlgorithmIdentifier({ algorithm: SHA1, parameters: null }),
+    issuerNameHash: new OctetString(issuerNameHash),
+    issuerKeyHash: new OctetString(issuerKeyHash),
+    serialNumber: serialBytes(certificate),
+  });
+  const tbsRequest = new TBSRequest({ requestList: [new Request({ reqCert })] });
+  return new Uint8Array(AsnConvert.serialize(new OCSPRequest({ tbsRequest })));
 }
 
 /**
@@ -64,20 +70,20 @@ export function readOcspAnswer(
   { nowMs, responders = [] }: { readonly nowMs: number; readonly responders?: readonly Certificate[] },
 ): OcspStatus {
   const basic = basicAnswer(answer);
-  const algorithm = AsnConvert.parse(basic.signatureAlgorithm.toSchema().toBER(), AlgorithmIdentifier);
+  const signed = new Uint8Array(basic.tbsResponseDataRaw ?? new ArrayBuffer(0));
   const isBy = ({ publicKey }: Certificate): boolean =>
-    isSignatureOf(basic.tbsResponseData.tbsView, basic.signature.valueBlock.valueHexView, algorithm, publicKey);
+    isSignatureOf(signed, new Uint8Array(basic.signature), basic.signatureAlgorithm, publicKey);
   const delegates = (basic.certs ?? [])
-    .map((one) => readCertificate(new Uint8Array(one.toSchema().toBER())))
+    .map((one) => readCertificate(new Uint8Array(AsnConvert.serialize(one))))
     .filter((one) => isDelegate(one, issuer, nowMs));
   if (![issuer, ...responders, ...delegates].some(isBy))
     throw new X509Error("the OCSP response is not signed by the certificate's CA");
   const [nameHash, keyHash] = hashesOf(issuer);
   const found = basic.tbsResponseData.responses.find(
     ({ certID }) =>
-      certID.hashAlgorithm.algorithmId === SHA1 &&
-      areSame(certID.issuerNameHash, nameHash) &&
-      areSame(certID.issuerKeyHash, keyHash) &&
+      certID.hashAlgorithm.algorithm === SHA1 &&
+      areSame(certID.issuerNameHash.buffer, nameHash) &&
+      areSame(certID.issuerKeyHash.buffer, keyHash) &&
       areSame(certID.serialNumber, serialBytes(certificate)),
   );
   if (!found) throw new X509Error('the OCSP response is for another certificate');
@@ -85,17 +91,18 @@ export function readOcspAnswer(
   if (thisUpdateMs > nowMs + LEEWAY_MS) throw new X509Error('the OCSP response is dated in the future');
   if (nextUpdateMs !== undefined && nextUpdateMs < nowMs - LEEWAY_MS)
     throw new X509Error('the OCSP response has expired');
-  const status = STATUS_BY_TAG[(found.certStatus as BaseBlock).idBlock.tagNumber] ?? 'unknown';
+  const { certStatus } = found;
+  const status = certStatus.revoked ? 'revoked' : certStatus.good === undefined ? 'unknown' : 'good';
   return { status, thisUpdateMs, ...(nextUpdateMs === undefined ? {} : { nextUpdateMs }) };
 }
 
 /** @throws X509Error */
 function basicAnswer(answer: Uint8Array): BasicOCSPResponse {
   try {
-    const { responseStatus, responseBytes } = OCSPResponse.fromBER(new Uint8Array(answer));
-    if (responseStatus.valueBlock.valueDec !== SUCCESSFUL || responseBytes?.responseType !== id_PKIX_OCSP_Basic)
+    const { responseStatus, responseBytes } = AsnConvert.parse(answer, OCSPResponse);
+    if (responseStatus !== OCSPResponseStatus.successful || responseBytes?.responseType !== id_pkix_ocsp_basic)
       throw new X509Error('the OCSP responder returned no status for the certificate');
-    return BasicOCSPResponse.fromBER(responseBytes.response.getValue());
+    return AsnConvert.parse(responseBytes.response.buffer, BasicOCSPResponse);
   } catch (error) {
     throw error instanceof X509Error ? error : new X509Error('the OCSP response is malformed', { cause: error });
   }
@@ -117,11 +124,13 @@ function hashesOf({ subjectName, publicKey }: Certificate): [Uint8Array, Uint8Ar
 }
 
 /** As it stands in the certificate. */
-function serialBytes(certificate: Certificate): Uint8Array {
-  const [tbs] = derElements(derElements(certificate.der)[0]?.content ?? certificate.der);
-  const serial = derElements(tbs?.content ?? certificate.der).find(({ tag }) => tag !== 0xa0);
-  return serial?.content ?? new Uint8Array();
+function serialBytes({ der }: Certificate): ArrayBuffer {
+  const [tbs] = derElements(derElements(der)[0]?.content ?? der);
+  const serial = derElements(tbs?.content ?? der).find(({ tag }) => tag !== 0xa0);
+  return new Uint8Array(serial?.content ?? []).buffer;
 }
 
-const areSame = ({ valueBlock }: Integer | OctetString, bytes: Uint8Array): boolean =>
-  Buffer.compare(valueBlock.valueHexView, bytes) === 0;
+function areSame(one: ArrayBuffer, other: ArrayBuffer | Uint8Array): boolean {
+  const [left, right] = [new Uint8Array(one), new Uint8Array(other)];
+  return left.length === right.length && timingSafeEqual(left, right);
+}

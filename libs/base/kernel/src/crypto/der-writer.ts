@@ -1,7 +1,7 @@
 import { BoundedCache } from '../caching/bounded-cache.ts';
 
 /** Writes DER (X.690): an element is its tag, its length, and what it holds. */
-export function element(tag: number, ...contents: readonly Uint8Array[]): Buffer {
+function element(tag: number, ...contents: readonly Uint8Array[]): Buffer {
   let length = 0;
   for (const content of contents) length += content.length;
   let lengthBytes = 0;
