@@ -1,6 +1,6 @@
 /** Flags of Vault's CLI whose effect needs a running server. */
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -32,7 +32,7 @@ it('token capabilities -accessor asks for the token of an accessor', () => {
   assert.equal(run('token', 'capabilities', '-accessor', 'auth/token/lookup-self').status, 1);
 });
 
-it('server -dev-tls-san adds names to the certificate', async (t) => {
+it('server -dev-tls-san adds names to a certificate that passes strict verification', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'coffer-flags-'));
   const flags = ['-dev-tls', '-dev-no-store-token', `-dev-listen-address=127.0.0.1:${await freePort()}`];
   const sans = ['-dev-tls-san=vault.test', '-dev-tls-san=127.0.0.9', `-dev-tls-cert-dir=${folder}`];
@@ -44,4 +44,8 @@ it('server -dev-tls-san adds names to the certificate', async (t) => {
   const read = () => new X509Certificate(readFileSync(join(folder, 'vault-cert.pem')));
   const { subjectAltName } = await eventually('the certificate', read);
   assert.match(subjectAltName, /DNS:localhost.*DNS:vault\.test, IP Address:127\.0\.0\.9/);
+  // Python verifies in this way by default.
+  const verify = ['verify', '-x509_strict', '-purpose', 'sslserver', '-CAfile', 'vault-ca.pem', 'vault-cert.pem'];
+  await eventually('the CA', () => readFileSync(join(folder, 'vault-ca.pem')).length > 0);
+  assert.equal(execFileSync('openssl', verify, { cwd: folder, encoding: 'utf8' }), 'vault-cert.pem: OK\n');
 });

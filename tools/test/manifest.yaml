@@ -551,7 +551,7 @@ tasks:
 
   clients/agents: { tier: rotating, seconds: 4 }
   clients/calendar: { tier: rotating, seconds: 7, needs: [curl, python] }
-  clients/cli-flags: { tier: rotating, seconds: 3 }
+  clients/cli-flags: { tier: rotating, seconds: 3, needs: [openssl] }
   clients/cli-input: { tier: rotating, seconds: 14, needs: [curl] }
   clients/first-errors: { tier: rotating, seconds: 16 }
   clients/held-commands: { tier: rotating, seconds: 30 }

@@ -39,6 +39,7 @@ export async function ownCertificate(
       extensions: [
         new x509.BasicConstraintsExtension(true, 0, true),
         new x509.KeyUsagesExtension(x509.KeyUsageFlags.keyCertSign | x509.KeyUsageFlags.cRLSign, true),
+        await x509.SubjectKeyIdentifierExtension.create(authorityKeys.publicKey, false, webcrypto),
       ],
     },
     webcrypto,
@@ -58,6 +59,8 @@ export async function ownCertificate(
         new x509.BasicConstraintsExtension(false),
         new x509.ExtendedKeyUsageExtension([x509.ExtendedKeyUsage.serverAuth]),
         new x509.SubjectAlternativeNameExtension([...names]),
+        // Strict clients, such as Python, reject a chain without key identifiers.
+        await x509.AuthorityKeyIdentifierExtension.create(authorityKeys.publicKey, false, webcrypto),
       ],
     },
     webcrypto,

@@ -52,6 +52,7 @@ export class TestAuthority {
       extensions: [
         new x509.BasicConstraintsExtension(true, 0, true),
         new x509.KeyUsagesExtension(x509.KeyUsageFlags.keyCertSign | x509.KeyUsageFlags.cRLSign, true),
+        await x509.SubjectKeyIdentifierExtension.create(keys.publicKey),
       ],
     });
     return new TestAuthority(keys, await keyPem(keys), certificate);
@@ -71,6 +72,7 @@ export class TestAuthority {
       extensions: [
         new x509.BasicConstraintsExtension(true, 0, true),
         new x509.KeyUsagesExtension(x509.KeyUsageFlags.keyCertSign | x509.KeyUsageFlags.cRLSign, true),
+        await x509.SubjectKeyIdentifierExtension.create(keys.publicKey),
       ],
     });
     return new TestAuthority(keys, await keyPem(keys), certificate);
@@ -91,6 +93,7 @@ export class TestAuthority {
         new x509.BasicConstraintsExtension(false),
         new x509.ExtendedKeyUsageExtension([serverAuth, clientAuth]),
         new x509.SubjectAlternativeNameExtension([{ type: /^[\d.]+$/.test(host) ? 'ip' : 'dns', value: host }]),
+        await x509.AuthorityKeyIdentifierExtension.create(this.#keys.publicKey),
       ],
     });
     const name = join(this.folder, `${commonName}-${randomBytes(4).toString('hex')}`);
