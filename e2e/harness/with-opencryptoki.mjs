@@ -9,6 +9,8 @@ for folder in /run /dev/shm /etc/opencryptoki /var/lib/opencryptoki; do mount -t
 install -d -g pkcs11 -m 770 /run/lock/opencryptoki /run/lock/opencryptoki/swtok /var/lib/opencryptoki/swtok/TOK_OBJ
 printf 'version opencryptoki-3.1\\nslot 0\\n{\\nstdll = libpkcs11_sw.so\\n}\\n' >/etc/opencryptoki/opencryptoki.conf
 /usr/sbin/pkcsslotd
+# Debian's openCryptoki crashes in the libitm of GCC 16, which a machine may load first.
+export LD_PRELOAD=$(dpkg -L libitm1 | grep 'libitm.so.1$')
 COFFER_TEST_OPENCRYPTOKI=1 "$@"`;
 
 const namespaces = ['--mount', '--ipc', '--pid', '--mount-proc', '--kill-child'];

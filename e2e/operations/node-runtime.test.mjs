@@ -76,7 +76,8 @@ it('rebuilds a release with a newer Node by the documented command, with license
   const licenses = read('release/THIRD_PARTY_LICENSES');
   for (const text of ['==== react-dom ', '==== minisearch ', '==== bcrypt ', 'The LevelDB Authors'])
     assert.ok(licenses.includes(text), text);
-  assert.match(read('release/node_modules/bcrypt/node_modules/node-addon-api/LICENSE.md'), /MIT/);
+  const [license] = fs.globSync('release/node_modules/**/node-addon-api/LICENSE.md', { cwd: folder });
+  assert.match(read(license), /MIT/);
 });
 
 it("rejects an archive that does not match the mirror's checksums, or the builder's", async () => {

@@ -60,7 +60,7 @@ describe('a cluster in FIPS mode', { skip: process.getuid() !== 0 && 'unpacking 
 
   it('does not start without the provider', async () => {
     const missing = { ...fips, OPENSSL_MODULES: authority.folder };
-    await assert.rejects(shell('coffer server -help', cluster.folder, missing), /OpenSSL/);
+    await assert.rejects(shell('coffer server -help', cluster.folder, missing), /Assertion failed: ncrypto::CSPRNG/);
   });
 
   it('serves TLS 1.2 and 1.3, without X25519 or ChaCha20', async () => {

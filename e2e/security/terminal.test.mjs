@@ -94,9 +94,10 @@ describe('-output-curl-string', () => {
       await run('bash', ['--norc', '-i'], out);
       const [own, ...pasted] = recorder.requests;
       assert.equal(own.headers['x-vault-token'], 'the-token');
-      // It only lets the CLI recognize a held request. The printed command stays as Vault's.
-      assert.equal(own.headers['x-coffer-approval'], 'token');
-      delete own.headers['x-coffer-approval'];
+      // These only let the CLI recognize a held or unfinished request. The printed command stays as Vault's.
+      const { 'x-coffer-approval': approval, 'x-coffer-confirm': confirm, ...headers } = own.headers;
+      assert.deepEqual([approval, confirm], ['token', 'true']);
+      own.headers = headers;
       assert.deepEqual(pasted, [own, own, own]);
       assert.deepEqual(readdirSync(join(folder, 'work')), []);
     });
