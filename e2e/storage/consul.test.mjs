@@ -24,5 +24,8 @@ if (consulProgram()) {
     await eventually('the loss is told', async () => /has lost the data/.test((await health()).body.storage_error));
     assert.equal((await health()).status, 474);
     assert.match(cluster.nodes[0].process.log, /has lost the data of this cluster/);
+    assert.equal((await cluster.request(cluster.nodes[0], 'GET', 'sys/mounts', { timeoutMs: 30_000 })).status, 503);
+    assert.equal((await health()).body.initialized, true);
+    assert.doesNotMatch(cluster.nodes[0].process.log, /sealed itself/);
   });
 } else console.log('skipped: there is no Consul here');

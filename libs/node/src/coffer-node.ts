@@ -1,6 +1,6 @@
 import { SerialQueue, assert } from '@coffer/kernel';
 import type { MaybePromise, Secret } from '@coffer/kernel';
-import { AesGcmBarrier } from '@coffer/barrier';
+import { AesGcmBarrier, KEYRING_KEY } from '@coffer/barrier';
 import type { InitRequest, SealManager, SealStatus } from '@coffer/barrier';
 import type { ClusterPauses, Router } from '@coffer/core-api';
 import { NodeNamespaces } from '@coffer/core-namespaces';
@@ -199,6 +199,7 @@ export class CofferNode implements NodeOperations, NodeStatus {
       log,
       serves: () => this.#life.current !== undefined,
       sealed: () => this.#barrier.sealed,
+      hasLostData: async () => (await this.#parts.backend.get(KEYRING_KEY)) === undefined,
       cutOff: () => this.#life.current?.transactor.close(),
       stopServices: () => this.#life.stop(),
       startServices: () => this.#life.start(),

@@ -10,6 +10,7 @@ function world() {
     log: silentLog,
     serves: () => state.serves,
     sealed: () => state.sealed,
+    hasLostData: () => Promise.resolve(false),
     cutOff: () => void steps.push('cut off'),
     stopServices: () => {
       steps.push('stop');

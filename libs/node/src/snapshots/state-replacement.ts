@@ -9,6 +9,8 @@ export interface ReplaceableNode {
   serves(): boolean;
   /** The barrier could not follow the keys, and has sealed itself. */
   sealed(): boolean;
+  /** Whether the storage is empty, which only a database that others write to can be. */
+  hasLostData(): Promise<boolean>;
   /** What the former services still have under way comes to nothing. */
   cutOff(): void;
   stopServices(): Promise<void>;
@@ -68,7 +70,8 @@ export class StateReplacement {
     const node = this.#node;
     try {
       await node.stopServices();
-      if (!node.sealed()) await node.startServices();
+      // An empty database would pass for data of the oldest format, and be rejected or migrated.
+      if (!node.sealed() && !(await node.hasLostData())) await node.startServices();
     } catch (error) {
       node.log.error('failed to load the restored data', { error });
       node.seal();
