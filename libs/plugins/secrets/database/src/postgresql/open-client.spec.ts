@@ -7,6 +7,8 @@ import { closeClient, openClient } from './open-client.ts';
 import { PostgresqlDriver } from './postgresql.driver.ts';
 import { settingsFor } from './postgresql.fixture.ts';
 
+const UNKNOWN_AUTHORITY = 'configure the certificate of the CA that issued it';
+
 describe('connections to PostgreSQL by TLS', () => {
   let authority: TestAuthority;
   let other: TestAuthority;
@@ -55,7 +57,7 @@ describe('connections to PostgreSQL by TLS', () => {
       "does not match certificate's altnames",
     );
     for (const mode of ['', '?sslmode=verify-full', '?sslmode=verify-ca', '?sslmode=require'])
-      await expect(verify(mode, { tlsCa: otherCa })).rejects.toThrow('certificate signature failure');
+      await expect(verify(mode, { tlsCa: otherCa })).rejects.toThrow(UNKNOWN_AUTHORITY);
   });
 
   it('takes any server for good where nobody named an authority', async () => {
@@ -73,9 +75,7 @@ describe('connections to PostgreSQL by TLS', () => {
     const client = `sslcert=${files.certFile}&sslkey=${files.keyFile}`;
     const none = { tlsCertificate: '', privateKey: '' };
     await verify(`?sslmode=verify-full&sslrootcert=${authority.caFile}&${client}`, none);
-    await expect(verify(`?sslmode=require&sslrootcert=${other.caFile}`)).rejects.toThrow(
-      'certificate signature failure',
-    );
+    await expect(verify(`?sslmode=require&sslrootcert=${other.caFile}`)).rejects.toThrow(UNKNOWN_AUTHORITY);
     await expect(verify('?sslrootcert=system')).rejects.toThrow(/certificate/);
   });
 
