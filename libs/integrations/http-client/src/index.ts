@@ -6,3 +6,7 @@ export { readBody } from '@coffer/outbound';
 export type { HttpAnswer, HttpClient, HttpClientOptions, HttpRequest } from './http-client.ts';
 export { membersIn, readJson, readJsonList } from './read-json.ts';
 export { refusalCode } from './refusal-code.ts';
+export { checkReceiverUrl } from './webhook/receiver-url.ts';
+export { checkSecret, newSecret } from './webhook/signature.ts';
+export { WebhookClient } from './webhook/webhook-client.ts';
+export type { Receiver } from './webhook/webhook-client.ts';

@@ -2,6 +2,7 @@ import { createServer } from 'node:http';
 import type { Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { jest } from '@jest/globals';
+import { newSecret } from '@coffer/http-client';
 import { encodeJson } from '@coffer/core-records';
 import { silentLog, systemRandom } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
@@ -9,7 +10,6 @@ import { ManualClock, TestStore, until } from '@coffer/testing';
 import { LiveEvent } from '../live-event.ts';
 import { missedEvent } from '../notice.ts';
 import { DELIVERIES_MAX, DeliveryLog } from './delivery-log.ts';
-import { newSecret } from './signature.ts';
 import { WebhookQueue, WAITING_MAX, webhookOfKey } from './webhook-queue.ts';
 import { WebhookSender } from './webhook-sender.ts';
 

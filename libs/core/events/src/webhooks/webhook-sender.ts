@@ -1,10 +1,10 @@
+import { WebhookClient } from '@coffer/http-client';
 import { backoffMs, sleep } from '@coffer/kernel';
 import type { Clock, Log } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { LiveEvent } from '../live-event.ts';
 import type { EventRecord } from '../event-record.ts';
 import type { DeliveryLog } from './delivery-log.ts';
-import { WebhookClient } from './webhook-client.ts';
 import type { WebhookQueue } from './webhook-queue.ts';
 import type { Webhook, WebhookState } from './webhook.ts';
 

@@ -1,5 +1,6 @@
 import { isInEffect, pauseMessage, pauseOf, rejectIfPaused, tenantOf } from '@coffer/core-records';
 import type { ClusterPauses, Owners } from '@coffer/core-api';
+import { WebhookClient } from '@coffer/http-client';
 import { SerialQueue } from '@coffer/kernel';
 import type { Clock, Log, Random } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';
@@ -10,7 +11,6 @@ import type { LiveEvent } from '../live-event.ts';
 import { missedEvent } from '../notice.ts';
 import type { EventRecord } from '../event-record.ts';
 import { DeliveryLog } from './delivery-log.ts';
-import { WebhookClient } from './webhook-client.ts';
 import { WebhookQueue, webhookOfKey } from './webhook-queue.ts';
 import { WebhookSender } from './webhook-sender.ts';
 import type { Webhook, WebhookState } from './webhook.ts';

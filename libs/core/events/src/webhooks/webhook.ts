@@ -1,24 +1,20 @@
 import type { Owner } from '@coffer/core-api';
+import type { Receiver } from '@coffer/http-client';
 import type { NamespaceRef } from '@coffer/sdk';
 import type { EventRecord } from '../event-record.ts';
 import type { Wish } from '../selection.ts';
 
 /** A receiver of events, as it is stored. */
-export interface Webhook {
+export interface Webhook extends Receiver {
   /** A UUID: one that is made again under the same name begins anew. */
   readonly id: string;
   readonly name: string;
   readonly namespace: NamespaceRef;
-  readonly url: string;
   /** Optional in stored records. */
   readonly owner?: Owner | undefined;
   readonly wish: Wish;
-  /** `whsec_` and the key in base64 (Standard Webhooks). */
-  readonly secret: string;
   /** The cluster that sends; left out where the storage knows none: then each does that has the state. */
   readonly cluster?: string;
-  /** Certificates of the authorities that its server may have, in PEM; '' for those of the system. */
-  readonly caPem: string;
 }
 
 /** What became of the events of a webhook, as the active node knows it. */

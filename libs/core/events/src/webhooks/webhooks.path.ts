@@ -1,16 +1,15 @@
-import { isIP } from 'node:net';
 import { TAKE_OVER } from '@coffer/core-api';
 import type { Namespaces } from '@coffer/core-api';
 import { coreContext, detailedList, detailedListFields, shownOwner } from '@coffer/core-authorizer';
 import { isNowhere } from '@coffer/core-router';
-import { parseUrl, withoutEndSlashes } from '@coffer/kernel';
-import { RequestError, badRequest, definePath, field, isOpenAddress, parseCidr, returns } from '@coffer/sdk';
+import { checkReceiverUrl, checkSecret, newSecret } from '@coffer/http-client';
+import { withoutEndSlashes } from '@coffer/kernel';
+import { badRequest, definePath, field, parseCidr, returns } from '@coffer/sdk';
 import type { Infer, NamespaceRef, PathDeclaration, ResponseOf } from '@coffer/sdk';
 import type { EventService } from '../event-service.ts';
 import { readListeners } from '../listeners.ts';
 import { Selection } from '../selection.ts';
 import { DELIVERIES_MAX } from './delivery-log.ts';
-import { checkSecret, newSecret } from './signature.ts';
 import type { WebhookService } from './webhook-service.ts';
 import type { Delivery, Webhook } from './webhook.ts';
 import { configResponse, deliveriesResponse, secretResponse, testResponse, webhookShape } from './responses.ts';
@@ -50,31 +49,6 @@ const shownDelivery = ({ event, timeMs, error }: Delivery): Infer<typeof deliver
   delivered: error === undefined,
   error: error ?? '',
 });
-
-/** @throws RequestError `bad-request` */
-function checkUrl(url: string): void {
-  const parsed = parseUrl(url);
-  if (!parsed || !['https:', 'http:'].includes(parsed.protocol))
-    throw badRequest('url must start with https:// or http://');
-  if (parsed.username !== '' || parsed.password !== '') throw badRequest('url cannot contain a username or password');
-}
-
-/**
- * Of an address in the place of a name it is known at once, and so of `localhost` (RFC 6761, section 6.3). Other names
- * are looked up at each message.
- *
- * @throws RequestError `bad-request`
- */
-function refusePrivate(url: string, allowed: readonly string[]): void {
-  const host = new URL(url).hostname.replace(/^\[|\]$/g, '');
-  const addresses = /(^|\.)localhost\.?$/.test(host) ? ['127.0.0.1', '::1'] : [host];
-  if (addresses.every((address) => isIP(address) !== 0 && !isOpenAddress(address, allowed)))
-    throw new RequestError(
-      'bad-request',
-      `url: ${host} is a private address: expected a public one, or one within allowed_internal_addresses of sys/events/config`,
-      { detail: { type: 'private-address', host } },
-    );
-}
 
 /** The full paths of the patterns without a wildcard that name no namespace. It may be created later. */
 async function unknownNamespaces(tree: Namespaces, home: NamespaceRef, patterns: readonly string[]): Promise<string[]> {
@@ -152,8 +126,8 @@ export const webhookPaths: readonly PathDeclaration<EventService>[] = [
           namespaces: fields.namespaces ?? before?.wish.namespaces ?? [],
           filter: fields.filter ?? before?.wish.filter ?? '',
         };
-        checkUrl(url);
-        refusePrivate(url, (await readListeners(transaction)).allowedAddresses);
+        const { allowedAddresses } = await readListeners(transaction);
+        checkReceiverUrl(url, allowedAddresses, 'allowed_internal_addresses of sys/events/config');
         if (wish.types.length === 0) throw badRequest('event_types cannot be empty');
         void new Selection(namespace, wish);
         for (const path of await unknownNamespaces(namespaces(), namespace, fields.namespaces ?? []))
