@@ -1,2 +1,3 @@
+export { auditWork } from './audit-work.ts';
 export * from './due-index.ts';
 export * from './due-queue.ts';
