@@ -6,6 +6,7 @@ import type { ClusterPauses, Router } from '@coffer/core-api';
 import { NodeNamespaces } from '@coffer/core-namespaces';
 import type { FormatGate, NodeStatus, ReplicationGate } from '@coffer/core-pipeline';
 import { MountRouter } from '@coffer/core-router';
+import { workOfParts } from '@coffer/core-parts';
 import { CorsSettings, readUiHeaders, systemEngine } from '@coffer/core-system';
 import type { HaNode, LeaderStatus, NodeOperations, RestoreResult, StorageTrouble } from '@coffer/core-system';
 import { timed } from '@coffer/metrics';
@@ -129,7 +130,12 @@ export class CofferNode implements NodeOperations, NodeStatus {
         decryptionCheck: this.#life.decryptionCheck,
         replication: this.#replication,
       }),
-      { barrier: () => this.#barrier, version: VERSION, buildDate: BUILD_DATE },
+      {
+        barrier: () => this.#barrier,
+        version: VERSION,
+        buildDate: BUILD_DATE,
+        ...workOfParts(() => this.#life.unsealed()),
+      },
     ) as EngineType;
     const router = new MountRouter();
     router.add(sealedSystemMount(this.#systemEngine));

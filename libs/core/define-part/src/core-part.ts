@@ -1,5 +1,5 @@
 import type { MaybePromise } from '@coffer/kernel';
-import type { EngineType, PathDeclaration } from '@coffer/sdk';
+import type { EngineType, IntentType, PathDeclaration, TaskType } from '@coffer/sdk';
 import type {
   BuiltInMount,
   ConditionType,
@@ -15,6 +15,8 @@ import type {
   WorkKind,
 } from '@coffer/core-api';
 import { servedPaths } from './served-paths.ts';
+import { servedWork } from './served-work.ts';
+import type { ServedWork } from './served-work.ts';
 
 type Known = keyof KnownParts;
 
@@ -46,6 +48,9 @@ export interface PartSpec<N extends string, S, Needs extends Known, Uses extends
   readonly paths?: readonly PathDeclaration<S>[];
   /** Its paths in the mount of another part, whose handlers get the service, too. */
   readonly pathsIn?: { readonly mount: string; readonly paths: readonly PathDeclaration<S>[] };
+  /** The root namespace's `sys/` mount stores and runs its tasks and intents, for all namespaces. */
+  readonly taskTypes?: readonly TaskType<S>[];
+  readonly intentTypes?: readonly IntentType<S>[];
   /** Its objects that depend on the target of a destructive operation. */
   readonly dependents?: (service: S, search: DependentsSearch) => AsyncIterable<Dependent | string>;
   /** What can be wrong with it, and its production checks. */
@@ -67,6 +72,7 @@ export interface CorePart<N extends string, S> {
   readonly make: (context: PartContext, known: KnownParts) => MadePart<S>;
   /** @param services those of the unsealed node; throws while it is sealed */
   readonly paths: (services: () => { readonly [M in N]: S }) => readonly PathDeclaration<unknown>[];
+  readonly work: (services: () => { readonly [M in N]: S }) => ServedWork;
   /** Paths that it adds to the mount of another part, at that path. */
   readonly pathsIn: (
     services: () => { readonly [M in N]: S },
@@ -126,6 +132,7 @@ export function definePart<const N extends string, S, Needs extends Known = neve
       };
     },
     paths: (services) => servedPaths(paths, () => services()[name]),
+    work: (services) => servedWork(spec, () => services()[name]),
     pathsIn: (services) =>
       spec.pathsIn && { ...spec.pathsIn, paths: servedPaths(spec.pathsIn.paths, () => services()[name]) },
     mounts: (context, known, services) => {

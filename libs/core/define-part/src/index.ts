@@ -1,2 +1,3 @@
 export * from './core-part.ts';
 export * from './served-paths.ts';
+export type { ServedWork } from './served-work.ts';

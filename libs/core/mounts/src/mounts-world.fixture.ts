@@ -117,6 +117,7 @@ export function world() {
         {
           kind: 'long-turn',
           atOnce: 20,
+          groupOf: (name) => name.split('@')[1] ?? '',
           run: (_, name): Promise<void> => {
             log.push(`long turn ${name}`);
             return new Promise(() => undefined);

@@ -52,11 +52,11 @@ const quiet = new WeakMap<EngineType, EngineType>();
  * does it, and no other.
  */
 function withoutDuties(type: EngineType): EngineType {
-  if (!type.start && !type.periodic) return type;
+  if (!type.start && !type.periodic && !type.taskTypes && !type.intentTypes) return type;
   let known = quiet.get(type);
   if (!known) {
-    const { start: _, periodic: __, ...rest } = type;
-    void [_, __];
+    const { start, periodic, taskTypes, intentTypes, ...rest } = type;
+    void [start, periodic, taskTypes, intentTypes];
     quiet.set(type, (known = rest));
   }
   return known;

@@ -1,5 +1,6 @@
 import { assert } from '@coffer/kernel';
 import type { BuiltInMount, DependentFinder, KnownParts, PartContext, PartStages } from '@coffer/core-api';
+import type { ServedWork } from '@coffer/core-define-part';
 import type { PathDeclaration } from '@coffer/sdk';
 import { CORE_PARTS } from './core-parts.ts';
 import type { PartServices } from './core-parts.ts';
@@ -53,4 +54,17 @@ function mountsOfParts(context: PartContext, known: KnownParts, services: () => 
  */
 export function pathsOfParts(services: () => PartServices): readonly PathDeclaration<unknown>[] {
   return CORE_PARTS.flatMap((part) => part.paths(services));
+}
+
+/**
+ * The tasks and intents that parts declare, for the `sys/` mount of the root namespace.
+ *
+ * @param services throws while the node is sealed
+ */
+export function workOfParts(services: () => PartServices): ServedWork {
+  const all = CORE_PARTS.map((part) => part.work(services));
+  return {
+    taskTypes: all.flatMap(({ taskTypes }) => taskTypes),
+    intentTypes: all.flatMap(({ intentTypes }) => intentTypes),
+  };
 }

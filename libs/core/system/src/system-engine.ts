@@ -5,7 +5,7 @@ import type { RotationConfig } from './seal/barrier-rotation.ts';
 import { recordVersion } from './monitoring/version-history.ts';
 
 /** What the system mount does on the active node without being asked to. */
-export interface SystemDuties {
+export interface SystemDuties extends Required<Pick<EngineType, 'taskTypes' | 'intentTypes'>> {
   /** The barrier whose key is rotated when that is due. */
   readonly barrier: () => Barrier;
   /** What `sys/version-history` remembers. */
@@ -31,6 +31,8 @@ export function systemEngine(
     ...(duties
       ? {
           start: (mount): Promise<void> => mount.transact((view) => recordVersion(view, duties, mount.clock.nowMs())),
+          taskTypes: duties.taskTypes,
+          intentTypes: duties.intentTypes,
           periodicWork: 'maintenance',
           periodic: async (mount): Promise<void> => {
             const config = await mount.view.getJson<RotationConfig>(ROTATION_CONFIG_KEY);

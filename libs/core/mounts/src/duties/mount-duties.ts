@@ -83,8 +83,11 @@ export class MountDuties {
         },
       });
     const byKind = {
-      laneOf: MountTasks.kindOf,
-      placesOf: (kind: string) => typeOf(kind)?.atOnce,
+      laneOf: (id: string) => {
+        const kind = MountTasks.kindOf(id);
+        return `${kind}/${typeOf(kind)?.groupOf?.(id.slice(kind.length + 1)) ?? ''}`;
+      },
+      placesOf: (lane: string) => typeOf(MountTasks.kindOf(lane))?.atOnce,
       scheduledMsOf: (id: string, dueMs: number) => this.tasks.plannedMsOf(id, dueMs),
     };
     const queues = [

@@ -139,6 +139,17 @@ describe('a task', () => {
     expect(turned(log)).toEqual(['a/x 1']);
   });
 
+  it('that hangs delays none of another group', async () => {
+    const { advance, log, engineAt, time } = await two();
+    const { transact, tasks } = engineAt('a/').context;
+    for (let index = 0; index < 100; index++)
+      await transact((view) => tasks.at(view, 'long-turn', `${String(index)}@hanging`, time.nowMs));
+    await transact((view) => tasks.at(view, 'long-turn', 'x@other', time.nowMs + 500));
+    await advance(1000);
+    expect(log.filter((line) => line.endsWith('@hanging'))).toHaveLength(20);
+    expect(log).toContain('long turn x@other');
+  });
+
   it('runs on the next active node at once where it was missed, and not on the former one', async () => {
     const { at, advance, log, node, mounts, turns, held } = await two();
     held.turn = () => new Promise(() => undefined);

@@ -21,6 +21,11 @@ export interface TaskType<E> {
   readonly run: (engine: E, name: string, run: TaskRun) => MaybePromise<void>;
   /** How many of a mount run at the same time; 16 if left out. More for those that wait for strangers' servers. */
   readonly atOnce?: number;
+  /**
+   * Groups tasks by their names, such as by the server that they wait for. `atOnce` then applies to each group, so one
+   * that hangs delays no other. It has no effect in an external plugin.
+   */
+  readonly groupOf?: (name: string) => string;
   /** Decides when it is paused; `scheduled` if left out. It has no effect in an external plugin. */
   readonly work?: BackgroundWork;
   /**
