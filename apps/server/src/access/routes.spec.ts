@@ -161,7 +161,7 @@ const NOT_SECRET = `
   password_policy pem_keys pgp_key pgp_keys pkcs12_encoder postal_code private_key_format public_key
   renew_token_accessor salt_length secondary_public_key secret_id_bound_cidrs secret_name secret_name_template
   secrets_location signature_context token_bound_cidrs token_default_audiences token_label token_policies token_type
-  tsig_key_name key_algorithm secret_type token_scopes
+  tsig_key_name key_algorithm secret_type token_scopes keys
 `.split(/\s+/);
 
 it('shows approvers no field that sounds secret, unless it is known not to be', () => {

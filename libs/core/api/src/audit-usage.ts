@@ -88,4 +88,9 @@ export interface AuditUsage {
     selector: UsageSelector,
     evaluate: (scan: UsageScan) => Promise<T>,
   ): Promise<T>;
+  /**
+   * For the server's own work, on the active node: what all namespaces' requests since a time are known to have done.
+   * It authorizes nothing, searches for a few seconds at most, and finds nothing without a file device.
+   */
+  knownUsage(selector: UsageSelector, sinceMs: number, signal: AbortSignal): Promise<readonly UsageGroup[]>;
 }

@@ -37,6 +37,7 @@ export interface CoreRemoval extends Removal {
 const DEPENDENTS = {
   type: schema.enum('What they are.', [
     'synced-copy',
+    'secret-rotation',
     'lease',
     'pending-request',
     'role',

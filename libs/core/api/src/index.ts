@@ -42,3 +42,4 @@ export type * from './conditions.ts';
 export type * from './clients.ts';
 export type * from './access-review.ts';
 export type * from './withdrawals.ts';
+export * from './secret-rotations.ts';

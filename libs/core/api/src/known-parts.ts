@@ -20,6 +20,7 @@ import type { NamespaceTree } from './namespaces.ts';
 import type { OwnedObjects, Owners } from './owners.ts';
 import type { PolicyStore } from './policies.ts';
 import type { SecondFactor } from './second-factor.ts';
+import type { SecretRotations } from './secret-rotations.ts';
 import type { StepUpMfa } from './step-up-mfa.ts';
 import type { Activity, Identity, Passwords, Quotas, Wrapping } from './services.ts';
 import type { SecretsSync } from './sync.ts';
@@ -64,6 +65,7 @@ export interface KnownParts {
     BatchTokenLeases &
     TokensByPath &
     SessionTermination;
+  readonly secretRotations: SecretRotations & OwnedObjects;
   readonly sync: SecretsSync & OwnedObjects;
   readonly tenantQuotas: TenantQuotas;
   readonly tokens: TokenStore &

@@ -32,15 +32,17 @@ export const OWNER = schema
 export const TAKE_OVER = field.bool('Become the owner.', { default: false });
 
 export interface OwnedObject {
-  readonly type: 'sync-association' | 'sync-destination' | 'webhook';
+  readonly type: 'sync-association' | 'sync-destination' | 'webhook' | 'secret-rotation';
   readonly namespace: NamespaceRef;
-  /** That of an association contains the path of its secret. */
+  /** That of an association or a rotation contains the path of its secret. */
   readonly name: string;
   readonly owner: Owner;
   /** The API path that writes it, and takes it over with `take_over=true`. */
   readonly path: string;
   /** The API path of the secret that it sends. */
   readonly readPath?: string | undefined;
+  /** The API path of the secret that it writes. */
+  readonly writePath?: string | undefined;
   /** The request that removes it. A destination has none, since others' associations may depend on it. */
   readonly removal?: Pick<Access, 'path' | 'data'> & { readonly operation: 'update' | 'delete' };
 }
@@ -59,14 +61,15 @@ export interface Owners {
   /** The caller as an owner. For an approved request, that is the requester. */
   of(context: CoreRequestContext): Promise<Owner>;
   /**
-   * The caller as the owner of a sync destination or a webhook.
+   * The caller as the owner of a sync destination, a webhook or a secret rotation.
    *
    * @throws RequestError `bad-request` if it would be paused at once
    */
   ofReceiver(context: CoreRequestContext): Promise<Owner>;
   /**
    * Why an owner counts as having left, if so: its entity, its user or the creator of its token is disabled or deleted.
-   * Its sync destinations and webhooks are then paused. Its associations are not, since others chose where they send.
+   * Its sync destinations, webhooks and secret rotations are then paused. Its associations are not, since others chose
+   * where they send.
    */
   departureOf(owner: Owner): Promise<string | undefined>;
   /** For one scan. `lossOf` says why an owner has lost the right, if so. */

@@ -56,6 +56,8 @@ export interface MountServiceDeps extends RunningMountsDeps {
   readonly hasAuditDevice: (path: string) => boolean;
   /** Takes away what logins of an auth method left, with the method itself. */
   readonly forgetLogins: (transaction: Transaction, accessor: string, namespace: NamespaceRef) => void;
+  /** See `SecretRotations.requireNone`. */
+  readonly checkRemoval?: (entry: MountEntry) => Promise<void>;
   /** See `SecretsSync.removeAssociations`. */
   readonly removeAssociations?: (entry: MountEntry) => Promise<void>;
   /** See `checkMove` of `TenantQuotas`, `ManagedKeyRegistry` and `SecretsSync`. */
@@ -377,7 +379,10 @@ export class MountService implements Mounts {
   async #disable(entry: MountEntry, force: boolean, warn?: (text: string) => void): Promise<void> {
     const { log, clock, transactor } = this.#deps;
     const prefix = prefixOf(entry);
+    await this.#deps.checkRemoval?.(entry);
     const live = await this.#empty(entry);
+    // A request may have committed between the first check and the taint.
+    await this.#deps.checkRemoval?.(entry);
     if (live) await this.#running.duties(entry.uuid)?.intents.undoAll(live);
     try {
       for (const warning of await this.#deps.revokeLeases(entry.namespace, prefix)) warn?.(warning);

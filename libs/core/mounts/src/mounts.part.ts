@@ -30,7 +30,7 @@ import { importHold, importLeftBehind, rotationPostponed } from './mount-pause.c
 export const mounts = definePart({
   name: 'mounts',
   needs: ['router', 'externalPlugins', 'identity', 'managedKeys', 'passwords', 'policies'],
-  uses: ['audit', 'events', 'leases', 'namespaces', 'quotas', 'sync', 'tenantQuotas', 'tokens'],
+  uses: ['audit', 'events', 'leases', 'namespaces', 'quotas', 'secretRotations', 'sync', 'tenantQuotas', 'tokens'],
   create: ({ router, identity, passwords, events, leases, namespaces, quotas, tenantQuotas, ...context }) =>
     new MountService({
       ...context,
@@ -57,7 +57,9 @@ export const mounts = definePart({
         await context.managedKeys.checkMove(entry, to);
         await tenantQuotas().checkMove(entry, to);
         await context.sync().checkMove(entry, to);
+        if (entry.namespace.id !== to.id) await context.secretRotations().requireNone(entry.namespace, entry);
       },
+      checkRemoval: (entry) => context.secretRotations().requireNone(entry.namespace, entry),
       removeAssociations: (entry) => context.sync().removeAssociations(entry),
       moveQuotas: (transaction, { accessor, namespace }) => quotas().followMount(transaction, accessor, namespace.path),
       hasNamespace: (transaction, parent, name) => namespaces().hasChild(transaction, parent, name),

@@ -7,12 +7,15 @@ import { namespacePaths } from './namespaces.path.ts';
 export const namespaces = definePart({
   name: 'namespaces',
   needs: ['mounts', 'router'],
-  uses: ['events', 'identity', 'mfa', 'quotas', 'sync', 'tenantQuotas'],
-  create: ({ barrier, log, events, identity, mfa, quotas, sync, tenantQuotas, ...context }) =>
+  uses: ['events', 'identity', 'mfa', 'quotas', 'secretRotations', 'sync', 'tenantQuotas'],
+  create: ({ barrier, log, events, identity, mfa, quotas, secretRotations, sync, tenantQuotas, ...context }) =>
     new NamespaceService({
       ...context,
       initialQuota: (tx, parent) => tenantQuotas().initialQuota(tx, parent),
-      checkDeletion: (namespace) => sync().checkNamespaceDeletion(namespace),
+      checkDeletion: async (namespace) => {
+        await sync().checkNamespaceDeletion(namespace);
+        await secretRotations().requireNone(namespace);
+      },
       beforeClear: (namespace) => identity().removeAncestorMembers(namespace),
       gone: async (tx, namespace) => {
         const { path } = namespace;

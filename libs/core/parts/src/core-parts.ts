@@ -26,7 +26,7 @@ import {
 import { quotas, tenantQuotas } from '@coffer/core-quotas';
 import { receipts } from '@coffer/core-receipts';
 import { router } from '@coffer/core-router';
-import { secrets } from '@coffer/core-secrets';
+import { secretRotations, secrets } from '@coffer/core-secrets';
 import { sync } from '@coffer/core-sync';
 import { tokens } from '@coffer/core-tokens';
 import { controlGroups, wrapping } from '@coffer/core-wrapping';
@@ -68,6 +68,7 @@ export const CORE_PARTS = [
   quotas,
   receipts,
   router,
+  secretRotations,
   secrets,
   sync,
   tenantQuotas,

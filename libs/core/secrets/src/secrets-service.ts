@@ -7,6 +7,7 @@ import type {
   Principal,
   Quotas,
   Router,
+  SecretRotations,
   SecretsSync,
 } from '@coffer/core-api';
 import { Semaphore } from '@coffer/kernel';
@@ -27,6 +28,7 @@ export interface SecretsServiceDeps extends ExpiryMonitorDeps {
   readonly auditUsage: () => AuditUsage;
   readonly quotas: () => Pick<Quotas, 'countAccess'>;
   readonly sync: () => Pick<SecretsSync, 'copiesOf' | 'followMove'>;
+  readonly secretRotations: () => Pick<SecretRotations, 'followMove'>;
   readonly dependents: () => Dependents;
 }
 
@@ -38,6 +40,7 @@ export class SecretsService {
   readonly metadata: KnownMetadata;
   readonly quotas: SecretsServiceDeps['quotas'];
   readonly sync: SecretsServiceDeps['sync'];
+  readonly rotations: SecretsServiceDeps['secretRotations'];
   readonly dependents: SecretsServiceDeps['dependents'];
   readonly reader: SecretsServiceDeps['barrier'];
   readonly usage: () => AuditUsage;
@@ -59,6 +62,7 @@ export class SecretsService {
     this.usage = auditUsage;
     this.quotas = quotas;
     this.sync = deps.sync;
+    this.rotations = deps.secretRotations;
     this.dependents = deps.dependents;
     this.reader = deps.barrier;
     this.transactor = transactor;

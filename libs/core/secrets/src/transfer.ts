@@ -102,6 +102,7 @@ export async function transfer(
     if (wish.kind === 'move') {
       const move = { from: from.mount, to: to.mount, names, isPreview: wish.isPreview };
       await service.sync().followMove({ ...context, ...authorized }, move);
+      await service.rotations().followMove({ ...context, ...authorized }, move);
       // All were read before: the places of some may be the old ones of others.
       for (const { name } of pieces) await takeAway(from, name);
     }

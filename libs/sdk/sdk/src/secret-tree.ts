@@ -66,6 +66,31 @@ export interface ArrivingSecret {
   readonly warn: (text: string) => void;
 }
 
+/** The newest version of a secret, if that can be read. */
+export interface CurrentVersion {
+  readonly version: number;
+  readonly createdMs: number;
+  readonly data: JsonObject;
+}
+
+/** What the core needs to rotate values of secrets. */
+export interface RotatableSecrets {
+  readonly current: (view: ReadableView, name: string, nowMs: number) => Promise<CurrentVersion | undefined>;
+  /**
+   * Writes a version with these values and all other keys of the current one, which must exist. It sends the event of
+   * a write.
+   *
+   * @returns the number of the new version
+   */
+  readonly patch: (
+    mount: MountContext,
+    view: StorageView,
+    name: string,
+    values: Readonly<Record<string, string>>,
+  ) => Promise<number>;
+  readonly events: Readonly<Record<'rotated' | 'failed', MountEvent['type']>>;
+}
+
 /**
  * What a type that keeps secrets by path tells of them, so that the core can find, copy and move them. A secret has a
  * name, such as `app/db`; that of a folder is '' or ends with `/`.
@@ -91,6 +116,8 @@ export interface SecretTree {
   readonly customMetadata?: (view: ReadableView, name: string) => MaybePromise<WholeSecret['customMetadata']>;
   /** Event types for expiry dates in custom metadata, which the core sends. The engine must call `trackExpiry`. */
   readonly expiryEvents?: Readonly<Record<'expiring' | 'expired', MountEvent['type']>>;
+  /** Left out by a type without versions. */
+  readonly rotatable?: RotatableSecrets;
   readonly take: (view: ReadableView, name: string) => MaybePromise<WholeSecret | undefined>;
   /** Of a type with check-and-set: the state of a stored secret, which an overwrite is checked against. */
   readonly casState?: (mount: MountContext, view: ReadableView, name: string) => Promise<CasState | undefined>;

@@ -2,20 +2,21 @@ import { EXPENSIVE_WAITING, USAGE_FIELDS } from '@coffer/core-api';
 import type { AuditUsage, KnownParts, UsageGroup, UsagePeriod, UsageScan, UsageSelector } from '@coffer/core-api';
 import { coreContext, reauthorize } from '@coffer/core-authorizer';
 import { Semaphore, isoTime, mapInSlices } from '@coffer/kernel';
-import { badRequest, overloaded } from '@coffer/sdk';
+import { ROOT_NAMESPACE, badRequest, overloaded } from '@coffer/sdk';
 import type { Request, RequestContext } from '@coffer/sdk';
 import { routingGaps } from '../device-routing.ts';
 import { LogTrail } from '../incident/log-trail.ts';
 import { SEARCH_PATH } from '../search/entry-filter.ts';
 import { NodeStreams } from '../search/node-streams.ts';
 import type { NodeStreamsDeps } from '../search/node-streams.ts';
-import { searchableDevice } from '../search/searchable-device.ts';
+import { findDevice, searchableDevice } from '../search/searchable-device.ts';
 import { UsageGroups } from './usage-groups.ts';
 
 export type UsageServiceDeps = NodeStreamsDeps & Pick<KnownParts, 'authorizer' | 'identity' | 'namespaces'>;
 
 /** Of the time that `max_request_duration` leaves. The rest is for the evaluation. */
 const SEARCH_SHARE = 0.6;
+const BACKGROUND_MS_MAX = 20_000;
 const BUSY = 'another usage report is in progress; try again';
 
 /** See `AuditUsage`. */
@@ -53,6 +54,16 @@ export class UsageService implements AuditUsage {
     return result;
   }
 
+  async knownUsage(selector: UsageSelector, sinceMs: number, signal: AbortSignal): Promise<readonly UsageGroup[]> {
+    const { audit, clock } = this.#deps;
+    const device = await findDevice(audit, undefined);
+    if (!device) return [];
+    const scope = { namespace: ROOT_NAMESPACE, signal, deadlineMs: clock.monotonicMs() + BACKGROUND_MS_MAX };
+    const period = { start_time: sinceMs, end_time: undefined, device: device.path };
+    const { groups } = await this.#scan(scope, period, selector);
+    return groups;
+  }
+
   /** As a search of the whole period: the right to search for some paths or clients is not enough. */
   async #authorizeSearch(context: RequestContext): Promise<void> {
     const { namespace, wrapTtlSeconds, data: sent } = context.request;
@@ -68,7 +79,7 @@ export class UsageService implements AuditUsage {
   }
 
   async #scan(
-    { namespace, signal, deadlineMs }: Request,
+    { namespace, signal, deadlineMs }: Pick<Request, 'namespace' | 'signal' | 'deadlineMs'>,
     period: UsagePeriod,
     selector: UsageSelector,
   ): Promise<UsageScan> {

@@ -5,7 +5,7 @@ import { lostManagedKeyRecords } from '@coffer/core-managed-keys';
 import { storagePrefixOf } from '@coffer/core-mounts';
 import { lostPolicyRecords } from '@coffer/core-policies';
 import { TOKEN_SOURCES } from '@coffer/core-records';
-import { EXPIRY_INDEXED_RECORD } from '@coffer/core-secrets';
+import { EXPIRY_INDEXED_RECORD, lostRotationRecords } from '@coffer/core-secrets';
 import { lostSyncRecords } from '@coffer/core-sync';
 import { lostVersions } from '@coffer/sdk';
 import type { LostObject, LostRecord, LostRecordDescribers } from '@coffer/sdk';
@@ -83,6 +83,9 @@ export const lostCoreRecords = (comparison: Comparison): LostRecordDescribers =>
   ...lostPolicyRecords,
   ...lostManagedKeyRecords,
   ...lostSyncRecords,
+  ...lostRotationRecords(
+    (accessor) => [...comparison.formerMounts.values()].find((entry) => entry.accessor === accessor)?.path,
+  ),
   [TOKEN_SOURCES]: (record) => lostSource(record, comparison),
   'core/mounts/': (record) => lostMount(record, comparison),
   'core/duties/': (record) => lostDuty(record, comparison),

@@ -6,7 +6,10 @@ import type { LoginGrant } from '@coffer/sdk';
 import { TRACE } from '../trial/trace.ts';
 import type { TracedAccess } from '../trial/trace.ts';
 
-export type OwnersDeps = PartDeps<'authorizer' | 'identity' | 'mounts' | 'router' | 'tokens', 'events' | 'sync'>;
+export type OwnersDeps = PartDeps<
+  'authorizer' | 'identity' | 'mounts' | 'router' | 'tokens',
+  'events' | 'secretRotations' | 'sync'
+>;
 
 /** Decides whether owners could still set up what they own. It caches, so it is for one scan. */
 export class OwnerRights {
@@ -19,7 +22,7 @@ export class OwnerRights {
   }
 
   /** Why the owner has lost the right, if so. */
-  async lossOf({ type, owner, namespace, path, readPath }: OwnedObject): Promise<string | undefined> {
+  async lossOf({ type, owner, namespace, path, readPath, writePath }: OwnedObject): Promise<string | undefined> {
     // Its mount is gone, so it sends nothing.
     if (type === 'sync-association' && !readPath) return undefined;
     const key = JSON.stringify({ ...owner, sinceMs: 0 });
@@ -33,7 +36,8 @@ export class OwnerRights {
       return mayRequest({ principal }, access);
     };
     const mayWrite = may(path, 'update') || (!readPath && (may(path, 'create') || may(path, 'patch')));
-    return mayWrite && (!readPath || may(readPath, 'read')) ? undefined : 'not allowed by policy';
+    const mayUseSecret = (!readPath || may(readPath, 'read')) && (!writePath || may(writePath, 'update'));
+    return mayWrite && mayUseSecret ? undefined : 'not allowed by policy';
   }
 
   /** The owner with a token that it could get now, or why it could get none. */

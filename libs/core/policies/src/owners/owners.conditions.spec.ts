@@ -12,6 +12,7 @@ it('pauses after a slow scan, and reports a failed one until the next', async ()
   const findings = pacedScan({
     clock: { monotonicMs: () => state.nowMs },
     sync: () => ({ ownedBy }),
+    secretRotations: () => ({ ownedBy: () => Readable.from([]) }),
     events: () => ({ ownedBy: () => Readable.from([]) }),
   } as unknown as OwnersDeps);
   expect(await findings()).toEqual([]);

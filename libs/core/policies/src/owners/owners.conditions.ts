@@ -1,4 +1,5 @@
 import type { ConditionType, Finding, OwnedObject } from '@coffer/core-api';
+import { ROTATIONS_PATH } from '@coffer/core-api';
 import { loopShare } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import { departureOf } from './departure.ts';
@@ -10,27 +11,46 @@ const QUICK_MS = 100;
 const PAUSE_FACTOR = 50;
 const PAUSE_MS_MAX = 120_000;
 const NAMED_MAX = 5;
+const ROTATION_REMEDY =
+  'Find them with "coffer kv rotation list", check their URLs, and run "coffer kv rotation set -take-over PATH".';
 
-function findingOf([{ type, name, namespace, path }, losses]: readonly [OwnedObject, readonly string[]]): Finding {
-  const count = `${String(losses.length)} of the associations of ${path.split('/').slice(3, 5).join('/')}`;
-  const what = type === 'sync-association' ? count : `the ${type.replace('-', ' ')} ${name}`;
+/** Objects whose names contain a secret's path are reported together, under this path. */
+function groupPathOf({ type, path }: OwnedObject): string {
+  if (type === 'secret-rotation') return ROTATIONS_PATH;
+  return type === 'sync-association' ? path.replace(/\/set$/, '') : path;
+}
+
+function subjectOf({ type, name, path }: OwnedObject, count: number): string {
+  if (type === 'secret-rotation') return `${String(count)} of the secret rotations`;
+  if (type === 'sync-association')
+    return `${String(count)} of the associations of ${path.split('/').slice(3, 5).join('/')}`;
+  return `the ${type.replace('-', ' ')} ${name}`;
+}
+
+function findingOf([object, losses]: readonly [OwnedObject, readonly string[]]): Finding {
+  const { type, namespace, path } = object;
   const owners = [...new Set(losses)];
   const named = owners.slice(0, NAMED_MAX).join('; ') + (owners.length > NAMED_MAX ? '; and others' : '');
-  const message = `The owner of ${what} has lost the right to set it up. Owned by ${named}.`;
-  const shown = type === 'sync-association' ? path.replace(/\/set$/, '') : path;
-  return { namespace, path: shown, message, command: ['coffer write', path, 'take_over=true'] };
+  return {
+    namespace,
+    path: groupPathOf(object),
+    message: `The owner of ${subjectOf(object, losses.length)} has lost the right to set it up. Owned by ${named}.`,
+    ...(type === 'secret-rotation'
+      ? { remedy: ROTATION_REMEDY }
+      : { command: ['coffer write', path, 'take_over=true'] }),
+  };
 }
 
 async function scan(deps: OwnersDeps): Promise<readonly Finding[]> {
   const rights = new OwnerRights(deps);
   const lost = new Map<string, [OwnedObject, string[]]>();
-  for (const part of [deps.sync(), deps.events()])
+  for (const part of [deps.sync(), deps.events(), deps.secretRotations()])
     for await (const object of part.ownedBy(ROOT_NAMESPACE)) {
       await loopShare();
       const departure = object.type === 'sync-association' ? undefined : await departureOf(deps, object.owner);
       const loss = departure === undefined ? await rights.lossOf(object) : `${departure}. It is paused`;
       if (loss === undefined) continue;
-      const key = object.namespace.path + object.path;
+      const key = object.namespace.path + groupPathOf(object);
       if (!lost.has(key)) lost.set(key, [object, []]);
       lost.get(key)?.[1].push(`${object.owner.name}: ${loss}`);
     }
@@ -61,7 +81,8 @@ export const ownerLostAccess: ConditionType<{ readonly findings: ReturnType<type
   code: 'owner-lost-access',
   severity: 'warning',
   scope: 'namespace',
-  effect: 'A destination or webhook whose owner is disabled or deleted is paused. All else still sends.',
+  effect:
+    'A destination, webhook or secret rotation whose owner is disabled or deleted is paused. All else still sends.',
   remedy: 'Check where it sends, and remove it if it is not needed. The command makes you the owner, and resumes it.',
   runbook: 'operations/owners.md#taking-over',
   detect: ({ findings }) => findings(),

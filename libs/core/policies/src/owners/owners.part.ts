@@ -5,11 +5,11 @@ import { ownerOf } from './owner-of.ts';
 import { OwnerRights } from './owner-rights.ts';
 import { ownerLostAccess, pacedScan } from './owners.conditions.ts';
 
-/** Records the owners of sync and webhooks, and checks that they still have the right. */
+/** Records the owners of sync, webhooks and secret rotations, and checks that they still have the right. */
 export const owners = definePart({
   name: 'owners',
   needs: ['authorizer', 'identity', 'mounts', 'router', 'tokens'],
-  uses: ['events', 'sync'],
+  uses: ['events', 'secretRotations', 'sync'],
   create: (deps): Owners & { readonly findings: () => Promise<readonly Finding[]> } => ({
     of: (context) => ownerOf(deps, context),
     ofReceiver: (context) => receiverOwnerOf(deps, context),

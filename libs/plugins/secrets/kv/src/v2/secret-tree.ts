@@ -3,6 +3,7 @@ import type { AskedRead, AskedRequest, ReadableView, SecretTree, SecretVersion, 
 import { admit } from './admit.ts';
 import { configOf, isDeletedAt, keyRecords, newKey } from './records.ts';
 import type { Author, KeyRecord, VersionRecord } from './records.ts';
+import { rotatable } from './rotatable.ts';
 import { deleteData, getData, putData } from './version-store.ts';
 
 async function take(view: ReadableView, name: string): Promise<WholeSecret | undefined> {
@@ -99,6 +100,7 @@ export const kv2Secrets: SecretTree = {
     };
   },
   admit,
+  rotatable,
   customMetadata: async (view, name) => {
     const key = await keyRecords.get(view, name);
     return key?.customMetadata ?? null;

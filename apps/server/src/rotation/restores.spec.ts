@@ -1,0 +1,74 @@
+/* A restore of the cluster's own snapshot, and of another cluster's. */
+import { buffer } from 'node:stream/consumers';
+import { jest } from '@jest/globals';
+import type { RaftNode } from '@coffer/cluster';
+import { eventually } from '@coffer/testing';
+import { TestServer } from '../access/test-server.fixture.ts';
+import { STORE } from '../storage/store.ts';
+import type { Store } from '../storage/store.ts';
+import { RotatorMock } from './rotator-mock.fixture.ts';
+
+const SNAPSHOT = 'sys/storage/raft/snapshot';
+const HOLD = 'sys/storage/raft/restore-hold';
+
+const server = await TestServer.start();
+const endpoint = await RotatorMock.start();
+afterAll(async () => {
+  endpoint.close();
+  await server.stop();
+});
+beforeAll(() => server.write('sys/mounts/kv', { type: 'kv-v2' }));
+
+const save = async () => buffer(await server.begin({ path: SNAPSHOT }));
+const restore = (body: Buffer, query = '') => server.must({ method: 'POST', path: SNAPSHOT + query, body });
+const status = async (name: string) => (await server.must({ path: `sys/secrets/rotations/kv/${name}` })).data;
+const rotate = async (name: string) => (await server.write(`sys/secrets/rotate/kv/${name}`)).data.id;
+
+async function rotated(name: string, settings = {}): Promise<void> {
+  await server.write(`kv/data/${name}`, { data: {} });
+  await server.write(`sys/secrets/rotations/kv/${name}`, { ...endpoint.settings, ...settings });
+}
+
+it('lists the IDs that a restore has forgotten, and their remedy ends with the recorded keys', async () => {
+  await rotated('app');
+  await rotate('app');
+  const snapshot = await save();
+  const forgotten = await rotate('app');
+  await server.write('sys/secrets/revoke-former/kv/app');
+  await restore(snapshot);
+  const { key_info: leftovers } = (await server.must({ path: 'sys/storage/raft/restore-leftovers?list=true' })).data;
+  expect(Object.values(leftovers ?? {})).toMatchObject([
+    { type: 'secret-rotation', name: 'kv/app', change: 'rotated', details: { ids: [forgotten] } },
+  ]);
+  const current = await rotate('app');
+  await server.write('sys/secrets/revoke-former/kv/app', { id: forgotten });
+  expect(endpoint.ids).toEqual([current]);
+});
+
+it.each([
+  ['waits for its takeover', '', 'takeover-pending'],
+  ['is in quarantine', '?hold=true', 'restore-hold'],
+])('rotates and revokes nothing in a copy that %s', async (_, query, reason) => {
+  await rotated(reason, { period: 5, overlap: 4 });
+  const former = await rotate(reason);
+  await rotate(reason);
+  const raft = server.application.get<Store>(STORE).backend as RaftNode;
+  jest.spyOn(raft, 'snapshot').mockResolvedValueOnce(Object.assign(await raft.snapshot(), { clusterId: 'original' }));
+  await restore(await save(), query);
+  endpoint.messages.length = 0;
+
+  const dueMs = Date.parse((await status(reason)).next_rotation_time ?? '');
+  await eventually('both are overdue', () => Date.now() > dueMs + 500);
+  expect(await status(reason)).toMatchObject({ status: 'paused', last_error: expect.stringContaining(reason) });
+  for (const action of ['rotate', 'revoke-former']) {
+    const reply = await server.call({ method: 'POST', path: `sys/secrets/${action}/kv/${reason}`, body: {} });
+    expect([reply.status, reply.text]).toEqual([400, expect.stringContaining('release-hold')]);
+  }
+  expect(endpoint.messages).toEqual([]);
+
+  await server.must({ method: 'DELETE', path: HOLD });
+  await eventually('the work goes on', () => endpoint.messages.some(({ action }) => action === 'test'));
+  await eventually('the former value is revoked', () => !endpoint.ids.includes(former ?? ''));
+  await server.must({ method: 'DELETE', path: `sys/secrets/rotations/kv/${reason}` });
+  await server.write(`sys/secrets/revoke-former/kv/${reason}`);
+});

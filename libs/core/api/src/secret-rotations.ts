@@ -1,0 +1,41 @@
+import type { NamespaceRef } from '@coffer/sdk';
+import type { CoreRequestContext } from './core-context.ts';
+import type { LiveMount, MountEntry } from './mount-table.ts';
+import type { SecretsMove } from './sync.ts';
+
+/** Each is followed by the mount and name of a secret. */
+export const ROTATIONS_PATH = 'sys/secrets/rotations/';
+export const ROTATE_PATH = 'sys/secrets/rotate/';
+export const REVOKE_FORMER_PATH = 'sys/secrets/revoke-former/';
+
+/** The last time that somebody read or wrote a secret, in milliseconds since 1970, with the version if it is known. */
+export interface SecretAccess {
+  readonly lastMs: number;
+  readonly version: number | undefined;
+}
+
+/** What it takes to make the rotated values useless that somebody may have seen. */
+export interface RotatedValues {
+  /** The secret, or the rotation's current ID, may still have one of them. */
+  readonly needsRotation: boolean;
+  /** One has been replaced, but not revoked. */
+  readonly needsRevocation: boolean;
+}
+
+/** Rotates values of KV secrets through their teams' endpoints. */
+export interface SecretRotations {
+  /** For an incident. Undefined if the secret has no rotation. */
+  valuesSeenBy(mount: LiveMount, name: string, access: SecretAccess): Promise<RotatedValues | undefined>;
+  /**
+   * Takes rotations to their secrets' new paths, in the transaction that moves them.
+   *
+   * @throws RequestError `bad-request` or `permission-denied` if one cannot follow
+   */
+  followMove(context: CoreRequestContext, move: SecretsMove): Promise<void>;
+  /**
+   * Call it before a namespace or one of its mounts goes, which would strand keys at their providers.
+   *
+   * @throws RequestError `bad-request` if it has a rotation
+   */
+  requireNone(namespace: NamespaceRef, mount?: MountEntry): Promise<void>;
+}

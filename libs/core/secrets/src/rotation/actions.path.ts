@@ -1,0 +1,136 @@
+/* What an operator does to a rotation at once. None takes the approval of a write: that was given at its set-up. */
+import { coreContext } from '@coffer/core-authorizer';
+import { awaitsTakeover, pauseMessage, rejectIfPaused, END_COMMANDS } from '@coffer/core-records';
+import { badRequest, definePath, field, returns, schema } from '@coffer/sdk';
+import type { PathDeclaration, ResponseOf } from '@coffer/sdk';
+import { PATH_FIELD, requireRotation } from './requested-secret.ts';
+import type { RotationService } from './rotation-service.ts';
+import { withUnusedId } from './rotation.ts';
+import type { FormerValue, Rotation } from './rotation.ts';
+import { checkId } from './settings.ts';
+import { describeFormerValue, formerValueShape } from './status.ts';
+import { systemMount } from './work.ts';
+
+const ACTION_TRAITS = {
+  sudo: true,
+  sinceFormat: 8,
+  rootNamespaceOnly: false,
+  checksOtherPaths: true,
+  alsoNeeds: 'no rule that denies reading the secret',
+  target: false,
+} as const;
+
+/** @throws RequestError `bad-request` on a copy of another cluster, which may be using the same keys */
+function rejectOnCopy({ deps }: RotationService): void {
+  rejectIfPaused(deps, 'external-call', 'change other systems');
+  if (!awaitsTakeover(deps)) return;
+  const text =
+    "this cluster has another cluster's snapshot, so it rotates and revokes nothing. If it replaces that cluster, " +
+    `run "${END_COMMANDS['takeover-pending']}"`;
+  throw badRequest(pauseMessage('takeover-pending', text));
+}
+
+const rotateResponse = returns.data({
+  id: schema.string('The ID of the new values.'),
+  version: schema.int('The version of the secret that has them.'),
+});
+
+const rotatePath = definePath('secrets/rotate/:path+', {
+  ...ACTION_TRAITS,
+  fields: { path: PATH_FIELD },
+  help: { synopsis: 'Rotates a KV secret now.', description: 'The former values stay valid for the overlap.' },
+  effect: 'irreversible',
+  whileLocked: true,
+  update: {
+    summary: 'Rotate a secret',
+    rejectsUnknown: true,
+    response: rotateResponse,
+    handler: async (service: RotationService, { path }, context) => {
+      const { id } = await requireRotation(service, context, path);
+      rejectOnCopy(service);
+      const afterCommit = async (): Promise<ResponseOf<typeof rotateResponse>> => ({
+        data: { ...(await service.rotator.rotateNow(id, context.request.signal)) },
+      });
+      return { afterCommit };
+    },
+  },
+});
+
+/** @throws RequestError `bad-request` if one of them has no ID */
+function requireIds(formerValues: readonly FormerValue[]): void {
+  const versions = formerValues.filter(({ hasId }) => !hasId).map(({ replacedBy }) => replacedBy?.version);
+  if (versions.length === 0) return;
+  throw badRequest(
+    `the values before version ${versions.join(' and ')} are not revoked, since the endpoint has no ID for them: ` +
+      'revoke them at their provider, then run "coffer kv rotation dismiss". All other former values are revoked',
+  );
+}
+
+/** Adds an ID that the record lacks, as after a restore. @throws RequestError `bad-request` */
+function withNamedId(rotation: Rotation, id: string, nowMs: number): Rotation {
+  checkId('id', id);
+  if (rotation.current?.id === id) throw badRequest('id: it is the current one: first rotate the secret');
+  return withUnusedId(rotation, id, nowMs);
+}
+
+const revokeResponse = returns.data({ revoked: schema.strings('The IDs whose revocation the endpoint confirmed.') });
+
+const revokePath = definePath('secrets/revoke-former/:path+', {
+  ...ACTION_TRAITS,
+  fields: {
+    path: PATH_FIELD,
+    id: field.string('Revoke only this ID, which the rotation need not know.', { protection: 'safety-option' }),
+  },
+  help: {
+    synopsis: "Revokes a rotated secret's former values now.",
+    description: 'Applications that have not read the current version lose their access.',
+  },
+  effect: 'irreversible',
+  whileLocked: true,
+  auditPublicFields: ['id'],
+  update: {
+    summary: 'Revoke former values',
+    rejectsUnknown: true,
+    response: revokeResponse,
+    handler: async (service: RotationService, { path, id }, context) => {
+      const stored = await requireRotation(service, context, path);
+      rejectOnCopy(service);
+      const rotation = id === undefined ? stored : withNamedId(stored, id, context.nowMs);
+      if (rotation !== stored) await service.store.put(coreContext(context).transaction, stored, rotation);
+      const formerValues = rotation.formerValues.filter((former) => id === undefined || former.id === id);
+      const afterCommit = async (): Promise<ResponseOf<typeof revokeResponse>> => {
+        await service.revoker.revokeNow(rotation, formerValues, systemMount(service.deps).context.signal);
+        requireIds(formerValues);
+        return { data: { revoked: formerValues.map((former) => former.id) } };
+      };
+      return { afterCommit };
+    },
+  },
+});
+
+const dismissPath = definePath('secrets/dismiss-former/:path+', {
+  ...ACTION_TRAITS,
+  fields: { path: PATH_FIELD },
+  help: {
+    synopsis: 'Forgets the former values of a rotated secret that Coffer cannot revoke.',
+    description:
+      'These are the values without an ID, those whose revocation is failing and, once the rotation is unset, ' +
+      'those that the secret holds again. Nothing changes at the provider.',
+  },
+  effect: 'ordinary',
+  update: {
+    summary: 'Dismiss former values',
+    rejectsUnknown: true,
+    response: returns.data({ dismissed: schema.array('What was forgotten.', formerValueShape) }),
+    handler: async (service: RotationService, { path }, context) => {
+      const rotation = await requireRotation(service, context, path);
+      const isStuck = ({ hasId, failure, status }: FormerValue): boolean =>
+        !hasId || failure !== undefined || (rotation.isUnset && status === 'in-secret');
+      const formerValues = rotation.formerValues.filter((former) => !isStuck(former));
+      await service.store.put(coreContext(context).transaction, rotation, { ...rotation, formerValues });
+      return { data: { dismissed: rotation.formerValues.filter(isStuck).map(describeFormerValue) } };
+    },
+  },
+});
+
+export const actionPaths: readonly PathDeclaration<RotationService>[] = [rotatePath, revokePath, dismissPath];

@@ -1,0 +1,159 @@
+import { ROTATIONS_PATH } from '@coffer/core-api';
+import { badRequest } from '@coffer/sdk';
+import type { RotationDeps } from './deps.ts';
+import { RotatedSecret } from './rotated-secret.ts';
+import type { RotationStore } from './rotation-store.ts';
+import { changeFormer, digestsOf, failedAgain, holdsAny, inOverlap, nextToCheck, withUnusedId } from './rotation.ts';
+import type { FormerValue, Rotation } from './rotation.ts';
+import { RotatorClient, reasonOf } from './rotator-client.ts';
+import { StaleReaders } from './stale-readers.ts';
+import { systemMount } from './work.ts';
+import type { Creation } from './work.ts';
+
+/** How often a value that is in the secret again is looked for there. */
+const IN_SECRET_CHECK_MS = 60_000;
+/** How often in a second overlap its readers are looked for again, and at most how frequently. */
+const READER_CHECKS = 24;
+const READER_CHECK_MS_MIN = 2000;
+/** Once a rotation is gone, nobody can dismiss its IDs, so the attempts must end by themselves. */
+const ORPHAN_MS_MAX = 24 * 3_600_000;
+
+/** Revokes former values at their endpoints, on the active node. A revocation may be repeated, so it takes no lock. */
+export class Revoker {
+  readonly #deps: RotationDeps;
+  readonly #store: RotationStore;
+  readonly #staleReaders: StaleReaders;
+
+  constructor(deps: RotationDeps, store: RotationStore) {
+    this.#deps = deps;
+    this.#store = store;
+    this.#staleReaders = new StaleReaders(deps);
+  }
+
+  /** Takes the next step for the former value that is due. Storing the outcome schedules the step after it. */
+  async checkNext(rotationId: string, signal: AbortSignal): Promise<void> {
+    const rotation = await this.#store.byId(rotationId);
+    const former = rotation && nextToCheck(rotation);
+    if (!rotation || !former) return;
+    try {
+      const waiting = await this.#waiting(rotation, former);
+      if (waiting) await this.#replace(rotation, former, waiting);
+      else await this.#revoke(rotation, former, signal);
+    } catch (error) {
+      await this.#recordFailure(rotation, former, error, signal);
+    }
+  }
+
+  /** Returns its next state, or undefined if it is to be revoked now. */
+  async #waiting(rotation: Rotation, former: FormerValue): Promise<FormerValue | undefined> {
+    const nowMs = this.#deps.clock.nowMs();
+    const overlapMs = rotation.overlapSeconds * 1000;
+    if (former.checkMs > nowMs) {
+      // The scheduler brings forward what a clock that was ahead has planned.
+      const latestMs = nowMs + Math.max(overlapMs, IN_SECRET_CHECK_MS);
+      return { ...former, revokeMs: Math.min(former.revokeMs, latestMs), checkMs: Math.min(former.checkMs, latestMs) };
+    }
+
+    const secret = await RotatedSecret.of(this.#deps, rotation);
+    const current = await secret.current();
+    const state = { ...former, users: undefined, failure: undefined };
+    if (current && holdsAny(digestsOf(rotation, current.data), former))
+      return { ...state, status: 'in-secret', checkMs: nowMs + IN_SECRET_CHECK_MS };
+    if (former.status === 'in-secret')
+      return inOverlap(rotation, former, { version: current?.version ?? 0, timeMs: nowMs });
+
+    const isFirstEnd = former.status === 'overlap';
+    const revokeMs = isFirstEnd ? nowMs + overlapMs : former.revokeMs;
+    if (former.status !== 'revoking' && revokeMs > nowMs) {
+      const users = await this.#staleReaders.of(secret, former);
+      const intervalMs = Math.max(overlapMs / READER_CHECKS, READER_CHECK_MS_MIN);
+      const checkMs = users.length > 0 ? Math.min(revokeMs, nowMs + intervalMs) : revokeMs;
+      // A second overlap is never cut short, since a search may miss the log of a node.
+      if (users.length > 0 || !isFirstEnd) return { ...state, status: 'extended', users, revokeMs, checkMs };
+    }
+    return former.hasId ? undefined : { ...state, status: 'manual' };
+  }
+
+  /** Does nothing if a rotation or a request has changed the entry meanwhile. */
+  async #replace(rotation: Rotation, before: FormerValue, after: FormerValue): Promise<void> {
+    await this.#store.change(rotation.id, (newest) =>
+      changeFormer(newest, before.id, (stored) => (stored.checkMs === before.checkMs ? after : stored)),
+    );
+  }
+
+  /**
+   * Revokes former values now, whatever is left of their overlap. Those that fail are retried.
+   *
+   * @throws RequestError if one stays valid
+   */
+  async revokeNow(rotation: Rotation, formerValues: readonly FormerValue[], signal: AbortSignal): Promise<void> {
+    const secret = await RotatedSecret.of(this.#deps, rotation);
+    const held = digestsOf(rotation, (await secret.current())?.data ?? {});
+    if (formerValues.some((former) => holdsAny(held, former)))
+      throw badRequest('the secret holds a former value again, so nothing was revoked: first replace it');
+    const revocable = formerValues.filter(({ hasId }) => hasId);
+    await this.#store.change(rotation.id, (newest) => this.#endOverlaps(newest, formerValues));
+    for (const former of revocable)
+      try {
+        await this.#revoke(rotation, former, signal);
+      } catch (error) {
+        await this.#recordFailure(rotation, former, error, signal);
+        throw error;
+      }
+  }
+
+  /** The task takes them over if the request does not finish. It waits a little, so that it repeats no work. */
+  #endOverlaps(rotation: Rotation, formerValues: readonly FormerValue[]): Rotation {
+    const nowMs = this.#deps.clock.nowMs();
+    const { retryMs } = failedAgain(undefined, '', nowMs);
+    const ids = new Set(formerValues.map(({ id }) => id));
+    const ended = (former: FormerValue): FormerValue => ({
+      ...former,
+      status: former.hasId ? 'revoking' : 'manual',
+      revokeMs: Math.min(former.revokeMs, nowMs),
+      checkMs: retryMs,
+      users: undefined,
+    });
+    return { ...rotation, formerValues: rotation.formerValues.map((each) => (ids.has(each.id) ? ended(each) : each)) };
+  }
+
+  async #revoke(rotation: Rotation, { id }: FormerValue, signal: AbortSignal): Promise<void> {
+    const { path } = await RotatedSecret.of(this.#deps, rotation);
+    // A site that takes over must have the replacement.
+    await systemMount(this.#deps).context.system.replicated?.();
+    using client = await RotatorClient.open(this.#deps, { ...rotation, path }, signal);
+    await client.revoke(id);
+    await this.#store.change(rotation.id, (newest) => changeFormer(newest, id, () => undefined));
+  }
+
+  /** @throws the signal's reason, since the next active node repeats what was interrupted */
+  async #recordFailure(rotation: Rotation, former: FormerValue, error: unknown, signal: AbortSignal): Promise<void> {
+    signal.throwIfAborted();
+    const { clock, log } = this.#deps;
+    log.warn('failed to revoke a former value; retrying', { namespace: rotation.namespace.path, id: former.id, error });
+    await this.#store.change(rotation.id, (newest) =>
+      changeFormer(newest, former.id, (stored) => {
+        const failure = failedAgain(stored.failure, reasonOf(error), clock.nowMs());
+        return { ...stored, failure, checkMs: failure.retryMs };
+      }),
+    );
+  }
+
+  /**
+   * Has an ID revoked that did not reach the secret. The rotation's own task does that, where its status shows it, and
+   * where an endpoint that hangs delays no other.
+   */
+  async undoCreation(creation: Creation, signal: AbortSignal): Promise<void> {
+    const { clock, log } = this.#deps;
+    const { rotationId, id, namespace, path, startMs } = creation;
+    if (await this.#store.change(rotationId, (rotation) => withUnusedId(rotation, id, clock.nowMs()))) return;
+    try {
+      using client = await RotatorClient.open(this.#deps, creation, signal);
+      await client.revoke(id);
+    } catch (error) {
+      const fields = { path: namespace.path + ROTATIONS_PATH + path, id, error };
+      if (clock.nowMs() < startMs + ORPHAN_MS_MAX) throw new Error(`failed to revoke the ID ${id}`, { cause: error });
+      log.error('gave up revoking an unused ID of a rotation that was unset; revoke it at its provider', fields);
+    }
+  }
+}

@@ -1,0 +1,91 @@
+import { ROTATIONS_PATH } from '@coffer/core-api';
+import type {
+  CoreRequestContext,
+  LiveMount,
+  MountEntry,
+  OwnedObject,
+  OwnedObjects,
+  RotatedValues,
+  SecretAccess,
+  SecretRotations,
+  SecretsMove,
+} from '@coffer/core-api';
+import { isOwnedBy } from '@coffer/core-authorizer';
+import { isWithin, prefixOf } from '@coffer/core-router';
+import { badRequest } from '@coffer/sdk';
+import type { NamespaceRef } from '@coffer/sdk';
+import type { RotationDeps } from './deps.ts';
+import { followMove } from './follow-move.ts';
+import { Revoker } from './revoker.ts';
+import { RotatedSecret } from './rotated-secret.ts';
+import { RotationStore } from './rotation-store.ts';
+import { digestsOf, holdsAll } from './rotation.ts';
+import type { Credential } from './rotation.ts';
+import { Rotator } from './rotator.ts';
+import type { Creation, RotationWork } from './work.ts';
+
+/** Rotated secrets on one unsealed node. */
+export class RotationService implements SecretRotations, OwnedObjects, RotationWork {
+  readonly deps: RotationDeps;
+  readonly store: RotationStore;
+  readonly revoker: Revoker;
+  readonly rotator: Rotator;
+
+  constructor(deps: RotationDeps) {
+    this.deps = deps;
+    this.store = new RotationStore(deps);
+    this.revoker = new Revoker(deps, this.store);
+    this.rotator = new Rotator(deps, this.store, this.revoker);
+  }
+
+  rotateDue(rotationId: string, signal: AbortSignal): Promise<void> {
+    return this.rotator.rotateDue(rotationId, signal);
+  }
+
+  checkFormerValue(rotationId: string, signal: AbortSignal): Promise<void> {
+    return this.revoker.checkNext(rotationId, signal);
+  }
+
+  undoCreation(creation: Creation, signal: AbortSignal): Promise<void> {
+    return this.revoker.undoCreation(creation, signal);
+  }
+
+  followMove(context: CoreRequestContext, move: SecretsMove): Promise<void> {
+    return followMove(this.store, context, move);
+  }
+
+  async valuesSeenBy(mount: LiveMount, name: string, access: SecretAccess): Promise<RotatedValues | undefined> {
+    const secret = RotatedSecret.in(mount, name);
+    const rotation = secret && (await this.store.at(secret.source));
+    if (!rotation) return undefined;
+    // The version decides where the clock of the node that logged the access was behind.
+    const wasSeen = ({ sinceMs, version }: Credential): boolean =>
+      sinceMs <= access.lastMs || version === access.version;
+    const held = digestsOf(rotation, (await secret.current())?.data ?? {}, rotation.keys);
+    const { current, formerValues, isUnset } = rotation;
+    const isCurrentSafe = current ? holdsAll(held, current) && !wasSeen(current) : held.length === 0;
+    return {
+      needsRotation: !isUnset && !isCurrentSafe,
+      needsRevocation: formerValues.some((former) => former.replacedBy !== undefined && wasSeen(former)),
+    };
+  }
+
+  async requireNone(namespace: NamespaceRef, mount?: MountEntry): Promise<void> {
+    const { done: hasNone } = await this.store.in(namespace.id, mount?.accessor).next();
+    if (hasNone) return;
+    const place = mount ? `"${prefixOf(mount)}"` : 'the namespace';
+    throw badRequest(
+      `secrets of ${place} have rotations, whose keys would stay valid at their providers: for each one in ` +
+        '"coffer kv rotation list", run "coffer kv rotation unset", and revoke or dismiss its former values',
+    );
+  }
+
+  async *ownedBy(within: NamespaceRef, entityIds?: readonly string[]): AsyncIterable<OwnedObject> {
+    for await (const rotation of this.store.all()) {
+      const { namespace, owner, isUnset } = rotation;
+      if (isUnset || !isWithin(namespace, within) || !isOwnedBy(owner, entityIds)) continue;
+      const { path, apiPath } = await RotatedSecret.of(this.deps, rotation);
+      yield { type: 'secret-rotation', namespace, name: path, owner, path: ROTATIONS_PATH + path, writePath: apiPath };
+    }
+  }
+}

@@ -1,0 +1,124 @@
+import { MountView, ReadOnlyMountView, keyPages, placeOf } from '@coffer/core-records';
+import type { ParsingReader } from '@coffer/core-records';
+import { loopShare } from '@coffer/kernel';
+import { collection } from '@coffer/sdk';
+import type { ReadableView } from '@coffer/sdk';
+import type { Transaction } from '@coffer/storage';
+import type { RotationDeps } from './deps.ts';
+import { nextRotationMs, nextToCheck } from './rotation.ts';
+import type { Rotation, Source } from './rotation.ts';
+import { revocationTask, rotationTask, systemMount, taskNameOf } from './work.ts';
+
+/** Within a namespace, followed by the mount's accessor and the secret's name. */
+export const RECORDS_PREFIX = 'sys/secret-rotations/';
+/** The indexes are for all namespaces. */
+export const INDEXES_PREFIX = 'core/secret-rotations/';
+const PAGE_SIZE = 256;
+
+/** Records by their whole key. */
+const records = collection<Rotation>('');
+/** The key of each record, by the rotation's ID. */
+const keysById = collection<string>(`${INDEXES_PREFIX}id/`);
+/** The same for the rotations that raise a condition. */
+const keysWithCondition = collection<string>(`${INDEXES_PREFIX}condition/`);
+
+const prefixOf = (namespaceId: string): string => placeOf(namespaceId) + RECORDS_PREFIX;
+const keyOf = ({ namespace, accessor, name }: Source): string => `${prefixOf(namespace.id)}${accessor}/${name}`;
+const viewOf = (reader: ParsingReader): ReadableView => new ReadOnlyMountView(reader, '');
+
+const raisesCondition = ({ failure, formerValues }: Rotation): boolean =>
+  failure !== undefined || formerValues.some((former) => former.failure !== undefined || former.status !== 'overlap');
+
+/** Stores rotations, and keeps their indexes and tasks in step with them. */
+export class RotationStore {
+  readonly #deps: Pick<RotationDeps, 'barrier' | 'clock' | 'router' | 'transactor'>;
+
+  constructor(deps: RotationDeps) {
+    this.#deps = deps;
+  }
+
+  async at(source: Source, reader: ParsingReader = this.#deps.barrier): Promise<Rotation | undefined> {
+    return records.get(viewOf(reader), keyOf(source));
+  }
+
+  async byId(id: string, reader: ParsingReader = this.#deps.barrier): Promise<Rotation | undefined> {
+    const key = await keysById.get(viewOf(reader), id);
+    return key === undefined ? undefined : records.get(viewOf(reader), key);
+  }
+
+  /** The rotations of a namespace, or of one of its mounts. */
+  async *in(namespaceId: string, accessor?: string): AsyncGenerator<Rotation> {
+    const { barrier } = this.#deps;
+    const prefix = prefixOf(namespaceId) + (accessor === undefined ? '' : `${accessor}/`);
+    for await (const keys of keyPages(barrier, prefix, PAGE_SIZE))
+      for (const key of keys) {
+        await loopShare();
+        const rotation = await records.get(viewOf(barrier), key);
+        if (rotation) yield rotation;
+      }
+  }
+
+  /** The rotations of all namespaces. */
+  all(): AsyncGenerator<Rotation> {
+    return this.#indexed(keysById.prefix);
+  }
+
+  withConditions(): AsyncGenerator<Rotation> {
+    return this.#indexed(keysWithCondition.prefix);
+  }
+
+  async *#indexed(prefix: string): AsyncGenerator<Rotation> {
+    for await (const keys of keyPages(this.#deps.barrier, prefix, PAGE_SIZE))
+      for (const key of keys) {
+        await loopShare();
+        const rotation = await this.byId(key.slice(prefix.length));
+        if (rotation) yield rotation;
+      }
+  }
+
+  /**
+   * Stores a rotation, and schedules its next work. One that is unset and has no former value is deleted.
+   *
+   * @param before the stored record, as this transaction has read it
+   */
+  async put(tx: Transaction, before: Rotation | undefined, rotation: Rotation): Promise<void> {
+    const { context } = systemMount(this.#deps);
+    const view = new MountView(tx, '');
+    const key = keyOf(rotation);
+    const name = taskNameOf(rotation);
+    const isOver = rotation.isUnset && rotation.formerValues.length === 0;
+    if (before && (isOver || keyOf(before) !== key || taskNameOf(before) !== name)) await this.remove(tx, before);
+    if (isOver) return;
+
+    records.put(view, key, rotation);
+    keysById.put(view, rotation.id, key);
+    if (raisesCondition(rotation)) keysWithCondition.put(view, rotation.id, key);
+    else if (before && raisesCondition(before)) keysWithCondition.delete(view, rotation.id);
+
+    const rotationMs = nextRotationMs(rotation, this.#deps.clock.nowMs());
+    if (rotationMs === undefined) await rotationTask.cancel(context, view, name);
+    else await rotationTask.at(context, view, name, rotationMs);
+    const checkMs = nextToCheck(rotation)?.checkMs;
+    if (checkMs === undefined) await revocationTask.cancel(context, view, name);
+    else await revocationTask.at(context, view, name, checkMs);
+  }
+
+  async remove(tx: Transaction, rotation: Rotation): Promise<void> {
+    const { context } = systemMount(this.#deps);
+    const view = new MountView(tx, '');
+    records.delete(view, keyOf(rotation));
+    keysById.delete(view, rotation.id);
+    keysWithCondition.delete(view, rotation.id);
+    await rotationTask.cancel(context, view, taskNameOf(rotation));
+    await revocationTask.cancel(context, view, taskNameOf(rotation));
+  }
+
+  /** Changes the newest record in a transaction of its own. @returns false if there is none */
+  change(id: string, change: (rotation: Rotation, tx: Transaction) => Rotation | Promise<Rotation>): Promise<boolean> {
+    return this.#deps.transactor.run(async (tx) => {
+      const before = await this.byId(id, tx);
+      if (before) await this.put(tx, before, await change(before, tx));
+      return before !== undefined;
+    });
+  }
+}

@@ -1,0 +1,184 @@
+/* The record of a rotated secret, and how it changes. It holds no value. Times are in milliseconds since 1970. */
+import { hash } from 'node:crypto';
+import type { Owner } from '@coffer/core-api';
+import type { Receiver } from '@coffer/http-client';
+import { NO_JITTER, backoffMs } from '@coffer/kernel';
+import type { JsonObject, NamespaceRef } from '@coffer/sdk';
+
+const FIRST_RETRY_MS = 10_000;
+const RETRY_MS_MAX = 5 * 60_000;
+
+/** Where a secret is. The accessor stays when its mount moves. */
+export interface Source {
+  readonly namespace: NamespaceRef;
+  readonly accessor: string;
+  readonly name: string;
+}
+
+export interface Endpoint extends Receiver {
+  /** Blocks of private addresses at which it may be. */
+  readonly allowedAddresses: readonly string[];
+}
+
+/** Consecutive failed attempts. The message has no text from the endpoint. */
+export interface Failure {
+  readonly message: string;
+  readonly sinceMs: number;
+  readonly count: number;
+  readonly retryMs: number;
+}
+
+/** The values that one `create` returned, or that were in the secret. */
+export interface Credential {
+  readonly id: string;
+  /** They tell whether the secret holds one of its values. */
+  readonly digests: readonly string[];
+  /** When the secret got it, and in which version. Both are 0 for values that a client wrote. */
+  readonly sinceMs: number;
+  readonly version: number;
+}
+
+/**
+ * - `overlap`: applications have time to read its replacement.
+ * - `extended`: some had not, so it has a second overlap.
+ * - `in-secret`: the secret holds it again, so it is not revoked.
+ * - `revoking`: the endpoint has yet to confirm its revocation.
+ * - `manual`: the endpoint has no ID for it, so a person must revoke it.
+ */
+export const FORMER_STATUSES = ['overlap', 'extended', 'in-secret', 'revoking', 'manual'] as const;
+
+/** A credential that is not the current one, and may still be valid. */
+export interface FormerValue extends Credential {
+  /** False if a client wrote it: `id` then only identifies this entry. */
+  readonly hasId: boolean;
+  /** The version that replaced it. Undefined if it never was in the secret. */
+  readonly replacedBy: { readonly version: number; readonly timeMs: number } | undefined;
+  readonly status: (typeof FORMER_STATUSES)[number];
+  /** The end of its overlap. */
+  readonly revokeMs: number;
+  /** When to look at it next, unless it is `manual`. */
+  readonly checkMs: number;
+  /** Names of the applications and sync destinations that are known to have it, while it is `extended`. */
+  readonly users?: readonly string[] | undefined;
+  readonly failure?: Failure | undefined;
+}
+
+export interface Rotation extends Source {
+  /** Tasks and intents refer to it, since the secret can move. */
+  readonly id: string;
+  readonly endpoint: Endpoint;
+  readonly keys: readonly string[];
+  readonly periodSeconds: number;
+  readonly overlapSeconds: number;
+  readonly owner: Owner;
+  /** It rotates no more. The record stays until no former value is left. */
+  readonly isUnset: boolean;
+  /** The period counts from here until the first rotation. */
+  readonly createdMs: number;
+  readonly rotatedMs?: number | undefined;
+  readonly current?: Credential | undefined;
+  readonly formerValues: readonly FormerValue[];
+  readonly failure?: Failure | undefined;
+}
+
+export function failedAgain(before: Failure | undefined, message: string, nowMs: number): Failure {
+  const earlier = before?.count ?? 0;
+  const retryMs = nowMs + backoffMs(earlier, FIRST_RETRY_MS, RETRY_MS_MAX, NO_JITTER);
+  return { message, sinceMs: before?.sinceMs ?? nowMs, count: earlier + 1, retryMs };
+}
+
+/** Undefined if it is unset. A clock that was ahead delays it by one period at most. */
+export function nextRotationMs(rotation: Rotation, nowMs: number): number | undefined {
+  if (rotation.isUnset) return undefined;
+  if (rotation.failure) return Math.min(rotation.failure.retryMs, nowMs + RETRY_MS_MAX);
+  const startMs = Math.min(rotation.rotatedMs ?? rotation.createdMs, nowMs);
+  return startMs + rotation.periodSeconds * 1000;
+}
+
+/** The former value that is to be looked at first. */
+export function nextToCheck({ formerValues }: Rotation): FormerValue | undefined {
+  const scheduled = formerValues.filter(({ status }) => status !== 'manual');
+  return scheduled.toSorted((one, other) => one.checkMs - other.checkMs)[0];
+}
+
+/** The digests of a secret's values, under these keys or under all. An empty value is no credential. */
+export function digestsOf(
+  { id }: Pick<Rotation, 'id'>,
+  data: JsonObject,
+  keys: readonly string[] = Object.keys(data),
+): string[] {
+  const values = keys.filter((key) => Object.hasOwn(data, key)).map((key) => data[key]);
+  return values
+    .filter((value) => value !== '' && value !== null)
+    .map((value) => hash('sha256', id + JSON.stringify(value), 'base64'));
+}
+
+export const holdsAny = (digests: readonly string[], credential: Credential): boolean =>
+  credential.digests.some((digest) => digests.includes(digest));
+
+export const holdsAll = (digests: readonly string[], credential: Credential): boolean =>
+  credential.digests.every((digest) => digests.includes(digest));
+
+type Replacement = NonNullable<FormerValue['replacedBy']>;
+
+/** Gives a credential a whole overlap, from its replacement on. */
+export function inOverlap(
+  { overlapSeconds }: Rotation,
+  { id, digests, sinceMs, version, hasId }: Credential & Pick<FormerValue, 'hasId'>,
+  replacedBy: Replacement,
+): FormerValue {
+  const revokeMs = replacedBy.timeMs + overlapSeconds * 1000;
+  return { id, digests, sinceMs, version, hasId, replacedBy, status: 'overlap', revokeMs, checkMs: revokeMs };
+}
+
+/** Adds an ID that never reached the secret, to be revoked at once. An ID that the record knows stays as it is. */
+export function withUnusedId(rotation: Rotation, id: string, nowMs: number): Rotation {
+  if (rotation.current?.id === id || rotation.formerValues.some((former) => former.id === id)) return rotation;
+  const credential = { id, digests: [], sinceMs: nowMs, version: 0, hasId: true, replacedBy: undefined };
+  const unused: FormerValue = { ...credential, status: 'revoking', revokeMs: nowMs, checkMs: nowMs };
+  return { ...rotation, formerValues: [...rotation.formerValues, unused] };
+}
+
+/** @param change returns undefined to remove it */
+export function changeFormer(
+  rotation: Rotation,
+  id: string,
+  change: (former: FormerValue) => FormerValue | undefined,
+): Rotation {
+  const formerValues = rotation.formerValues.flatMap((former) => (former.id === id ? (change(former) ?? []) : former));
+  return { ...rotation, formerValues };
+}
+
+/**
+ * Makes a credential the current one. All that it replaces gets an overlap.
+ *
+ * @param replaced the digests of what the secret had under the rotated keys
+ * @param entryId identifies those among them that no known credential has
+ */
+export function withCurrent(
+  rotation: Rotation,
+  next: Credential,
+  replacedBy: Replacement,
+  { replaced, entryId }: { readonly replaced: readonly string[]; readonly entryId: string },
+): Rotation {
+  const { current } = rotation;
+  const earlier = rotation.formerValues.filter(({ id }) => id !== next.id);
+  // A value that was written back, as by a rollback, may have new readers.
+  const formerValues = earlier.map((former) =>
+    holdsAny(replaced, former) ? inOverlap(rotation, former, replacedBy) : former,
+  );
+  if (current && current.id !== next.id)
+    formerValues.push(inOverlap(rotation, { ...current, hasId: true }, replacedBy));
+
+  const known = [next, ...formerValues].flatMap(({ digests }) => digests);
+  const unknown = replaced.filter((digest) => !known.includes(digest));
+  const written = { id: entryId, digests: unknown, sinceMs: 0, version: 0, hasId: false };
+  if (unknown.length > 0) formerValues.push(inOverlap(rotation, written, replacedBy));
+
+  // A value that stays, such as a user name, must not keep a former credential from being revoked.
+  const withoutShared = (former: FormerValue): FormerValue => ({
+    ...former,
+    digests: former.digests.filter((digest) => !next.digests.includes(digest)),
+  });
+  return { ...rotation, current: next, formerValues: formerValues.map(withoutShared) };
+}

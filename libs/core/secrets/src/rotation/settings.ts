@@ -1,0 +1,100 @@
+/* What a request may set of a rotation. */
+import { TAKE_OVER } from '@coffer/core-api';
+import { checkReceiverUrl, checkSecret, newSecret } from '@coffer/http-client';
+import type { Random } from '@coffer/kernel';
+import { badRequest, field, parseCidr, refuseUnopened } from '@coffer/sdk';
+import type { FieldValues, SystemView } from '@coffer/sdk';
+import type { Endpoint, Rotation } from './rotation.ts';
+
+const KEYS_MAX = 64;
+const KEY_LENGTH_MAX = 256;
+const ID_LENGTH_MAX = 256;
+const ADDRESSES_MAX = 64;
+const URL_LENGTH_MAX = 4096;
+const CA_LENGTH_MAX = 32 * 1024;
+const PERIOD_SECONDS = { min: 5, max: 10 * 365 * 86_400 };
+const DEFAULT_OVERLAP_SECONDS = 86_400;
+
+export const SETTINGS_FIELDS = {
+  url: field.string('URL of the endpoint that creates, tests and revokes the values: `https://…`.'),
+  keys: field.commaStrings('Keys of the secret whose values are rotated. Its other keys stay.', { itemsMax: KEYS_MAX }),
+  period: field.duration('Time between rotations.'),
+  overlap: field.duration('How long a former value stays valid. Default: 24h, or the period if that is shorter.'),
+  allowed_internal_addresses: field.commaStrings(
+    'Private IP addresses or CIDR blocks at which the endpoint may be. Public addresses are always allowed.',
+    { itemsMax: ADDRESSES_MAX },
+  ),
+  secret: field.string('Signing secret: `whsec_` followed by 24 to 64 bytes in base64. Generated if omitted.', {
+    secret: true,
+  }),
+  ca_pem: field.string('PEM-encoded CA certificates that verify the endpoint.'),
+  current_id: field.string('The ID by which the endpoint can revoke the values that the secret has now.'),
+  take_over: TAKE_OVER,
+};
+
+export type SentSettings = FieldValues<typeof SETTINGS_FIELDS>;
+
+/** @throws RequestError `bad-request` */
+function checkLength(name: string, text: string, max: number): void {
+  if (text.length > max) throw badRequest(`${name}: expected at most ${String(max)} characters`);
+}
+
+/** @throws RequestError `bad-request` */
+export function checkId(name: string, id: string): void {
+  checkLength(name, id, ID_LENGTH_MAX);
+  if (!/^[!-~]+$/.test(id)) throw badRequest(`${name}: expected printable ASCII characters, without spaces`);
+}
+
+/** @throws RequestError `bad-request` */
+export function scheduleOf(
+  sent: SentSettings,
+  before: Rotation | undefined,
+): Pick<Rotation, 'keys' | 'periodSeconds' | 'overlapSeconds'> {
+  const keys = [...new Set(sent.keys ?? before?.keys)];
+  if (keys.length === 0) throw badRequest('keys is required: the keys of the secret to rotate, such as MAIL_KEY');
+  for (const key of keys) checkLength('keys', key, KEY_LENGTH_MAX);
+
+  const periodSeconds = sent.period ?? before?.periodSeconds;
+  if (periodSeconds === undefined) throw badRequest('period is required: the time between rotations, such as 720h');
+  if (periodSeconds < PERIOD_SECONDS.min || periodSeconds > PERIOD_SECONDS.max)
+    throw badRequest(`period: expected from ${String(PERIOD_SECONDS.min)} seconds to 10 years`);
+
+  const overlapSeconds = sent.overlap ?? before?.overlapSeconds ?? Math.min(DEFAULT_OVERLAP_SECONDS, periodSeconds);
+  if (overlapSeconds > periodSeconds)
+    throw badRequest(`overlap: ${String(overlapSeconds)} seconds is longer than the period: send a shorter overlap`);
+  return { keys, periodSeconds, overlapSeconds };
+}
+
+/** @param system that of the secret's mount @throws RequestError `bad-request` */
+export async function endpointOf(
+  sent: SentSettings,
+  before: Endpoint | undefined,
+  system: SystemView,
+  random: Random,
+): Promise<Endpoint> {
+  const allowedAddresses = sent.allowed_internal_addresses ?? before?.allowedAddresses ?? [];
+  const malformed = allowedAddresses.find((block) => !parseCidr(block));
+  if (malformed !== undefined)
+    throw badRequest(
+      `allowed_internal_addresses: expected IP addresses or CIDR blocks like "10.0.0.0/8", found "${malformed}"`,
+    );
+  await refuseUnopened(system, 'allowed_internal_addresses', sent.allowed_internal_addresses ?? []);
+
+  const url = sent.url ?? before?.url;
+  if (url === undefined) throw badRequest('url is required: the endpoint that creates, tests and revokes the values');
+  checkLength('url', url, URL_LENGTH_MAX);
+  checkReceiverUrl(url, allowedAddresses, 'allowed_internal_addresses');
+
+  const caPem = sent.ca_pem ?? before?.caPem ?? '';
+  checkLength('ca_pem', caPem, CA_LENGTH_MAX);
+  if (caPem !== '' && !caPem.includes('-----BEGIN CERTIFICATE-----'))
+    throw badRequest('ca_pem: expected certificates in PEM');
+
+  // Whoever gets signed messages can relay them to the real endpoint, and read the values that it returns.
+  const isRedirected = before !== undefined && (url !== before.url || caPem !== before.caPem);
+  if (isRedirected && !sent.secret)
+    throw badRequest('secret: a change of url or ca_pem needs a signing secret: send the current one, or a new one');
+  if (sent.secret) checkSecret(sent.secret);
+  const secret = sent.secret || (before?.secret ?? newSecret(random));
+  return { url, secret, caPem, allowedAddresses };
+}
