@@ -41,6 +41,10 @@ export const CASES: readonly Case[] = [
   ...plain('kv undelete -versions=1 secret/moved', 'kv destroy -versions=1 secret/moved'),
   ...plain('kv delete -dry-run secret/moved', 'kv metadata delete secret/moved'),
   answered('kv restore <values> secret/app', 'POST sys/secrets/recover', { data: { secrets: [] } }),
+  ...plain('kv rotation set -keys=K -url=https://rotator.invalid -period=720h secret/app', 'kv rotation list'),
+  answered('kv rotation now secret/app', 'POST sys/secrets/rotate/secret/app', { data: { id: 'a', version: 2 } }),
+  ...plain('kv rotation status secret/app', 'kv rotation revoke secret/app', 'kv rotation dismiss secret/app'),
+  ...plain('kv rotation unset secret/app'),
 
   ...plain('secrets enable -path=old kv', 'kv enable-versioning old', 'secrets tune -description=d old'),
   ...plain('secrets move old moved', 'secrets list', 'secrets disable moved'),

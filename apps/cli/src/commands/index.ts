@@ -16,6 +16,7 @@ import { genericCommands } from './generic.ts';
 import { kvExpiryCommands } from './kv/kv-expiry.ts';
 import { kvMetadataCommands } from './kv/kv-metadata.ts';
 import { kvRestoreCommands } from './kv/kv-restore.ts';
+import { kvRotationCommands } from './kv/kv-rotation.ts';
 import { kvSearchCommands } from './kv/kv-search.ts';
 import { kvUsageCommands } from './kv/kv-usage.ts';
 import { kvTransferCommands } from './kv/kv-transfer.ts';
@@ -71,6 +72,7 @@ export const COMMANDS: readonly Command[] = [
   ...kvMetadataCommands,
   ...kvExpiryCommands,
   ...kvRestoreCommands,
+  ...kvRotationCommands,
   ...kvSearchCommands,
   ...kvUsageCommands,
   ...kvTransferCommands,
@@ -150,6 +152,7 @@ export const GROUPS: readonly CommandGroup[] = [
   group('incident', 'Respond to a leaked token'),
   group('kv', 'Interact with the Key-Value storage'),
   group('kv metadata', 'Interact with the metadata of Key-Value storage'),
+  group('kv rotation', 'Rotate values of secrets through your endpoint'),
   group('lease', 'Interact with leases'),
   group('namespace', 'Interact with namespaces'),
   group('operator', 'Perform operator-specific tasks'),

@@ -79,6 +79,7 @@ export interface Responses {
   'GET sys/rotate/batch-token-key': SysReadRotateBatchTokenKeyResult;
   'GET sys/rotate/derivation-key': SysReadRotateDerivationKeyResult;
   'GET sys/seal-status': SysReadSealStatusResult;
+  'GET sys/secrets/rotations/{path}': SysReadSecretsRotationsByPathResult;
   'GET sys/secrets/search': SysReadSecretsSearchResult;
   'GET sys/storage/raft/autopilot/state': SysReadStorageRaftAutopilotStateResult;
   'GET sys/storage/raft/configuration': SysReadStorageRaftConfigurationResult;
@@ -129,6 +130,7 @@ export interface Responses {
   'LIST sys/quotas/lease-count': SysListQuotasLeaseCountResult;
   'LIST sys/quotas/rate-limit': SysListQuotasRateLimitResult;
   'LIST sys/quotas/tenant': SysListQuotasTenantResult;
+  'LIST sys/secrets/rotations': SysListSecretsRotationsResult;
   'LIST sys/storage/raft/restore-leftovers': SysListStorageRaftRestoreLeftoversResult;
   'LIST sys/storage/raft/snapshot-auto/config': ListResult;
   'LIST sys/sync/destinations': SysListSyncDestinationsResult;
@@ -234,7 +236,10 @@ export interface Responses {
   'POST sys/replication/performance/secondary/enable': EmptyResult | undefined;
   'POST sys/seal': EmptyResult | undefined;
   'POST sys/secrets/copy': SysWriteSecretsCopyResult;
+  'POST sys/secrets/dismiss-former/{path}': SysWriteSecretsDismissFormerByPathResult;
   'POST sys/secrets/move': SysWriteSecretsCopyResult;
+  'POST sys/secrets/revoke-former/{path}': SysWriteSecretsRevokeFormerByPathResult;
+  'POST sys/secrets/rotate/{path}': SysWriteSecretsRotateByPathResult;
   'POST sys/storage/raft/verify': SysReadStorageRaftVerifyResult;
   'POST sys/sync/destinations/{type}/{name}/associations/preview': SysWriteSyncDestinationsByTypeByNameAssociationsPreviewResult;
   'POST sys/unseal': SysReadSealStatusResult;
@@ -1297,6 +1302,47 @@ type SysListQuotasTenantResult = Envelope & {
           readonly max_namespaces: number;
           readonly max_tokens: number;
           readonly max_plugin_processes: number;
+        }
+      >
+    >;
+  };
+  readonly auth: null;
+};
+
+type SysListSecretsRotationsResult = Envelope & {
+  readonly data: {
+    readonly keys: readonly string[];
+    readonly key_info?: Readonly<
+      Record<
+        string,
+        {
+          readonly path: string;
+          readonly url: string;
+          readonly keys: readonly string[];
+          readonly period: number;
+          readonly overlap: number;
+          readonly allowed_internal_addresses: readonly string[];
+          readonly ca_pem: string;
+          readonly owner: {
+            readonly client_name: string;
+            readonly entity_id: string;
+            readonly actor_entity_id?: string;
+            readonly since: string;
+          } | null;
+          readonly status: 'active' | 'failing' | 'paused' | 'unset';
+          readonly last_error: string;
+          readonly current_id: string | null;
+          readonly holds_current_values: boolean;
+          readonly last_rotation_time: string | null;
+          readonly next_rotation_time: string | null;
+          readonly former_values: readonly {
+            readonly id: string | null;
+            readonly replaced_by_version: number | null;
+            readonly status: 'overlap' | 'extended' | 'in-secret' | 'revoking' | 'manual';
+            readonly revoke_time: string;
+            readonly used_by: readonly string[];
+            readonly last_error: string;
+          }[];
         }
       >
     >;
@@ -2406,6 +2452,39 @@ type SysReadSealStatusResult = {
   readonly warnings?: readonly string[];
 };
 
+type SysReadSecretsRotationsByPathResult = Envelope & {
+  readonly data: {
+    readonly path: string;
+    readonly url: string;
+    readonly keys: readonly string[];
+    readonly period: number;
+    readonly overlap: number;
+    readonly allowed_internal_addresses: readonly string[];
+    readonly ca_pem: string;
+    readonly owner: {
+      readonly client_name: string;
+      readonly entity_id: string;
+      readonly actor_entity_id?: string;
+      readonly since: string;
+    } | null;
+    readonly status: 'active' | 'failing' | 'paused' | 'unset';
+    readonly last_error: string;
+    readonly current_id: string | null;
+    readonly holds_current_values: boolean;
+    readonly last_rotation_time: string | null;
+    readonly next_rotation_time: string | null;
+    readonly former_values: readonly {
+      readonly id: string | null;
+      readonly replaced_by_version: number | null;
+      readonly status: 'overlap' | 'extended' | 'in-secret' | 'revoking' | 'manual';
+      readonly revoke_time: string;
+      readonly used_by: readonly string[];
+      readonly last_error: string;
+    }[];
+  };
+  readonly auth: null;
+};
+
 type SysReadSecretsSearchResult = Envelope & {
   readonly data: {
     readonly keys: readonly string[];
@@ -2789,6 +2868,7 @@ type SysWriteControlGroupReviewResult = Envelope & {
     readonly dependents?: readonly {
       readonly type:
         | 'synced-copy'
+        | 'secret-rotation'
         | 'lease'
         | 'pending-request'
         | 'role'
@@ -2813,6 +2893,7 @@ type SysWriteDependentsResult = Envelope & {
     readonly dependents: readonly {
       readonly type:
         | 'synced-copy'
+        | 'secret-rotation'
         | 'lease'
         | 'pending-request'
         | 'role'
@@ -3341,6 +3422,7 @@ type SysWriteSecretsCopyResult = Envelope & {
     readonly dependents: readonly {
       readonly type:
         | 'synced-copy'
+        | 'secret-rotation'
         | 'lease'
         | 'pending-request'
         | 'role'
@@ -3357,6 +3439,30 @@ type SysWriteSecretsCopyResult = Envelope & {
     }[];
     readonly dependents_unknown: string;
   };
+  readonly auth: null;
+};
+
+type SysWriteSecretsDismissFormerByPathResult = Envelope & {
+  readonly data: {
+    readonly dismissed: readonly {
+      readonly id: string | null;
+      readonly replaced_by_version: number | null;
+      readonly status: 'overlap' | 'extended' | 'in-secret' | 'revoking' | 'manual';
+      readonly revoke_time: string;
+      readonly used_by: readonly string[];
+      readonly last_error: string;
+    }[];
+  };
+  readonly auth: null;
+};
+
+type SysWriteSecretsRevokeFormerByPathResult = Envelope & {
+  readonly data: { readonly revoked: readonly string[] };
+  readonly auth: null;
+};
+
+type SysWriteSecretsRotateByPathResult = Envelope & {
+  readonly data: { readonly id: string; readonly version: number };
   readonly auth: null;
 };
 
