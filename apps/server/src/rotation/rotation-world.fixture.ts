@@ -57,8 +57,8 @@ export class RotationWorld {
     const located = await this.#node.node.namespaces.resolve('', path);
     const work = this.#node.handle(located, token, operation, data);
     const ended = work.then(() => true);
-    while (!(await Promise.race([ended, delay(2, false)])))
-      if (this.clock.hasTimerWithin(100)) await this.clock.leap(100);
+    // Timers that are due run, but the clock stands still: a search of the audit log must not reach its deadline.
+    while (!(await Promise.race([ended, delay(2, false)]))) await this.clock.advance(0);
     const { status, body, headers } = await work;
     const warnings = parseWarningHeader(headers[WARNING_HEADER]);
     return { ...(JSON.parse(String(body ?? '') || '{}') as Reply), status, ...(warnings.length > 0 && { warnings }) };
@@ -131,7 +131,7 @@ export class RotationWorld {
 
   /** As a crash: what is in progress is interrupted. */
   async restart(): Promise<void> {
-    await this.send('sys/seal');
+    await this.clock.skipPauses(this.send('sys/seal'));
     await this.clock.skipPauses(this.#node.unseal());
     await this.pass();
   }

@@ -24,7 +24,7 @@ export interface RotatedValues {
 
 /** Rotates values of KV secrets through their teams' endpoints. */
 export interface SecretRotations {
-  /** For an incident. Undefined if the secret has no rotation. */
+  /** For an incident. Undefined if the secret has no rotation, or one that is unset and has nothing left to do. */
   valuesSeenBy(mount: LiveMount, name: string, access: SecretAccess): Promise<RotatedValues | undefined>;
   /**
    * Takes rotations to their secrets' new paths, in the transaction that moves them.

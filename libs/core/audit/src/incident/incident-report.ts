@@ -4,6 +4,7 @@ import type { Exposure } from './exposure-marks.ts';
 import type { Investigation } from './investigation.ts';
 import { redacted } from './redaction.ts';
 import { adviceOf, gapsOf } from './report-warnings.ts';
+import type { RotationOutcome } from './secret-rotation.ts';
 import { stillExposed } from './still-exposed.ts';
 import type { ExposedRow } from './still-exposed.ts';
 import type { Synced } from './synced-copies.ts';
@@ -62,7 +63,7 @@ export interface RoleRow extends InNamespace, Synced, Result<'pending' | 'rotate
   readonly read_time: string;
 }
 
-export interface SecretRow extends InNamespace, Synced, Result<Exposure> {
+export interface SecretRow extends InNamespace, Synced, Result<Exposure>, Pick<RotationOutcome, 'rotation'> {
   readonly path: string;
   readonly read_time: string;
 }

@@ -2,6 +2,7 @@ import type {
   CoreRequestContext,
   LeaseManager,
   Router,
+  SecretRotations,
   SecretsSync,
   SessionTermination,
   Subrequest,
@@ -20,6 +21,7 @@ import type { CredentialRow, Findings, LeaseRow, Result, RoleRow, SecretRow, Tok
 import type { FoundLease, Investigation } from './investigation.ts';
 import type { FoundCredential } from './issued-credentials.ts';
 import type { OpenSessions } from './open-sessions.ts';
+import { LeakedRotations } from './secret-rotation.ts';
 import { copyFinder } from './synced-copies.ts';
 import type { FindCopies } from './synced-copies.ts';
 import type { FamilyToken } from './token-family.ts';
@@ -33,6 +35,7 @@ export interface ResponseDeps {
   readonly marks: ExposureMarks;
   readonly revoker: TokenRevoker;
   readonly sync: () => SecretsSync;
+  readonly secretRotations: () => SecretRotations;
   readonly context: CoreRequestContext;
 }
 
@@ -74,7 +77,10 @@ export class IncidentResponse {
     if (this.#actions?.revoke) await this.#revokeAll(this.#actions.subrequest);
     const { secrets, roles, unhandled } = await targetsOf(this.#investigation);
     const findCopies = copyFinder(this.#deps.sync(), this.#deps.context, this.#investigation);
-    const secretRows = await rowsOf(secrets, (secret) => this.#secretRow(secret, findCopies));
+    const leakedRotations = new LeakedRotations(this.#deps.secretRotations(), this.#investigation);
+    const secretRows = await rowsOf(secrets, async (secret) =>
+      this.#withRotation(await this.#secretRow(secret, findCopies), secret, leakedRotations),
+    );
     const roleRows = await rowsOf(roles, (role) => this.#roleRow(role, findCopies));
     const leaseRows = await rowsOf(leases.values(), (lease) => this.#leaseRow(lease));
     await this.#deps.sessions.checkLeases(this.#deps.router);
@@ -198,6 +204,19 @@ export class IncidentResponse {
       status = await context.transact((view) => marks.mark(stored, view, secret));
     });
     return { ...row, ...(result.status === 'failed' ? result : { status }) };
+  }
+
+  /** It follows the mark, which needs the leaked versions: a rotation may push the oldest of them out. */
+  async #withRotation(row: SecretRow, secret: ReadSecret, rotations: LeakedRotations): Promise<SecretRow> {
+    const { stored } = secret;
+    if (!stored || row.status === 'failed') return row;
+    // With a remedy, a rotation would send the new values to a destination that a leaked token may control.
+    const subrequest = this.#actions?.rotate && !row.remedy ? this.#actions.subrequest : undefined;
+    const outcome = await rotations.handle(secret, subrequest);
+    if (outcome.error !== undefined) return { ...outcome, ...row, status: 'failed' };
+    if (!subrequest || !outcome.rotation) return { ...outcome, ...row };
+    const { exposure } = await this.#deps.marks.assess(stored, stored.mount.context.view, secret);
+    return { ...outcome, ...row, status: exposure };
   }
 }
 

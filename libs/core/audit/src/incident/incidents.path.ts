@@ -92,7 +92,7 @@ export const incidentPaths: readonly PathDeclaration<IncidentService>[] = [
         default: true,
         protection: 'safety-option',
       }),
-      rotate: field.bool('Rotate the static roles whose credentials were read.', {
+      rotate: field.bool('Rotate the static roles, and the KV secrets with a rotation, that were read.', {
         default: true,
         protection: 'safety-option',
       }),

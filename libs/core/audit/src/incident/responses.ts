@@ -78,7 +78,15 @@ export const reportResponse = returns.data(
       remedy: schema.string('What to do.').optional(),
     }),
     static_roles: schema.array('The static roles that they read.', readShape),
-    secrets: schema.array('The secrets that they read.', readShape),
+    secrets: schema.array('The secrets that they read.', {
+      ...readShape,
+      rotation: schema
+        .enum('For a secret with a rotation: whether the values that leaked are replaced and revoked.', [
+          'pending',
+          'rotated',
+        ])
+        .optional(),
+    }),
     requests: schema.array('Their requests, oldest first.', {
       ...locatedShape,
       time: schema.string('When the request was made.'),

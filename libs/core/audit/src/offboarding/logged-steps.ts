@@ -27,10 +27,13 @@ async function* credentialSteps({ credentials }: Investigation): AsyncGenerator<
 
 function* secretSteps({ secrets, static_roles: roles }: Findings): Generator<Step> {
   for (const [type, rows] of Object.entries({ secret: secrets, 'static-role': roles }))
-    for (const { namespace, path, status, read_time: time, remedy, synced_copies: copies = [] } of rows) {
-      if (['replaced', 'dismissed', 'rotated'].includes(status)) continue;
+    for (const row of rows) {
+      const { namespace, path, status, read_time: time, remedy, synced_copies: copies = [] } = row;
+      const awaitsRotation = 'rotation' in row && row.rotation === 'pending';
+      if (['replaced', 'dismissed', 'rotated'].includes(status) && !awaitsRotation) continue;
       const notes = [`last read ${time}`, ...copies.map(({ destination }) => `synced to ${destination}`)];
-      if (remedy) notes.push('they set up its sync: check where that sends before you replace it');
+      if (remedy)
+        notes.push(awaitsRotation ? remedy : 'they set up its sync: check where that sends before you replace it');
       yield { list: 'secrets', type, namespace: { path: namespace }, name: path, detail: notes.join('; ') };
     }
 }

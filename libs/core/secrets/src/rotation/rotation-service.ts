@@ -64,10 +64,9 @@ export class RotationService implements SecretRotations, OwnedObjects, RotationW
     const held = digestsOf(rotation, (await secret.current())?.data ?? {}, rotation.keys);
     const { current, formerValues, isUnset } = rotation;
     const isCurrentSafe = current ? holdsAll(held, current) && !wasSeen(current) : held.length === 0;
-    return {
-      needsRotation: !isUnset && !isCurrentSafe,
-      needsRevocation: formerValues.some((former) => former.replacedBy !== undefined && wasSeen(former)),
-    };
+    const needsRevocation = formerValues.some((former) => former.replacedBy !== undefined && wasSeen(former));
+    if (isUnset && !needsRevocation) return undefined;
+    return { needsRotation: !isUnset && !isCurrentSafe, needsRevocation };
   }
 
   async requireNone(namespace: NamespaceRef, mount?: MountEntry): Promise<void> {

@@ -1,0 +1,72 @@
+/* A leaked token, or a leaver, has read a rotated secret. */
+import type { Data } from '../whole-node.fixture.ts';
+import { RotationWorld, rule } from './rotation-world.fixture.ts';
+
+const world = await RotationWorld.start();
+const { endpoint } = world;
+afterAll(() => world.close());
+
+/** Returns a person who has read the current values of a rotated secret, and their ID. */
+async function leak(name: string, rules = '') {
+  await world.rotated(name, {});
+  const id = await world.rotate(name);
+  const reader = await world.person(rule(`kv/data/${name}`, 'read update') + rules);
+  await world.values(name, reader.client_token);
+  await world.pass(1000);
+  return { id, token: reader.client_token, entity: reader.entity_id };
+}
+
+const report = async (token: string) => (await world.must('sys/incidents/report', { token })).data;
+const respond = async (token: string, more = {}) =>
+  (await world.must('sys/incidents/respond', { token, ...more })).data;
+const secretOf = (result: Data) => (result.secrets as Data[])[0];
+
+it('rotates the secret once, and revokes the leaked value without an overlap', async () => {
+  const { id, token } = await leak('first');
+  expect(secretOf(await report(token))).toMatchObject({ status: 'pending', rotation: 'pending' });
+  expect(await respond(token, { rotate: false })).toMatchObject({ contained: false });
+  expect(endpoint.ids).toContain(id);
+  for (let round = 0; round < 2; round++) {
+    const secrets = [{ status: 'replaced', rotation: 'rotated' }];
+    expect(await respond(token)).toMatchObject({ contained: true, secrets });
+    expect(await world.status('first')).toMatchObject({ former_values: [] });
+    expect((await world.must('kv/metadata/first', {}, 'read')).data.current_version).toBe(3);
+  }
+  expect(endpoint.ids).not.toContain(id);
+});
+
+it('is not contained while a leaked value that was replaced is in its overlap', async () => {
+  const { id, token } = await leak('overlap');
+  const current = await world.rotate('overlap');
+  const remedy = expect.stringContaining('still valid');
+  expect(await respond(token, { rotate: false })).toMatchObject({ contained: false, secrets: [{ remedy }] });
+  expect(await respond(token)).toMatchObject({ contained: true });
+  expect(endpoint.ids).not.toContain(id);
+  expect(await world.status('overlap')).toMatchObject({ current_id: current });
+});
+
+it.each(['create', 'revoke'] as const)('is not contained if %s fails', async (action) => {
+  const { token } = await leak(`failing-${action}`);
+  endpoint.fail(action);
+  const error = expect.stringContaining(`${action} failed`);
+  expect(await respond(token)).toMatchObject({ contained: false, secrets: [{ status: 'failed', error }] });
+  endpoint.fail();
+  expect(await respond(token)).toMatchObject({ contained: true });
+});
+
+it('takes no values from an endpoint that the leaked token chose', async () => {
+  const { id, token } = await leak('hijacked', rule('sys/secrets/rotations/*', 'update sudo'));
+  await world.must('sys/secrets/rotations/kv/hijacked', endpoint.settings, 'update', token);
+  const remedy = expect.stringContaining('may control the endpoint');
+  expect(await respond(token)).toMatchObject({ contained: false, secrets: [{ rotation: 'pending', remedy }] });
+  expect(await world.status('hijacked')).toMatchObject({ current_id: id });
+});
+
+it('lists the secret for an offboarding until the value that was read is revoked', async () => {
+  const { entity } = await leak('leaver');
+  await world.rotate('leaver');
+  const listed = async () => (await world.must('sys/access/remove', { name: entity, dry_run: true })).data.secrets;
+  expect(await listed()).toMatchObject([{ name: 'kv/leaver', detail: expect.stringContaining('kv rotation revoke') }]);
+  await world.must('sys/secrets/revoke-former/kv/leaver');
+  expect(await listed()).toEqual([]);
+});
