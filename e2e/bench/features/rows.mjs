@@ -12,6 +12,7 @@ import { rows as identity } from './rows/identity.mjs';
 import { rows as importing } from './rows/import.mjs';
 import { rows as injector } from './rows/injector.mjs';
 import { rows as kv } from './rows/kv.mjs';
+import { rows as kvRotation } from './rows/kv-rotation.mjs';
 import { rows as logins } from './rows/logins.mjs';
 import { rows as operations } from './rows/operations.mjs';
 import { rows as outsideEngines } from './rows/outside-engines.mjs';
@@ -68,7 +69,7 @@ import { rows as transit } from './rows/transit.mjs';
 export const ROWS = [
   [store, floors, providerLogins, cloudEngines],
   [kv, transit, pki, enrolment, ssh, totp, outsideEngines],
-  [logins, tokens, identity, policies, events, operations, connections, cli, agent, injector],
+  [logins, tokens, identity, policies, events, kvRotation, operations, connections, cli, agent, injector],
   [certificateLogins, accessReviews, importing],
 ].flat(2);
 
