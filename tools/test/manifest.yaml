@@ -443,6 +443,7 @@ tasks:
   in-process/conditions/replication-failover: { tier: rotating, seconds: 55, cores: 0.5 }
   in-process/conditions/replication-links: { tier: rotating, seconds: 60, cores: 0.5 }
   in-process/conditions/raft: { tier: rotating, seconds: 70, cores: 0.5 }
+  in-process/conditions/rotations: { tier: rotating, seconds: 45, cores: 0.5 }
   in-process/conditions/seals: { tier: rotating, seconds: 45, cores: 0.5, needs: [openssl] }
   in-process/releases/format-gates: { tier: fast, seconds: 10 }
   in-process/replication/fast:
@@ -649,6 +650,7 @@ tasks:
     tier: rotating
     seconds: 150
     needs: [consul, influxdb, mariadb, moto, netns, postgresql, rabbitmq, redis, slapd]
+  engines/kv-rotation: { tier: rotating, seconds: 110 }
   engines/kv-upgrade: { tier: rotating, seconds: 18 }
   engines/secrets: { tier: rotating, seconds: 40 }
   engines/ssh: { tier: rotating, seconds: 18, needs: [root, softhsm, ssh, sshd] }

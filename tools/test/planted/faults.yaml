@@ -488,3 +488,30 @@ sync-destroys-foreign-versions:
   test:
     file: apps/server/src/sync/stores/google.spec.ts
     name: after the annotation d-2 2 destroys only []
+
+rotation-revokes-a-value-in-the-secret:
+  kind: durability
+  file: libs/core/secrets/src/rotation/revoker.ts
+  find: if (current && holdsAny(digestsOf(rotation, current.data), former))
+  replace: if (false)
+  test:
+    file: apps/server/src/rotation/schedule.spec.ts
+    name: is not revoked while the secret holds it again, and then gets a whole overlap
+
+rotation-skips-the-approval:
+  kind: access
+  file: libs/core/secrets/src/rotation/rotations.path.ts
+  find: return Promise.resolve([write]);
+  replace: return [];
+  test:
+    file: apps/server/src/rotation/settings.spec.ts
+    name: takes the approval of the secret's writes once, at set-up
+
+incident-leaves-a-former-value:
+  kind: access
+  file: libs/core/audit/src/incident/secret-rotation.ts
+  find: values.needsRotation || values.needsRevocation
+  replace: values.needsRotation
+  test:
+    file: apps/server/src/rotation/incidents.spec.ts
+    name: is not contained while a leaked value that was replaced is in its overlap
