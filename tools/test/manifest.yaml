@@ -707,6 +707,7 @@ tasks:
   interface/provider-logins: { tier: rotating, seconds: 35, needs: [chromium, freeradius, netns, slapd] }
   interface/replication: { tier: rotating, seconds: 48, needs: [chromium, netns] }
   interface/secret-life: { tier: rotating, seconds: 31, needs: [chromium, netns] }
+  interface/rotation: { tier: rotating, seconds: 60, needs: [chromium, netns] }
   interface/session-end: { tier: rotating, seconds: 35, needs: [chromium, netns] }
   interface/sessions: { tier: rotating, seconds: 8, needs: [chromium, netns] }
   interface/settings: { tier: rotating, seconds: 29, needs: [chromium, netns] }

@@ -228,7 +228,7 @@ describe('a former value', () => {
     const second = await world.rotate('app');
     const { warnings } = await world.must(`${ROTATIONS}kv/app`, {}, 'delete');
     expect(warnings).toEqual([expect.stringContaining(second), expect.stringContaining('stays listed')]);
-    expect(await world.status('app')).toMatchObject({ status: 'unset', next_rotation_time: null });
+    expect(await world.status('app')).toMatchObject({ unset: true, status: 'unset', next_rotation_time: null });
     expect((await world.call('sys/secrets/rotate/kv/app')).status).toBe(400);
     await world.pass(2 * PERIOD_MS);
     expect(endpoint.ids).toEqual([second]);

@@ -1,4 +1,4 @@
-/* Who may set a rotation, with which settings, and what happens when its secret or its owner goes. */
+/* The settings of a rotation, the rights to set it, and what happens when its secret or its owner goes. */
 import { HOUR_MS, ROTATIONS, RotationWorld, rule } from './rotation-world.fixture.ts';
 import { SIGNING_SECRET } from './rotator-mock.fixture.ts';
 
@@ -29,7 +29,7 @@ describe('settings', () => {
     [{ keys: Array.from({ length: 65 }, String) }, 'keys'],
     [{ period: undefined }, 'period is required'],
     [{ period: 4 }, 'period: expected'],
-    [{ period: '1h' }, 'overlap: 86400 seconds is longer than the period'],
+    [{ period: '1h' }, 'overlap: it is longer than the period'],
     [{ overlap: '-1h' }, 'overlap'],
     [{ overlapp: '1h' }, 'unknown parameter'],
     [{ secret: 'short' }, 'secret: expected'],

@@ -61,7 +61,7 @@ export function scheduleOf(
 
   const overlapSeconds = sent.overlap ?? before?.overlapSeconds ?? Math.min(DEFAULT_OVERLAP_SECONDS, periodSeconds);
   if (overlapSeconds > periodSeconds)
-    throw badRequest(`overlap: ${String(overlapSeconds)} seconds is longer than the period: send a shorter overlap`);
+    throw badRequest('overlap: it is longer than the period: send a shorter overlap');
   return { keys, periodSeconds, overlapSeconds };
 }
 
@@ -90,7 +90,7 @@ export async function endpointOf(
   if (caPem !== '' && !caPem.includes('-----BEGIN CERTIFICATE-----'))
     throw badRequest('ca_pem: expected certificates in PEM');
 
-  // Whoever gets signed messages can relay them to the real endpoint, and read the values that it returns.
+  // A receiver of signed messages can relay them to the real endpoint, and read the values that it returns.
   const isRedirected = before !== undefined && (url !== before.url || caPem !== before.caPem);
   if (isRedirected && !sent.secret)
     throw badRequest('secret: a change of url or ca_pem needs a signing secret: send the current one, or a new one');
