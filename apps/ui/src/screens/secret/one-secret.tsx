@@ -12,6 +12,7 @@ import type { Place } from '../../secrets/store.ts';
 import { useAccessTab } from '../access/use-access-tab.tsx';
 import { useDialog } from '../admin/actions.tsx';
 import { ExposedMark } from '../incident/exposed-secrets.tsx';
+import { useRotationTab } from '../rotation/use-rotation-tab.tsx';
 import { Crumbs } from '../secrets/crumbs.tsx';
 import { NewSecret } from '../secrets/new-secret.tsx';
 import { SecretReaders } from '../usage/secret-usage.tsx';
@@ -43,7 +44,9 @@ export function OneSecret({ place }: { readonly place: Place }): ReactElement {
   const isEditing = base !== undefined;
   const isDeleted = head?.exists === false && head.version > 0;
   const isLive = !isDeleted && !isNowhere;
-  const [tabs, showsAccess] = useAccessTab(place.mount.type === 'kv' && !isEditing && { path: reviewPath(place) });
+  const [rotationTab, signingSecret] = useRotationTab(place, head?.names);
+  const subject = place.mount.type === 'kv' && !isEditing && { path: reviewPath(place) };
+  const [tabs, showsTab] = useAccessTab(subject, !isEditing && rotationTab);
   return (
     <>
       <Crumbs mount={place.mount.path} path={place.path} />
@@ -66,9 +69,10 @@ export function OneSecret({ place }: { readonly place: Place }): ReactElement {
       {panel}
       <EnvironmentTabs place={place} />
       <ExposedMark path={place.mount.path + place.path} />
+      {signingSecret}
       {tabs}
       {secret.error !== undefined && <Failure error={secret.error} path={dataPath(place)} retry={secret.retry} />}
-      {showsAccess ? null : secret.isPending && !isEditing ? (
+      {showsTab ? null : secret.isPending && !isEditing ? (
         <Wait />
       ) : (secret.isMissing || isNowhere) && !isEditing ? (
         <Nowhere place={place} mayMake={secret.mayMake} />
