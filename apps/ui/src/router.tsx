@@ -8,6 +8,7 @@ import { identityRoutes } from './screens/identity/routes.ts';
 import { incidentRoutes } from './screens/incident/routes.ts';
 import { projectRoutes } from './screens/projects/routes.ts';
 import { replicationRoutes } from './screens/replication/routes.ts';
+import { rotationRoutes } from './screens/rotation/routes.ts';
 import { setupRoutes } from './screens/setup/routes.ts';
 import { toolRoutes } from './screens/tools/routes.ts';
 import { NotThere } from './shell/not-there.tsx';
@@ -135,6 +136,7 @@ const routes = root.addChildren([
   ...adminRoutes,
   ...incidentRoutes,
   ...replicationRoutes,
+  ...rotationRoutes,
 ]);
 
 // Before the router reads the URL.

@@ -4,6 +4,7 @@ import type { Condition } from './use-conditions.ts';
 /** Matched against `CODE PATH`, in order. A group captures the name that the page takes. */
 const SCREENS: readonly (readonly [pattern: RegExp, label: string, page: string])[] = [
   [/^\S+ sys\/sync\/destinations\/([^/]+\/[^/]+)/, 'View the destination', 'sync?destination='],
+  [/^\S+ sys\/secrets\/rotations\//, 'View rotations', 'rotations'],
   [/^sync-/, 'View sync', 'sync'],
   [/^webhook-/, 'View webhooks', 'webhooks'],
   [/^(?:snapshot|backup|restore|takeover)\b/, 'View snapshots', 'snapshots'],

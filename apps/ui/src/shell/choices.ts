@@ -8,6 +8,7 @@ import { chooseScheme } from '../look/scheme.ts';
 import { copy } from '../parts/copy.ts';
 import { usePolicyNames } from '../policies/policy-api.ts';
 import { OF, REMOVE, WHO, useMayUse } from '../screens/access/access-api.ts';
+import { useMayListRotations } from '../screens/rotation/rotations-link.tsx';
 import { useTools } from '../screens/tools/use-tools.ts';
 import { useListed } from '../secrets/use-listed.ts';
 import { useOpenStore } from '../secrets/use-open-store.ts';
@@ -18,6 +19,18 @@ import { useScreens } from './screens.ts';
 const POLICIES = 'sys/policies/acl/';
 const NONE: readonly string[] = [];
 const NO_ENGINES: readonly AnyMount[] = [];
+
+/** The pages that have no entry in the navigation. The same array until something changes. */
+function useSubpageChoices(): readonly Choice[] {
+  const navigate = useNavigate();
+  const mayReview = useMayUse(WHO, OF, REMOVE);
+  const mayListRotations = useMayListRotations();
+  return useMemo(() => {
+    const review = { group: 'Go to', name: 'Access review', run: () => navigate({ to: '/access' }) };
+    const rotations = { group: 'Go to', name: 'Secret rotations', run: () => navigate({ to: '/rotations' }) };
+    return [...(mayReview ? [review] : []), ...(mayListRotations ? [rotations] : [])];
+  }, [mayReview, mayListRotations, navigate]);
+}
 
 /** All that the session may find or do from the palette. The same array until something changes: it may be long. */
 export function useChoices(lock: () => void, query: string, found: readonly string[]): readonly Choice[] {
@@ -30,7 +43,7 @@ export function useChoices(lock: () => void, query: string, found: readonly stri
   const { may } = useCapabilities([POLICIES]);
   const { data: policies = NONE } = usePolicyNames(may(POLICIES, 'list'));
   const tools = useTools();
-  const mayReview = useMayUse(WHO, OF, REMOVE);
+  const subpages = useSubpageChoices();
   const identities = useIdentityChoices(query);
   return useMemo(() => {
     const here = listed.map(({ path }) => (store?.path ?? '') + path);
@@ -38,7 +51,7 @@ export function useChoices(lock: () => void, query: string, found: readonly stri
     const secrets = [...here, ...found.filter((path) => !known.has(path))];
     return [
       ...screens.map(({ to, name }) => ({ group: 'Go to', name, run: () => navigate({ to }) })),
-      ...(mayReview ? [{ group: 'Go to', name: 'Access review', run: () => navigate({ to: '/access' }) }] : []),
+      ...subpages,
       { group: 'Actions', name: 'Lock', note: 'sign out, log out', run: lock },
       ...(tools ?? []).map(({ id, name, note }) => ({
         group: 'Actions',
@@ -72,5 +85,5 @@ export function useChoices(lock: () => void, query: string, found: readonly stri
         run: () => navigate({ to: '/engine/$', params: { _splat: path } }),
       })),
     ];
-  }, [screens, tools, mayReview, identities, listed, found, policies, engines, store, lock, navigate]);
+  }, [screens, tools, subpages, identities, listed, found, policies, engines, store, lock, navigate]);
 }

@@ -56,7 +56,7 @@ const mayListWithSudo = (may: May, path: string): boolean => may(path, 'list') &
 const SCREENS: readonly Screen[] = [
   { to: '/', icon: 'overview', name: 'Overview', subpages: /^\/checks$/ },
   { to: '/projects', icon: 'projects', name: 'Projects', subpages: /^\/project\// },
-  { to: '/secrets', icon: 'secrets', name: 'Secrets', subpages: /^\/secret\// },
+  { to: '/secrets', icon: 'secrets', name: 'Secrets', subpages: /^\/(?:secret\/|rotations$)/ },
   { to: '/certificates', icon: 'certificates', name: 'Certificates', isShown: ({ hasPki }) => hasPki },
   { to: '/engines', icon: 'engines', name: 'Engines and auth', subpages: /^\/(?:engine|configure|settings|setup)\b/ },
   { to: '/tools', icon: 'tools', name: 'Tools' },

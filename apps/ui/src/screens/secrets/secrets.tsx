@@ -21,6 +21,7 @@ import { useFilter } from '../../secrets/use-filter.ts';
 import { useGrid } from '../../secrets/use-grid.ts';
 import { useOpenStore } from '../../secrets/use-open-store.ts';
 import { SettingsLink } from '../engines/settings/settings-link.tsx';
+import { RotationsLink } from '../rotation/rotations-link.tsx';
 import { UnreadSecrets } from '../usage/secret-usage.tsx';
 import { Crumbs } from './crumbs.tsx';
 import { ExportFolder } from './export-folder.tsx';
@@ -108,6 +109,7 @@ function Store({ store, folder, stores, choose }: StoreProps): ReactElement {
             <Link className="button" to="/secrets" search={{ compare: store.path + folder }}>
               Compare secrets
             </Link>
+            {folder === '' && <RotationsLink />}
             <SettingsLink mount={store.path} />
             {folder !== '' && grid.all > 0 && (
               <ExportFolder store={store} folder={folder} environments={environments} ownSecrets={grid.ownSecrets} />
