@@ -12,8 +12,22 @@ import incident from './areas/incident.mjs';
 import overview from './areas/overview.mjs';
 import projects from './areas/projects.mjs';
 import replication from './areas/replication.mjs';
+import rotation from './areas/rotation.mjs';
 import setup from './areas/setup.mjs';
 import sync from './areas/sync.mjs';
 import tools from './areas/tools.mjs';
 
-export const AREAS = [access, account, identity, setup, admin, incident, overview, projects, replication, sync, tools];
+export const AREAS = [
+  access,
+  account,
+  identity,
+  setup,
+  admin,
+  incident,
+  overview,
+  projects,
+  replication,
+  rotation,
+  sync,
+  tools,
+];
