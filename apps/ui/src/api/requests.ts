@@ -20,6 +20,7 @@ export interface Requests {
   'DELETE sys/quotas/lease-count/{name}': { name: string };
   'DELETE sys/quotas/rate-limit/{name}': { name: string };
   'DELETE sys/quotas/tenant/{path}': { path: string };
+  'DELETE sys/secrets/rotations/{path}': { path: string };
   'DELETE sys/storage/raft/restore-hold': Record<string, never>;
   'DELETE sys/storage/raft/restore-leftovers/{id}': { id: string };
   'DELETE sys/storage/raft/snapshot-auto/config/{name}': { name: string };
@@ -101,6 +102,7 @@ export interface Requests {
   'GET sys/quotas/usage': Record<string, never>;
   'GET sys/replication/dr/status': Record<string, never>;
   'GET sys/seal-status': Record<string, never>;
+  'GET sys/secrets/rotations/{path}': { path: string };
   'GET sys/secrets/search': {
     text?: string;
     custom_metadata?: Readonly<Record<string, string>>;
@@ -197,6 +199,7 @@ export interface Requests {
   'LIST sys/quotas/lease-count': { after?: string; limit?: number; detailed?: boolean };
   'LIST sys/quotas/rate-limit': { after?: string; limit?: number; detailed?: boolean };
   'LIST sys/quotas/tenant': { after?: string; limit?: number; detailed?: boolean };
+  'LIST sys/secrets/rotations': { after?: string; limit?: number; detailed?: boolean };
   'LIST sys/storage/raft/restore-leftovers': Record<string, never>;
   'LIST sys/storage/raft/snapshot-auto/config': Record<string, never>;
   'LIST sys/sync/destinations': Record<string, never>;
@@ -660,7 +663,22 @@ export interface Requests {
     ca_path?: string;
   };
   'POST sys/seal': Record<string, never>;
+  'POST sys/secrets/dismiss-former/{path}': { path: string };
   'POST sys/secrets/move': { from?: string; to?: string; overwrite?: boolean; cas?: string; dry_run?: boolean };
+  'POST sys/secrets/revoke-former/{path}': { path: string; id?: string };
+  'POST sys/secrets/rotate/{path}': { path: string };
+  'POST sys/secrets/rotations/{path}': {
+    path: string;
+    url?: string;
+    keys?: readonly string[];
+    period?: string | number;
+    overlap?: string | number;
+    allowed_internal_addresses?: readonly string[];
+    secret?: string;
+    ca_pem?: string;
+    current_id?: string;
+    take_over?: boolean;
+  };
   'POST sys/unseal': { key?: string; reset?: boolean; migrate?: boolean };
   'POST sys/wrapping/lookup': { token?: string };
   'POST sys/wrapping/rewrap': { token?: string };

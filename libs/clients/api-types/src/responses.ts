@@ -20,6 +20,7 @@ export interface Responses {
   'DELETE sys/quotas/lease-count/{name}': EmptyResult | undefined;
   'DELETE sys/quotas/rate-limit/{name}': EmptyResult | undefined;
   'DELETE sys/quotas/tenant/{path}': EmptyResult | undefined;
+  'DELETE sys/secrets/rotations/{path}': EmptyResult | undefined;
   'DELETE sys/storage/raft/restore-hold': EmptyResult | undefined;
   'DELETE sys/storage/raft/restore-leftovers/{id}': EmptyResult | undefined;
   'DELETE sys/storage/raft/snapshot-auto/config/{name}': EmptyResult | undefined;
@@ -240,6 +241,7 @@ export interface Responses {
   'POST sys/secrets/move': SysWriteSecretsCopyResult;
   'POST sys/secrets/revoke-former/{path}': SysWriteSecretsRevokeFormerByPathResult;
   'POST sys/secrets/rotate/{path}': SysWriteSecretsRotateByPathResult;
+  'POST sys/secrets/rotations/{path}': SysWriteSecretsRotationsByPathResult | undefined;
   'POST sys/storage/raft/verify': SysReadStorageRaftVerifyResult;
   'POST sys/sync/destinations/{type}/{name}/associations/preview': SysWriteSyncDestinationsByTypeByNameAssociationsPreviewResult;
   'POST sys/unseal': SysReadSealStatusResult;
@@ -3463,6 +3465,11 @@ type SysWriteSecretsRevokeFormerByPathResult = Envelope & {
 
 type SysWriteSecretsRotateByPathResult = Envelope & {
   readonly data: { readonly id: string; readonly version: number };
+  readonly auth: null;
+};
+
+type SysWriteSecretsRotationsByPathResult = Envelope & {
+  readonly data: { readonly secret: string } | null;
   readonly auth: null;
 };
 
