@@ -6,7 +6,7 @@ import type { MountContext } from '../engine.ts';
 import { RequestError } from '../errors.ts';
 import { claimRotation, withRotationClaim } from '../outbound/external-account.ts';
 import { defineIntent } from './intent.ts';
-import type { IntentType } from './intent.ts';
+import type { DefinedIntent } from './intent.ts';
 import type { StorageView } from '../storage-view.ts';
 
 /** What a record says of a password that is being changed, beside the present one. */
@@ -57,11 +57,44 @@ export interface PasswordChangeSpec<E, R extends ChangingPassword> {
 }
 
 /** One of `intentTypes`: it finishes what a node that died had begun. */
-export interface DefinedPasswordChange<E> extends IntentType<E> {
+export interface DefinedPasswordChange<E, R = unknown> extends DefinedIntent<E, { readonly name: string }> {
   /** In a handler: once, however often that runs. @throws what `change` throws */
   inRequest(engine: E, name: string, context: Pick<RequestContext, 'outside' | 'claim'>): Promise<void>;
-  /** In a task, which is tried again by itself. Does nothing where the record is gone. @throws what `change` throws */
-  inTask(engine: E, name: string, signal: AbortSignal): Promise<void>;
+  /**
+   * In a task, which is tried again by itself. Does nothing where the record is gone.
+   *
+   * @param isDue whether to begin a change when its turn comes. One that was begun is finished anyway
+   * @throws what `change` throws
+   */
+  inTask(engine: E, name: string, signal: AbortSignal, isDue?: (record: R) => boolean): Promise<void>;
+  /** Runs `work` while no change of the record's password runs. It must not call `inTask` or `inRequest`. */
+  exclusively<T>(engine: E, name: string, work: () => Promise<T>): Promise<T>;
+}
+
+/** Changes a record in a transaction of its own, unless it is gone. Returns the record as it was before. */
+type RecordEditor<R> = (
+  engine: { readonly mount: MountContext },
+  name: string,
+  to: (record: R, view: StorageView) => MaybePromise<R>,
+) => Promise<R | undefined>;
+
+function recordEditor<R>(records: Pick<Collection<R>, 'get' | 'put'>): RecordEditor<R> {
+  return ({ mount }, name, to) =>
+    mount.transact(async (view) => {
+      const record = await records.get(view, name);
+      if (record) records.put(view, name, await to(record, view));
+      return record;
+    });
+}
+
+/** Returns a function that serializes work by engine and record. */
+function recordLocks<E extends object>(): DefinedPasswordChange<E>['exclusively'] {
+  const locks = new WeakMap<E, KeyedLock>();
+  return (engine, name, work) => {
+    const own = locks.get(engine) ?? new KeyedLock();
+    locks.set(engine, own);
+    return own.run(name, work);
+  };
 }
 
 /**
@@ -85,28 +118,25 @@ export interface DefinedPasswordChange<E> extends IntentType<E> {
 export function definePasswordChange<E extends { readonly mount: MountContext }, R extends ChangingPassword>(
   kind: string,
   { records, isWanted = () => true, make, change, isSet, keep }: PasswordChangeSpec<E, R>,
-): DefinedPasswordChange<E> {
-  const locks = new WeakMap<E, KeyedLock>();
-
+): DefinedPasswordChange<E, R> {
+  const exclusively = recordLocks<E>();
+  const edit = recordEditor(records);
   const keyOf = (name: string): string => records.key?.(name) ?? name;
 
-  const edit = ({ mount }: E, name: string, to: (record: R, view: StorageView) => MaybePromise<R>): Promise<void> =>
-    mount.transact(async (view) => {
-      const record = await records.get(view, name);
-      if (record) records.put(view, name, await to(record, view));
-    });
-
-  const run = async (engine: E, name: string, signal: AbortSignal): Promise<void> => {
+  const run = async (engine: E, name: string, signal: AbortSignal, isDue: (record: R) => boolean): Promise<void> => {
     const former = await records.get(engine.mount.view, name);
     if (!former) return;
-    if (former.nextPassword === undefined && !isWanted(former)) return;
+    if (former.nextPassword === undefined && !(isWanted(former) && isDue(former))) return;
     await withRotationClaim(engine.mount, { key: keyOf(name) }, () => rotate(engine, name, former, signal));
   };
 
-  const rotate = async (engine: E, name: string, former: R, signal: AbortSignal): Promise<void> => {
-    const begun = former.nextPassword;
-    const password = begun ?? (await make(engine, former));
-    if (begun === undefined) await edit(engine, name, (record) => ({ ...record, nextPassword: password }));
+  const rotate = async (engine: E, name: string, read: R, signal: AbortSignal): Promise<void> => {
+    const begun = read.nextPassword;
+    const password = begun ?? (await make(engine, read));
+    // A write since the read may have changed whose password this is. Later writes see `nextPassword`.
+    const former =
+      begun === undefined ? await edit(engine, name, (record) => ({ ...record, nextPassword: password })) : read;
+    if (!former) return;
     await engine.mount.system.replicated?.();
     // One that was begun before may have been taken then.
     const isDone = begun !== undefined && (await isSet(engine, former, { name, password, signal }));
@@ -126,22 +156,18 @@ export function definePasswordChange<E extends { readonly mount: MountContext },
     }));
   };
 
-  const inTask = (engine: E, name: string, signal: AbortSignal): Promise<void> => {
-    const own = locks.get(engine) ?? new KeyedLock();
-    locks.set(engine, own);
-    return own.run(name, () => run(engine, name, signal));
-  };
+  const inTask: DefinedPasswordChange<E, R>['inTask'] = (engine, name, signal, isDue = () => true) =>
+    exclusively(engine, name, () => run(engine, name, signal, isDue));
 
   const intent = defineIntent(kind, {
-    async resume(engine: E, { name }: { readonly name: string }, signal: AbortSignal): Promise<void> {
-      const record = await records.get(engine.mount.view, name);
-      if (record?.nextPassword !== undefined) await inTask(engine, name, signal);
-    },
+    // A task or request may finish the change while this waits for its turn. No other is begun then.
+    resume: (engine: E, { name }: { readonly name: string }, signal) => inTask(engine, name, signal, () => false),
   });
 
   return Object.freeze({
     ...intent,
     inTask,
+    exclusively,
     async inRequest(engine: E, name: string, context: Pick<RequestContext, 'outside' | 'claim'>): Promise<void> {
       await claimRotation(context, keyOf(name));
       await context.outside(intent, async (begin, signal) => {
