@@ -155,6 +155,8 @@ export function lostKeyRecord(type: string): (record: Pick<LostRecord, 'name' | 
 /** An account in another system. The secret is compared, and never reported. */
 export interface ManagedAccount {
   readonly username: unknown;
+  /** The second user of a static role. */
+  readonly alternateUsername?: string | undefined;
   readonly secret: unknown;
 }
 
@@ -162,18 +164,19 @@ export interface ManagedAccount {
 export function lostAccountRecord<T>(
   type: string,
   accountOf: (stored: T) => ManagedAccount,
-  remedy: (name: string) => string,
+  remedy: (name: string, hadAlternate: boolean) => string,
 ): LostRecordDescriber {
   return async (record) => {
     const { change } = record;
     const name = record.name || record.key;
     const [former, current] = (await lostVersions<T>(record)).map((stored) => (stored ? accountOf(stored) : undefined));
-    const object = {
-      ...lostAccessRecord(type)({ name, change }),
-      details: { username: (former ?? current)?.username },
-    };
+    const { username } = former ?? current ?? {};
+    const alternate = former?.alternateUsername ?? current?.alternateUsername;
+    const details = alternate === undefined ? { username } : { username, alternate_username: alternate };
+    const object = { ...lostAccessRecord(type)({ name, change }), details };
     if (!former || JSON.stringify(former.secret) === JSON.stringify(current?.secret)) return object;
-    if (current) return { ...object, change: 'rotated', impact: 'external', remedy: remedy(name) };
+    if (current)
+      return { ...object, change: 'rotated', impact: 'external', remedy: remedy(name, alternate !== undefined) };
     const created =
       'Create it again. If its credential was rotated, reset that in the other system, or read it from a snapshot ' +
       'that has it.';

@@ -124,6 +124,7 @@ export class AccountRegistry {
     const use = claimedUse(claim, stored);
     if (!index || !use) return () => undefined;
 
+    const addsAccount = use.ids.some((id) => !stored?.ids.includes(id));
     const rejectConflicts = (set: 'stored' | 'claimed'): void => {
       // A write that leaves a stored conflict as it is does no harm, and may be a step out of it.
       const isKnown = (other: LocatedUse): boolean =>
@@ -143,7 +144,7 @@ export class AccountRegistry {
       // Another claim may have been stored and released during the first refresh.
       await Promise.all(mounts.map((each) => each.index.refresh()));
       rejectConflicts('stored');
-      const changesCredential = claim.action === 'rotate' || (claim.action === 'take-over' && !stored);
+      const changesCredential = claim.action === 'rotate' || (claim.action === 'take-over' && addsAccount);
       if (changesCredential) await rejectFormerUsers(mounts, { index, key }, use, mayRead);
       return release;
     } catch (error) {

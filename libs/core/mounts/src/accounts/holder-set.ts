@@ -7,9 +7,12 @@ export interface Holder {
   readonly use: AccountUse;
 }
 
+const qualifiersOf = ({ qualifier = [] }: AccountUse): readonly string[] => [qualifier].flat();
+
 /** Whether two uses are of one account. */
 export function isSameAccount(one: AccountUse, other: AccountUse): boolean {
-  const areDistinct = one.qualifier !== undefined && other.qualifier !== undefined && one.qualifier !== other.qualifier;
+  const [own, others] = [qualifiersOf(one), qualifiersOf(other)];
+  const areDistinct = own.length > 0 && others.length > 0 && !own.some((qualifier) => others.includes(qualifier));
   return !areDistinct && one.ids.some((id) => other.ids.includes(id));
 }
 

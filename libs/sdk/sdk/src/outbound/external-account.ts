@@ -15,8 +15,8 @@ export interface AccountUse {
   readonly path: string;
   /** Two uses are of one account if they have an ID in common. IDs are neither stored nor shown. */
   readonly ids: readonly string[];
-  /** Tells apart accounts that have an ID in common, but only if both uses have one. */
-  readonly qualifier?: string | undefined;
+  /** Tells apart accounts that have an ID in common, but only if both uses have one. A list has one per account. */
+  readonly qualifier?: string | readonly string[] | undefined;
   /** Whether the credential is rotated without a further request, or an unfinished rotation is about to replace it. */
   readonly isRotated: boolean;
   /** Of a configuration: its settings that decide the accounts of roles. They are read again when this changes. */
