@@ -34,6 +34,11 @@ export interface Caller {
    * request does not meet. For responses that include what another path returns.
    */
   readonly isRestricted?: (path: string, operation: Request['operation']) => boolean;
+  /**
+   * Whether this request would also be served as a `create`, and with these parameters in place of its own. For a write
+   * that does what otherwise only a creation can.
+   */
+  readonly mayCreate?: (parameters: Request['data']) => boolean;
   readonly policies: readonly string[];
   /** To show, not to judge by: who makes a token for another chooses it. */
   readonly metadata: Readonly<Record<string, string>>;

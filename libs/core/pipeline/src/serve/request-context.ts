@@ -111,6 +111,13 @@ function accessIn({ request, route }: RoutedRun, path: string, operation: Operat
   };
 }
 
+function mayCreate(run: RoutedRun, parameters: Request['data']): boolean {
+  const { request, verifiedMfa, authorizations } = run;
+  const { namespace, path, wrapTtlSeconds } = request;
+  const data = { ...request.data, ...parameters };
+  return permits(run, { namespace, path, operation: 'create', data, wrapTtlSeconds, verifiedMfa, authorizations });
+}
+
 function approvalOf({ authorizations, reason = '' }: HeldRequest): Caller['approval'] {
   const approvers = authorizations.map((given) => given.clientName ?? given.entityName);
   return approvers.length > 0 ? { approvers, reason } : undefined;
@@ -128,6 +135,7 @@ function callerOf(run: RoutedRun, token: TokenEntry, mount: LiveMount): Caller {
     actsForAnother: token.limits?.some(({ entityId }) => entityId !== token.entityId) ?? false,
     isDenied: (path, operation) => isHiddenFromScan(run, accessIn(run, path, operation)),
     isRestricted: (path, operation) => !permits(run, { ...accessIn(run, path, operation), only: 'restrictions' }),
+    mayCreate: (parameters) => mayCreate(run, parameters),
     policies: token.policies,
     metadata: token.metadata ?? {},
     tokenType: token.type,

@@ -67,6 +67,7 @@ export class HostSystem {
       'orphan',
       'isDenied',
       'isRestricted',
+      'mayCreate',
       'actsForAnother',
     ] as const;
     const entity = async (): Promise<EntityView | undefined> => (entityId === '' ? undefined : this.#entity(entityId));
