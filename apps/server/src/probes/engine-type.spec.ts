@@ -237,6 +237,7 @@ const upgradeOnce = (): Promise<void> => (upgrading ??= upgrade());
 // `clientNameKey` takes a deleted role: client-names.spec.ts probes it.
 // `renewsLocally` changes no response: renew.path.spec.ts probes it.
 // `externalSessions` takes a database: e2e/engines/database-sessions.test.mjs probes it.
+// So does `servedPasswords`: e2e/engines/alternating-users.test.mjs.
 // `externalAccounts` takes several mounts: ../shared-accounts.spec.ts probes it.
 // `syncSource` takes a destination: the specs in ../sync probe it.
 // `expiringIssuers` takes a CA: production-checks.spec.ts probes it.
@@ -262,6 +263,7 @@ const TYPE_PROBES: Readonly<
       | 'lostWrites'
       | 'syncSource'
       | 'externalSessions'
+      | 'servedPasswords'
       | 'externalAccounts'
       | 'renewsLocally'
     >,

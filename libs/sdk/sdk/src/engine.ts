@@ -238,6 +238,11 @@ export interface EngineType<E = unknown> {
   /** Names the objects and remedies in the report of a DR failback. Other records are listed as needing review. */
   readonly lostWrites?: LostWritesDeclaration;
   readonly externalSessions?: ExternalSessions<E>;
+  /**
+   * Digests of the passwords that a static role has served and not yet replaced. Incident response rotates the role
+   * until none of them is left; without this, once. They are neither stored nor shown. Ignored in an external plugin.
+   */
+  readonly servedPasswords?: (view: ReadableView, staticRole: string) => Promise<readonly string[]>;
   /** The accounts in other systems whose credentials it holds or rotates. Ignored in an external plugin. */
   readonly externalAccounts?: ExternalAccounts<E>;
   /** Of a type that keeps secrets by path: the core finds, copies and moves them by it. */

@@ -61,6 +61,8 @@ export interface CredentialRow extends InNamespace, Revocation {
 export interface RoleRow extends InNamespace, Synced, Result<'pending' | 'rotated' | 'manual'> {
   readonly path: string;
   readonly read_time: string;
+  /** How many served passwords are valid at once, if more than one. */
+  readonly passwords?: number;
 }
 
 export interface SecretRow extends InNamespace, Synced, Result<Exposure>, Pick<RotationOutcome, 'rotation'> {

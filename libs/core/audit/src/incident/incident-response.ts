@@ -13,7 +13,7 @@ import { inParallel, loopShare } from '@coffer/kernel';
 import { collection } from '@coffer/sdk';
 import type { SessionFinding } from '@coffer/sdk';
 import { attempt } from './attempt.ts';
-import { rotatePathOf, targetsOf } from './exposed-targets.ts';
+import { targetsOf } from './exposed-targets.ts';
 import type { ReadRole, ReadSecret } from './exposed-targets.ts';
 import type { ExposureMarks } from './exposure-marks.ts';
 import { timeOf, tokenRow } from './incident-report.ts';
@@ -21,6 +21,7 @@ import type { CredentialRow, Findings, LeaseRow, Result, RoleRow, SecretRow, Tok
 import type { FoundLease, Investigation } from './investigation.ts';
 import type { FoundCredential } from './issued-credentials.ts';
 import type { OpenSessions } from './open-sessions.ts';
+import { replacePasswords, servedPasswordsOf } from './role-rotation.ts';
 import { LeakedRotations } from './secret-rotation.ts';
 import { copyFinder } from './synced-copies.ts';
 import type { FindCopies } from './synced-copies.ts';
@@ -170,7 +171,14 @@ export class IncidentResponse {
 
   async #roleRow({ namespace, path, name, mount, readMs }: ReadRole, findCopies: FindCopies): Promise<RoleRow> {
     const synced = mount && (await findCopies(mount, `static-roles/${name}`));
-    const row = { namespace: namespace.path, path, read_time: timeOf(readMs), ...synced };
+    const passwords = mount ? (await servedPasswordsOf(mount, name)).length : 0;
+    const row = {
+      namespace: namespace.path,
+      path,
+      read_time: timeOf(readMs),
+      ...synced,
+      ...(passwords > 1 && { passwords }),
+    };
     if (!mount) return { ...row, status: 'manual' };
     // A rotation would send the new password to that destination.
     if (row.remedy) return { ...row, status: 'pending' };
@@ -180,7 +188,7 @@ export class IncidentResponse {
     if (!isRotated && !this.#actions?.rotate) return { ...row, status: 'pending' };
     const result = await attempt('rotated', async () => {
       if (!this.#actions?.rotate || (found && !found.remaining)) return;
-      if (!isRotated) await this.#actions.subrequest({ namespace, path: mount.prefix + rotatePathOf(name) }, {});
+      if (!isRotated) await replacePasswords(mount, name, this.#actions.subrequest);
       const sessions = await this.#deps.sessions.terminate(mount, name);
       await mount.context.transact((view) => rotations.put(view, name, { readMs, sessions }));
       found = sessions;

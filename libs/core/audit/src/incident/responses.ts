@@ -77,7 +77,10 @@ export const reportResponse = returns.data(
       issue_time: schema.string('When it was issued.'),
       remedy: schema.string('What to do.').optional(),
     }),
-    static_roles: schema.array('The static roles that they read.', readShape),
+    static_roles: schema.array('The static roles that they read.', {
+      ...readShape,
+      passwords: schema.int('2 if both alternating users have a valid password. A response replaces both.').optional(),
+    }),
     secrets: schema.array('The secrets that they read.', {
       ...readShape,
       rotation: schema
