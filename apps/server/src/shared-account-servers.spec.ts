@@ -24,7 +24,7 @@ afterAll(async () => {
   for (const program of programs) await program.remove();
 });
 
-const USERS = ['keeper', 'clerk', 'app'];
+const USERS = ['keeper', 'clerk', 'app', 'twin'];
 
 /** Each starts a server on which the users have the password `pw`, and returns the fields of a connection. */
 const DATABASES: Readonly<Record<string, () => Promise<Data>>> = {
@@ -72,6 +72,14 @@ it.each(Object.entries(DATABASES))(
     // The write verifies the password, in a namespace that has no owner of the account.
     const judge = await root.child(`${name}-judge`, { db: 'database' });
     await judge.write('db/config/app', { ...place, username: 'app', password });
+
+    const path = String(created[0]);
+    await expect(client.write(path, { alternate_username: 'nobody' })).rejects.toThrow('alternate_username: ');
+    await client.write(path, { alternate_username: 'twin' });
+    await client.write(path.replace('static-roles', 'rotate-role'));
+    const next = await client.read(path.replace('static-roles', 'static-creds'));
+    await judge.write('db/config/twin', { ...place, username: 'twin', password: next.password });
+    await judge.write('db/check/app');
   },
   SLOW_MS,
 );

@@ -50,6 +50,24 @@ describe('a database account', () => {
     await expect(client.write('one/rotate-root/shop')).rejects.toThrow(/^400 .*other\/config\/shop/);
   });
 
+  it('has one owner if it is the alternate user of a role', async () => {
+    const client = await twoMounts();
+    const alternating = { ...ROLE, alternate_username: 'second' };
+    await client.write('one/static-roles/first', alternating);
+    for (const sent of [{ username: 'second' }, { username: 'third', alternate_username: 'app' }])
+      await expect(client.write('other/static-roles/next', { ...ROLE, ...sent })).rejects.toThrow(
+        'one/static-roles/first',
+      );
+    await expect(client.write('other/config/shop', { username: 'second', password: 'pw' })).rejects.toThrow(
+      'is rotated by',
+    );
+    await client.write('other/static-roles/next', { ...ROLE, username: 'third' });
+    const taken = client.write('one/static-roles/first', { alternate_username: 'third' });
+    await expect(taken).rejects.toThrow(/alternate_username: .*other\/static-roles\/next/);
+    await client.write('one/static-roles/first', { alternate_username: '' });
+    await client.write('other/static-roles/last', { ...ROLE, username: 'second' });
+  });
+
   const ofHost = { rotation_statements: `ALTER USER '{{name}}'@'10.%' IDENTIFIED BY '{{password}}'` };
   it.each([
     ['port', postgresql('db.invalid/shop'), postgresql('db.invalid:5433/shop'), {}],

@@ -1,4 +1,5 @@
 /* The database accounts that connections and static roles use, so that no rotation locks another one out. */
+import { configuredUsers, usersOf } from '@coffer/schedule';
 import { RequestError, badRequest, claimAccount, claimTakeover } from '@coffer/sdk';
 import type { AccountUse, ExternalAccounts, RequestContext } from '@coffer/sdk';
 import { connections, driverTypeOf, settingsOf } from './connection.ts';
@@ -42,11 +43,12 @@ function connectionUse(name: string, connection: Connection): AccountUse | undef
 }
 
 function roleUse(name: string, role: StaticRole, connection: Connection | undefined): AccountUse | undefined {
-  const account = connection && accountOf(connection, role);
-  if (!account) return undefined;
+  if (!connection) return undefined;
+  const accounts = usersOf(role).flatMap(({ username }) => accountOf(connection, { ...role, username }) ?? []);
+  if (accounts.length === 0) return undefined;
   // A plugin's user can have both a password and a key pair.
-  const qualifier = connection.external ? role.credential.type : account.qualifier;
-  return { path: `static-roles/${name}`, ids: idsOf(account), qualifier, isRotated: true };
+  const qualifier = connection.external ? role.credential.type : accounts.flatMap((account) => account.qualifier ?? []);
+  return { path: `static-roles/${name}`, ids: accounts.flatMap(idsOf), qualifier, isRotated: true };
 }
 
 export const externalAccounts: ExternalAccounts<Database> = {
@@ -74,13 +76,31 @@ export const externalAccounts: ExternalAccounts<Database> = {
   },
 };
 
-/** Rejects a static role for the user of its own connection, which could never log in again. @throws RequestError */
-export function rejectOwnUser(connection: Connection | undefined, role: RotatedUser): void {
+/** Whether two names in a role with these statements lead to one user, as when the server ignores their case. */
+export function isSameUser(
+  connection: Connection | undefined,
+  rotationStatements: readonly string[],
+  one: string,
+  other: string,
+): boolean {
+  const namesOf = (username: string): readonly string[] =>
+    (connection && accountOf(connection, { username, rotationStatements })?.names) ?? [username];
+  const otherNames = namesOf(other);
+  return namesOf(one).some((name) => otherNames.includes(name));
+}
+
+/**
+ * Rejects a static role for the user of its own connection, which could never log in again.
+ *
+ * @param prefix of the message, which names the field
+ * @throws RequestError
+ */
+export function rejectOwnUser(connection: Connection | undefined, role: RotatedUser, prefix = 'username: '): void {
   if (!connection || connection.details.self_managed) return;
   const ownNames = accountOf(connection)?.names ?? [];
   if (!accountOf(connection, role)?.names.some((name) => ownNames.includes(name))) return;
   throw badRequest(
-    `username: "${role.username}" is the root user of the connection itself: rotate it with rotate-root, ` +
+    `${prefix}"${role.username}" is the root user of the connection itself: rotate it with rotate-root, ` +
       'and use a different user here',
   );
 }
@@ -92,7 +112,9 @@ export async function claimRoleAccount(
   role: StaticRole,
   connection: Connection | undefined,
 ): Promise<void> {
-  rejectOwnUser(connection, role);
+  const { primary, alternate } = configuredUsers(role);
+  rejectOwnUser(connection, { ...role, username: primary.username });
+  if (alternate) rejectOwnUser(connection, { ...role, username: alternate.username }, '');
   await claimTakeover(context, staticRoles.key(name), roleUse(name, role, connection));
 }
 

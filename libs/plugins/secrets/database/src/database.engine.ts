@@ -1,4 +1,5 @@
-import type { EngineType, MountContext } from '@coffer/sdk';
+import { servedPasswordsOf } from '@coffer/schedule';
+import type { EngineType, MountContext, ReadableView } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
 import { externalAccounts } from './account-uses.ts';
 import { checkPath } from './check.path.ts';
@@ -13,6 +14,7 @@ import { rolePath, rolesPath } from './roles.path.ts';
 import { rootPassword, rootRotation } from './root-rotation.ts';
 import { rotateRolePath, rotateRootPath } from './rotate.path.ts';
 import { staticCredsPath } from './static-creds.path.ts';
+import { staticRoles } from './static-role.ts';
 import { staticRolePath, staticRolesPath, takingOver } from './static-roles.path.ts';
 import { staticPassword, staticRotation } from './static-rotation.ts';
 import { syncSource } from './sync-source.ts';
@@ -56,6 +58,12 @@ export class DatabaseEngine implements EngineType<Database> {
   readonly secretTypes = [userSecret, sharedUser.secretType];
   readonly intentTypes = [makingUser, takingOver, rootPassword, staticPassword];
   readonly taskTypes = [staticRotation, rootRotation, delayedTermination];
+
+  async servedPasswords(view: ReadableView, name: string): Promise<readonly string[]> {
+    const role = await staticRoles.get(view, name);
+    // A role with a key pair may still store a password from before, which no rotation changes.
+    return role?.credential.type === 'rsa_private_key' ? [] : servedPasswordsOf(role);
+  }
 
   create(mount: MountContext): Database {
     return new Database(mount);

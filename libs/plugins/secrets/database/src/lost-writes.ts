@@ -1,3 +1,4 @@
+import { describeUsers, lostRotationRemedy } from '@coffer/schedule';
 import { lostAccessRecord, lostAccountRecord, lostRootCredential, lostVersions } from '@coffer/sdk';
 import type { LostObject, LostRecord, LostWritesDeclaration } from '@coffer/sdk';
 import type { Connection } from './connection.ts';
@@ -37,11 +38,16 @@ export const lostWrites: LostWritesDeclaration = {
     })),
     'static-role/': lostAccountRecord<StaticRole>(
       'static-role',
-      ({ username, password, nextPassword, privateKey }) => ({
-        username,
-        secret: [password, nextPassword, privateKey],
-      }),
-      (name) => `The served password is outdated. Write rotate-role/${name} in this mount.`,
+      (role) => {
+        const { username, alternate_username: alternateUsername } = describeUsers(role);
+        const { password, nextPassword, privateKey, alternation } = role;
+        return {
+          username,
+          alternateUsername,
+          secret: [password, nextPassword, privateKey, alternation?.idle.password ?? ''],
+        };
+      },
+      lostRotationRemedy,
     ),
     'role/': lostAccessRecord('role', 'roles/'),
     'named-user/': null,

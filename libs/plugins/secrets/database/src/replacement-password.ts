@@ -1,9 +1,14 @@
 import { RequestError, badRequest } from '@coffer/sdk';
 import type { RequestContext } from '@coffer/sdk';
 import { connectionNamed } from './connection.ts';
+import type { Connection } from './connection.ts';
 import type { Database } from './database.ts';
 import { hasNewServer } from './static-role.ts';
 import type { StaticRole } from './static-role.ts';
+
+/** Whether a login can use another user's name and password. A URL without the placeholders brings its own. */
+export const canTryPasswords = ({ details: { host, connection_url: url = '' } }: Connection): boolean =>
+  Boolean(host) || (url.includes('{{username}}') && url.includes('{{password}}'));
 
 /**
  * The password to store from an update of a static role. Scripts and Terraform send the initial one again, and the
@@ -22,8 +27,7 @@ export async function replacementPassword(
   if (sent === undefined || !wasRotated) return sent;
   try {
     const connection = await connectionNamed(view, dbName);
-    const { host, connection_url: url = '' } = connection.details;
-    if (!host && !(url.includes('{{username}}') && url.includes('{{password}}')))
+    if (!canTryPasswords(connection))
       throw badRequest('it cannot be verified without {{username}} and {{password}} in connection_url');
     const mayTryStored =
       sent !== role.password && role.password !== '' && dbName === role.dbName && !hasNewServer(role);

@@ -60,6 +60,8 @@ export const credsResponse = returns.data({
 export const staticRoleResponse = returns.data({
   db_name: schema.string('Name of the connection.'),
   username,
+  alternate_username: schema.string('Name of the second user, if the role has one.').optional(),
+  active_username: schema.string('Which of the two users is served now.').optional().volatile(),
   rotation_statements: schema.strings('Statements that rotate the password.'),
   skip_import_rotation: schema.bool('As last written. Only the creation of the role acts on it.'),
   ...rotationShape,

@@ -1,10 +1,11 @@
+import { rotateInRequest } from '@coffer/schedule';
 import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import { connectionForRole, connectionNamed, rootUserOf } from './connection.ts';
 import type { Database } from './database.ts';
 import { warnOfUnsavedUsers } from './redis/unsaved-users.ts';
 import { rootPassword } from './root-rotation.ts';
 import { staticRoles } from './static-role.ts';
-import { staticPassword } from './static-rotation.ts';
+import { staticPasswords } from './static-rotation.ts';
 
 export const rotateRootPath = definePath('rotate-root/:name', {
   fields: { name: field.name('Name of the connection.', { word: true }) },
@@ -36,7 +37,7 @@ export const rotateRolePath = definePath('rotate-role/:name', {
       const role = await staticRoles.get(view, name);
       if (!role) throw badRequest('no static role found for role name');
       await connectionForRole(view, role.dbName, name);
-      await staticPassword.inRequest(database, name, context);
+      await rotateInRequest(staticPasswords, database, name, context);
       await warnOfUnsavedUsers(database, role.dbName, context, await staticRoles.get(view, name));
     },
   },

@@ -1,3 +1,4 @@
+import { usersOf as usersOfRole } from '@coffer/schedule';
 import { RequestError, statementsOf } from '@coffer/sdk';
 import type { ExternalSessions, RequestContext, SessionFinding } from '@coffer/sdk';
 import { connectionNamed, driverTypeOf } from './connection.ts';
@@ -124,12 +125,14 @@ export const externalSessions: ExternalSessions<Database> = {
     const role = await staticRoles.get(database.mount.view, name);
     if (!role) return { unknown: 'the role was deleted' };
     const { dbName, username, password } = role;
+    const names = usersOfRole(role).map((user) => user.username);
+    const quoted = names.join('" and "');
     const connection = await connectionNamed(database.mount.view, dbName);
     if (!canTerminate(connection)) return { unknown: unsupported(connection) };
     let finding: SessionFinding = {};
     const work = async (sessions: ServerSessions): Promise<void> => {
-      await terminateAll(sessions, await sessions.identify({ names: [username] }));
-      finding = poolerFinding(username, sessions);
+      await terminateAll(sessions, await sessions.identify({ names }));
+      finding = poolerFinding(quoted, sessions);
     };
     const own = { ...connection, details: { ...connection.details, username, password } };
     try {
@@ -138,7 +141,7 @@ export const externalSessions: ExternalSessions<Database> = {
       return finding;
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
-      return { remaining: `${remainingOf(connection, username, error)}. Then respond again` };
+      return { remaining: `${remainingOf(connection, quoted, error)}. Then respond again` };
     }
   },
   async find(database, { path, wereTerminated }, signal) {

@@ -1,10 +1,16 @@
-import type { StaticUser } from '@coffer/schedule';
+import type { RoleUser, StaticUser } from '@coffer/schedule';
 import { collection } from '@coffer/sdk';
 import type { ReadableView } from '@coffer/sdk';
 import type { CredentialConfig } from './credential.ts';
 
+/** What a static role stores for each of its users. */
+export interface DatabaseUser extends RoleUser {
+  /** The role's `addressChanges` at the start of the user's last rotation. */
+  readonly addressChangesAtRotation?: number | undefined;
+}
+
 /** A user who is there already, and whose password is changed again and again. */
-export interface StaticRole extends StaticUser {
+export interface StaticRole extends StaticUser<DatabaseUser>, DatabaseUser {
   readonly dbName: string;
   readonly rotationStatements: readonly string[];
   readonly credential: CredentialConfig;
@@ -14,8 +20,6 @@ export interface StaticRole extends StaticUser {
   readonly skippedImportRotation?: boolean;
   /** How often the role's server address has changed. A flag would not survive a rotation that overlaps a change. */
   readonly addressChanges?: number | undefined;
-  /** Its value at the start of the last rotation. */
-  readonly addressChangesAtRotation?: number | undefined;
 }
 
 /** Whether `password` was set at another address than the present one, which must then not receive it. */

@@ -1,4 +1,14 @@
-import { describeRotation, nextChangeOf, nextRotationMs, rotationOf } from '@coffer/schedule';
+import {
+  alternateUsernameField,
+  configuredUsers,
+  describeRotation,
+  describeUsers,
+  nextChangeOf,
+  nextRotationMs,
+  rotationOf,
+  warnOfKeptPasswords,
+  withErrorPrefix,
+} from '@coffer/schedule';
 import {
   RequestError,
   badRequest,
@@ -11,7 +21,6 @@ import {
   statementsOf,
 } from '@coffer/sdk';
 import type { DataOf, RequestContext } from '@coffer/sdk';
-import { claimRoleAccount } from './account-uses.ts';
 import { passwordFault } from './checked-statements.ts';
 import { connectionForRole, connectionNamed, connections } from './connection.ts';
 import { rejectCredentialFault } from './credential-faults.ts';
@@ -23,6 +32,7 @@ import { warnOfUnsavedUsers } from './redis/unsaved-users.ts';
 import { replacementPassword } from './replacement-password.ts';
 import { roles } from './role.ts';
 import { statementsField } from './statements-field.ts';
+import { withAlternate } from './static-alternate.ts';
 import { checkStaticCredential, isPrivateKey, staticCredentialFields } from './static-key-pair.ts';
 import { staticRoles, withNewServer } from './static-role.ts';
 import type { StaticRole } from './static-role.ts';
@@ -35,7 +45,7 @@ export const staticRolesPath = listPath('static-roles', staticRoles, 'Lists the 
 
 const describe = (role: StaticRole): DataOf<typeof staticRoleResponse> => ({
   db_name: role.dbName,
-  username: role.username,
+  ...describeUsers(role),
   rotation_statements: role.rotationStatements,
   skip_import_rotation: role.skippedImportRotation ?? false,
   ...describeRotation(role.rotation),
@@ -79,6 +89,7 @@ export const staticRolePath = definePath('static-roles/:name', {
     name: field.name('Name of the static role.', { word: true }),
     db_name: field.string('Name of the connection.'),
     username: field.string('Name of the existing database user.'),
+    alternate_username: alternateUsernameField,
     rotation_period: field.duration('Interval of password rotation; at least 5 seconds.'),
     rotation_schedule: field.string('Cron schedule (UTC) of password rotation, instead of rotation_period.'),
     rotation_window: field.duration('How long after a scheduled time the rotation may still run; at least 1h.'),
@@ -115,9 +126,10 @@ export const staticRolePath = definePath('static-roles/:name', {
       const before = await staticRoles.get(view, name);
       const dbName = fields.db_name ?? before?.dbName ?? '';
       if (dbName === '') throw badRequest('database name is a required field: db_name is the name of a connection');
-      const username = fields.username ?? before?.username ?? '';
+      const formerName = before && configuredUsers(before).primary.username;
+      const username = fields.username ?? formerName ?? '';
       if (username === '') throw badRequest('username is a required field to create a static account');
-      if (before && before.username !== username) throw badRequest('cannot update static account username');
+      if (before && formerName !== username) throw badRequest('cannot update static account username');
       const rotation = rotationOf(fields, before?.rotation);
       if (!rotation)
         throw badRequest('rotation_period is required to create static accounts, unless rotation_schedule is set');
@@ -136,7 +148,7 @@ export const staticRolePath = definePath('static-roles/:name', {
       const after: StaticRole = {
         ...(before && before.dbName !== dbName ? withNewServer(before) : before),
         dbName,
-        username,
+        username: before?.username ?? username,
         rotation,
         rotationStatements: fields.rotation_statements ?? before?.rotationStatements ?? [],
         credential,
@@ -148,10 +160,12 @@ export const staticRolePath = definePath('static-roles/:name', {
         nextChangeMs: before ? nextChangeOf(before, nowMs, rotation) : nextRotationMs(rotation, nowMs),
       };
       rejectCredentialFault(connection, after);
-      await claimRoleAccount(context, name, after, connection);
+      const skips = !before && (fields.skip_import_rotation ?? connection?.skipImportRotation ?? false);
+      const write = { name, before, after, connection, sent: fields.alternate_username };
+      const withUsers = await withAlternate(database, write, skips, context);
       const stored = before
-        ? await withChangedType(database, name, before, after, context)
-        : await takeOver(database, name, after, fields.skip_import_rotation, context);
+        ? await withChangedType(database, name, before, withUsers, context)
+        : await created(database, name, withUsers, skips, context);
       // Scheduled rotations have no response that could warn.
       if (!before && (!stored.skippedImportRotation || connection?.verifies))
         await warnOfUnsavedUsers(database, dbName, context, stored);
@@ -165,7 +179,8 @@ export const staticRolePath = definePath('static-roles/:name', {
     summary: 'Delete a static role; the user keeps its current password',
     removes: (_: Database, { name }) => ({ secrets: [`static-roles/${name}`] }),
     response: returns.empty,
-    handler: async (database: Database, { name }, { view }): Promise<undefined> => {
+    handler: async (database: Database, { name }, { view, warn }): Promise<undefined> => {
+      warnOfKeptPasswords(await staticRoles.get(view, name), warn);
       staticRoles.delete(view, name);
       await tell(database, view, 'static-role-delete', 'static-roles', name);
       await staticRotation.cancel(database.mount, view, name);
@@ -173,19 +188,32 @@ export const staticRolePath = definePath('static-roles/:name', {
   },
 });
 
+/** Takes over the first user of a new role. An error says that the second user's password is already replaced. */
+function created(
+  database: Database,
+  name: string,
+  role: StaticRole,
+  skips: boolean,
+  context: RequestContext,
+): Promise<StaticRole> {
+  const create = (): Promise<StaticRole> => takeOver(database, name, role, skips, context);
+  if (!role.alternation || skips) return create();
+  return withErrorPrefix(`username (the password of "${role.alternation.idle.username}" was already replaced)`, create);
+}
+
 /** A new role: from now on nobody else knows the password. */
 async function takeOver(
   database: Database,
   name: string,
   role: StaticRole,
-  skips: boolean | undefined,
+  skips: boolean,
   context: RequestContext,
 ): Promise<StaticRole> {
   const connection = await connectionForRole(context.view, role.dbName, name);
   const isOwn = connection.details.self_managed ?? false;
   if (isOwn && role.password === '')
     throw badRequest('password is required: the connection is self_managed, so the user rotates its own password');
-  if (skips ?? connection.skipImportRotation) return { ...role, skippedImportRotation: true };
+  if (skips) return { ...role, skippedImportRotation: true };
   return context.outside(takingOver, async (begin, signal) => {
     const password = await newSecret(database, connection, role);
     const { dbName, username, rotationStatements, password: former } = role;

@@ -10,7 +10,7 @@ import type { Database } from './database.ts';
 import type { PasswordChange } from './driver/database-driver.ts';
 import { isPrivateKey, newPrivateKey, setPublicKey } from './static-key-pair.ts';
 import { hasNewServer, staticRoles } from './static-role.ts';
-import type { StaticRole } from './static-role.ts';
+import type { DatabaseUser, StaticRole } from './static-role.ts';
 
 /** A password or a private key, by the role's type. */
 export const newSecret = (database: Database, connection: Connection, { credential }: StaticRole): Promise<string> =>
@@ -19,8 +19,9 @@ export const newSecret = (database: Database, connection: Connection, { credenti
     : newPassword(database, connection, credential);
 
 /** The passwords and key pairs of static roles. */
-export const { rotation: staticRotation, password: staticPassword } = defineStaticPassword({
+export const staticPasswords = defineStaticPassword<Database, StaticRole, DatabaseUser>({
   records: staticRoles,
+  userOf: ({ username, password, addressChangesAtRotation }) => ({ username, password, addressChangesAtRotation }),
   event: { type: 'database/rotate', dataAt: 'static-creds/' },
   keep: ({ password, addressChanges }, next) =>
     isPrivateKey(next) ? { password, privateKey: next } : { addressChangesAtRotation: addressChanges },
@@ -35,6 +36,8 @@ export const { rotation: staticRotation, password: staticPassword } = defineStat
     !isPrivateKey(password) &&
     database.letsIn(await connectionNamed(database.mount.view, dbName), username, password, signal),
 });
+
+export const { rotation: staticRotation, password: staticPassword } = staticPasswords;
 
 /** Sets what `newSecret` has made, in the database alone. @throws RequestError */
 export async function setPassword(

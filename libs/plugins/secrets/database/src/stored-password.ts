@@ -59,7 +59,12 @@ export async function keepRolePasswordsHere(
   const becomesSelfManaged = after.details.self_managed && !before?.details.self_managed;
   if (!isMoved && !becomesSelfManaged) return;
   for await (const [roleName, role] of allStaticRoles(view)) {
-    if (role.dbName !== name || role.password === '') continue;
+    if (role.dbName !== name) continue;
+    if (role.alternation && after.details.self_managed)
+      throw badRequest(
+        `self_managed: the static role "${roleName}" has an alternate_username, which needs a root user: remove it first`,
+      );
+    if (role.password === '') continue;
     if (!after.details.self_managed) staticRoles.put(view, roleName, withNewServer(role));
     else if (isMoved || hasNewServer(role))
       guard({

@@ -1,4 +1,4 @@
-import { escapeFilterValue } from '@coffer/ldap-client';
+import { DirectoryError, escapeFilterValue } from '@coffer/ldap-client';
 import type { Directory } from '@coffer/ldap-client';
 import { badRequest, defineIntent } from '@coffer/sdk';
 import type { RequestContext } from '@coffer/sdk';
@@ -21,15 +21,37 @@ async function dnOf(directory: Directory, config: Config, account: Account): Pro
   return account.dn || entryOf(directory, config, account);
 }
 
-/** The name of an account's entry, as the directory has it. @throws RequestError */
-export async function entryOf(directory: Directory, { search }: Config, { username, dn }: Account): Promise<string> {
-  const found = await directory.search({
+/** Returns up to two entries that match an account. @throws RequestError */
+function entriesOf(
+  directory: Directory,
+  { search }: Config,
+  { username, dn }: Account,
+): ReturnType<Directory['search']> {
+  return directory.search({
     ...(dn === ''
       ? { base: search.userdn, filter: `(${search.userattr}=${escapeFilterValue(username)})` }
       : { base: dn, isBaseOnly: true, filter: '(objectClass=*)' }),
     attributes: ['1.1'],
     entriesMax: 2,
   });
+}
+
+/** Whether the directory shows binddn an entry for the account. @throws RequestError */
+export function hasEntry(ldap: Ldap, account: Account, signal: AbortSignal): Promise<boolean> {
+  return ldap.ask(signal, async (directory, config) => {
+    try {
+      return (await entriesOf(directory, config, account)).length > 0;
+    } catch (error) {
+      if (account.dn !== '' && error instanceof DirectoryError && error.isMissingEntry) return false;
+      throw error;
+    }
+  });
+}
+
+/** The name of an account's entry, as the directory has it. @throws RequestError */
+export async function entryOf(directory: Directory, config: Config, account: Account): Promise<string> {
+  const { username } = account;
+  const found = await entriesOf(directory, config, account);
   const [entry] = found;
   if (entry && found.length === 1) return entry.dn;
   throw badRequest(
@@ -78,16 +100,17 @@ async function availableEntry(
   return dn;
 }
 
+/** Reserves the entry of a managed account, and changes no password. @throws RequestError */
+export async function checkAccount(ldap: Ldap, account: Account, context: RequestContext): Promise<void> {
+  const { view, request } = context;
+  const dn = await ldap.ask(request.signal, (directory, config) => availableEntry(ldap, directory, config, account));
+  await manageEntry(view, account.username, dn);
+  await claimEntry(context, account.username, dn);
+}
+
 /** Call it before several `takeOver`: if a later one fails, the earlier passwords are lost. @throws RequestError */
 export async function checkAccounts(ldap: Ldap, usernames: readonly string[], context: RequestContext): Promise<void> {
-  const { view, request } = context;
-  for (const username of usernames) {
-    const dn = await ldap.ask(request.signal, (directory, config) =>
-      availableEntry(ldap, directory, config, { username, dn: '' }),
-    );
-    await manageEntry(view, username, dn);
-    await claimEntry(context, username, dn);
-  }
+  for (const username of usernames) await checkAccount(ldap, { username, dn: '' }, context);
 }
 
 /**

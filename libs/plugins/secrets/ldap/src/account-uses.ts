@@ -1,6 +1,7 @@
 /* The accounts that the mount uses, so that neither it nor another mount locks the other out. */
 import { assert } from '@coffer/kernel';
 import { bindAccountUse, directoryAccount, escapeDnValue } from '@coffer/ldap-client';
+import type { StaticUser } from '@coffer/schedule';
 import { claimAccount, claimTakeover, formerConfigUser, keysBelow } from '@coffer/sdk';
 import type { AccountUse, ExternalAccounts, ReadableView, RequestContext } from '@coffer/sdk';
 import { CONFIG, bindNameOf, configOf, configs } from './config.ts';
@@ -35,11 +36,19 @@ function managedUse({ directory, search }: Config, { by, username, dn }: Managed
   return { path: by, ids, qualifier: dn === undefined ? undefined : qualifier, isRotated: true };
 }
 
-/** @param key of a static role, or of a library's account */
-async function managedAt(view: ReadableView, key: string): Promise<Managed | undefined> {
-  const record = await view.getJson<{ readonly username: string }>(key);
-  const manager = record && (await managerOf(view, record.username));
-  return manager && { ...manager, username: record.username };
+/** @param key of a static role, which may have two accounts, or of a library's account */
+async function recordUse(view: ReadableView, config: Config, key: string): Promise<AccountUse | undefined> {
+  const record = await view.getJson<Pick<StaticUser, 'username' | 'alternation'>>(key);
+  const useOf = async (username: string | undefined): Promise<AccountUse | undefined> => {
+    if (username === undefined) return undefined;
+    const manager = await managerOf(view, username);
+    return manager && managedUse(config, { ...manager, username });
+  };
+  const served = await useOf(record?.username);
+  const idle = await useOf(record?.alternation?.idle.username);
+  if (!served || !idle) return served;
+  const qualifier = served.qualifier && idle.qualifier && [served.qualifier, idle.qualifier].flat();
+  return { ...served, ids: [...served.ids, ...idle.ids], qualifier };
 }
 
 export const externalAccounts: ExternalAccounts<Ldap> = {
@@ -48,8 +57,7 @@ export const externalAccounts: ExternalAccounts<Ldap> = {
     const config = await configs.get(view, CONFIG);
     if (!config) return undefined;
     if (key === configs.key(CONFIG)) return configUse(config);
-    const managed = await managedAt(view, key);
-    return managed && managedUse(config, managed);
+    return recordUse(view, config, key);
   },
   formerUser: formerConfigUser(configs.key(CONFIG), configUse),
 };
@@ -72,8 +80,6 @@ export async function claimConfigAccounts(
   await claimAccount(context, configs.key(CONFIG), configUse(after));
   if (before?.directory.url === after.directory.url) return;
   for (const prefix of [STATIC_ROLES, LIBRARY_ACCOUNTS])
-    for (const key of await keysBelow(view, prefix)) {
-      const managed = await managedAt(view, key);
-      if (managed) await claimAccount(context, key, managedUse(after, managed));
-    }
+    for (const key of await keysBelow(view, prefix))
+      await claimAccount(context, key, await recordUse(view, after, key));
 }

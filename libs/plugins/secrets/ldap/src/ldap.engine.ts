@@ -1,4 +1,5 @@
-import type { EngineType, MountContext } from '@coffer/sdk';
+import { servedPasswordsOf } from '@coffer/schedule';
+import type { EngineType, MountContext, ReadableView } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
 import { externalAccounts } from './account-uses.ts';
 import { takingOver } from './account-password.ts';
@@ -16,6 +17,7 @@ import { checkOutSecret, checkingIn } from './library.ts';
 import { rolePath, rolesPath } from './roles.path.ts';
 import { bindPassword, rootRotation, rotateRootPath } from './rotate-root.path.ts';
 import { rotateRolePath, staticCredPath } from './static-cred.path.ts';
+import { staticRoles } from './static-role.ts';
 import { staticRolePath, staticRolesPath } from './static-roles.path.ts';
 import { staticPassword, staticRotation } from './static-rotation.ts';
 import { lostWrites } from './lost-writes.ts';
@@ -53,6 +55,11 @@ export class LdapEngine implements EngineType<Ldap> {
   readonly secretTypes = [accountSecret, importedAccountSecret, sharedAccount.secretType, checkOutSecret];
   readonly intentTypes = [makingAccount, takingOver, bindPassword, staticPassword, checkingIn];
   readonly taskTypes = [staticRotation, rootRotation];
+
+  async servedPasswords(view: ReadableView, name: string): Promise<readonly string[]> {
+    // The paths of static roles ignore the case of a name.
+    return servedPasswordsOf(await staticRoles.get(view, name.toLowerCase()));
+  }
 
   create(mount: MountContext): Ldap {
     return new Ldap(mount);

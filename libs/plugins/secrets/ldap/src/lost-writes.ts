@@ -1,3 +1,4 @@
+import { describeUsers, lostRotationRemedy } from '@coffer/schedule';
 import { lostAccessRecord, lostAccountRecord, lostRootCredential } from '@coffer/sdk';
 import type { LostWritesDeclaration } from '@coffer/sdk';
 import type { Config } from './config.ts';
@@ -14,8 +15,12 @@ export const lostWrites: LostWritesDeclaration = {
     })),
     'static-role/': lostAccountRecord<StaticRole>(
       'static-role',
-      ({ username, password, nextPassword }) => ({ username, secret: [password, nextPassword] }),
-      (name) => `The served password is outdated. Write rotate-role/${name} in this mount.`,
+      (role) => {
+        const { username, alternate_username: alternateUsername } = describeUsers(role);
+        const { password, nextPassword, alternation } = role;
+        return { username, alternateUsername, secret: [password, nextPassword, alternation?.idle.password ?? ''] };
+      },
+      lostRotationRemedy,
     ),
     'library-account/': lostAccountRecord<LibraryAccount>(
       'library-account',

@@ -1,10 +1,10 @@
-import { describeRotation, nextChangeOf } from '@coffer/schedule';
+import { describeRotation, nextChangeOf, rotateInRequest } from '@coffer/schedule';
 import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import { refuseBindPassword } from './bind-account.ts';
 import type { Ldap } from './ldap.ts';
 import { describeChange, staticRoles } from './static-role.ts';
-import { staticPassword } from './static-rotation.ts';
+import { staticPasswords } from './static-rotation.ts';
 
 const nameField = { name: field.lowerCaseString('Name of the static role.', { default: '' }) };
 
@@ -53,7 +53,7 @@ export const rotateRolePath = definePath('rotate-role/:name+', {
     handler: async (ldap: Ldap, { name }, context): Promise<undefined> => {
       // Not by the view of the handler, which would run again: the change writes the role.
       if (!(await staticRoles.has(ldap.mount.view, name))) throw badRequest(`role doesn't exist: ${name}`);
-      await staticPassword.inRequest(ldap, name, context);
+      await rotateInRequest(staticPasswords, ldap, name, context);
     },
   },
 });

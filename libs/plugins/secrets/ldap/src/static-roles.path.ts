@@ -1,4 +1,14 @@
-import { describeRotation, nextChangeOf, nextRotationMs, rotationOf } from '@coffer/schedule';
+import {
+  alternateUsernameField,
+  configuredUsers,
+  describeRotation,
+  describeUsers,
+  nextChangeOf,
+  nextRotationMs,
+  rotationOf,
+  usersOf,
+  warnOfKeptPasswords,
+} from '@coffer/schedule';
 import { badRequest, definePath, field, listPath, pageFields, returns, schema } from '@coffer/sdk';
 import type { FieldValues, RequestContext } from '@coffer/sdk';
 import { takeOver } from './account-password.ts';
@@ -7,6 +17,7 @@ import type { Ldap } from './ldap.ts';
 import { manage, release } from './managed-accounts.ts';
 import { checkName, listBelow } from './nested-names.ts';
 import { adoptPassword, updatedPassword } from './self-managed.ts';
+import { withAlternate } from './static-alternate.ts';
 import { describeChange, staticRoles } from './static-role.ts';
 import type { StaticRole } from './static-role.ts';
 import { staticRotation } from './static-rotation.ts';
@@ -17,6 +28,10 @@ const staticRoleFields = {
   name: field.lowerCaseString('Name of the static role.', { default: '' }),
   username: field.string('Name of the existing account: its value of userattr.'),
   dn: field.string('Distinguished name of the account. Default: found by searching for username.'),
+  alternate_username: alternateUsernameField,
+  alternate_dn: field.string('Distinguished name of the second account. Default: found by alternate_username.', {
+    sinceFormat: 8,
+  }),
   password: field.string('Current password of the account, in a self_managed mount.', { secret: true }),
   rotation_period: field.duration('Interval of password rotation; at least 5 seconds.'),
   rotation_schedule: field.string('Cron schedule (UTC) of password rotation, instead of rotation_period.'),
@@ -35,6 +50,7 @@ const settingsResponse = returns.settings(
   staticRoleFields,
   ['name', 'after', 'limit', 'skip_import_rotation', 'rotation_policy', 'disable_automated_rotation'],
   {
+    active_username: schema.string('Which of the two accounts is served now.').optional().volatile(),
     last_vault_rotation: schema.string('When the password was last rotated (RFC 3339).').optional().volatile(),
   },
 );
@@ -49,8 +65,9 @@ export const staticRolePath = definePath('static-role/:name+', {
     handler: async (_: Ldap, { name }, { view }) => {
       const role = await staticRoles.get(view, name);
       if (!role) return undefined;
-      const { username, dn, rotation } = role;
-      return { data: { username, dn, ...describeRotation(rotation), ...describeChange(role) } };
+      const { primary, alternate } = configuredUsers(role);
+      const accounts = { ...describeUsers(role), dn: primary.dn, ...(alternate && { alternate_dn: alternate.dn }) };
+      return { data: { ...accounts, ...describeRotation(role.rotation), ...describeChange(role) } };
     },
   },
   update: {
@@ -61,7 +78,9 @@ export const staticRolePath = definePath('static-role/:name+', {
       const { view } = context;
       checkName(name);
       const before = await staticRoles.get(view, name);
-      let role = before ? changed(before, fields, context.nowMs) : await created(ldap, fields, context);
+      let role = before
+        ? await withAlternate(ldap, { role: changed(before, fields, context.nowMs) }, fields, context)
+        : await created(ldap, fields, context);
       if (fields.password && !(await configOf(view)).isSelfManaged)
         context.warn('password has no effect unless the mount is self_managed');
       else if (fields.password && before)
@@ -78,11 +97,12 @@ export const staticRolePath = definePath('static-role/:name+', {
   delete: {
     summary: 'Delete a static role; the account keeps its current password',
     response: returns.empty,
-    handler: async (ldap: Ldap, { name }, { view }): Promise<undefined> => {
+    handler: async (ldap: Ldap, { name }, { view, warn }): Promise<undefined> => {
       const role = await staticRoles.get(view, name);
       if (!role) return;
       staticRoles.delete(view, name);
-      await release(view, role.username);
+      for (const { username } of usersOf(role)) await release(view, username);
+      warnOfKeptPasswords(role, warn);
       await staticRotation.cancel(ldap.mount, view, name);
     },
   },
@@ -92,15 +112,18 @@ type Fields = FieldValues<typeof staticRoleFields>;
 
 /** @throws RequestError */
 function changed(before: StaticRole, fields: Fields, nowMs: number): StaticRole {
-  if (fields.username !== undefined && fields.username !== before.username)
+  const { primary } = configuredUsers(before);
+  if (fields.username !== undefined && fields.username !== primary.username)
     throw badRequest('cannot update static account username');
-  if (fields.dn && fields.dn !== before.dn) throw badRequest('cannot update static account distinguished name (dn)');
+  if (fields.dn && fields.dn !== primary.dn) throw badRequest('cannot update static account distinguished name (dn)');
   if (fields.skip_import_rotation !== undefined) throw badRequest('skip_import_rotation has no effect on updates');
   const rotation = rotationOf(fields, before.rotation);
   if (!rotation) throw badRequest('rotation_period must be 5 seconds or more');
+  // Forms send an empty dn, by which a role with two accounts must not lose that of the served one.
+  const keepsDn = before.isSelfManaged || before.alternation;
   return {
     ...before,
-    dn: before.isSelfManaged ? before.dn : (fields.dn ?? before.dn),
+    dn: keepsDn ? before.dn : (fields.dn ?? before.dn),
     rotation,
     nextChangeMs: nextChangeOf(before, nowMs, rotation),
   };
@@ -118,20 +141,20 @@ async function created(ldap: Ldap, fields: Fields, context: RequestContext): Pro
   await manage(context.view, username, `static-role/${fields.name}`);
   const skips = fields.skip_import_rotation ?? config.skipsImportRotation;
   const { nowMs } = context;
-  if (config.isSelfManaged) {
-    // The role is stored before its first rotation: there is no bind account to reset a lost password.
-    const password = await adoptPassword(ldap, { username, dn }, fields.password, context);
-    const nextChangeMs = skips ? nextRotationMs(rotation, nowMs) : nowMs;
-    return { username, dn, rotation, password, formerPassword: '', nextChangeMs, isSelfManaged: true };
-  }
-  const password = await takeOver(ldap, { username, dn }, context, skips);
-  return {
+  const blank = {
     username,
     dn,
     rotation,
-    password,
+    password: '',
     formerPassword: '',
-    ...(skips ? {} : { changedMs: nowMs }),
     nextChangeMs: nextRotationMs(rotation, nowMs),
   };
+  const role = await withAlternate(ldap, { role: blank, keepsPassword: skips }, fields, context);
+  if (config.isSelfManaged) {
+    // The role is stored before its first rotation: there is no bind account to reset a lost password.
+    const password = await adoptPassword(ldap, { username, dn }, fields.password, context);
+    return { ...role, password, nextChangeMs: skips ? role.nextChangeMs : nowMs, isSelfManaged: true };
+  }
+  const password = await takeOver(ldap, { username, dn }, context, skips);
+  return { ...role, password, ...(skips ? {} : { changedMs: nowMs }) };
 }

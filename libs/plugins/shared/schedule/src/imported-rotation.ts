@@ -1,7 +1,7 @@
 import { badRequest, field } from '@coffer/sdk';
 import type { FieldValues } from '@coffer/sdk';
 import { nextRotationMs, rotationOf } from './rotation.ts';
-import type { StaticUser } from './static-password.ts';
+import type { StaticUser } from './static-user.ts';
 
 /** The fields of a static role that is imported from another server with its current password. */
 export const importedUserFields = {
@@ -15,7 +15,10 @@ export const importedUserFields = {
 };
 
 /** @throws RequestError */
-export function importedUser(sent: FieldValues<typeof importedUserFields>, nowMs: number): StaticUser {
+export function importedUser(
+  sent: FieldValues<typeof importedUserFields>,
+  nowMs: number,
+): Omit<StaticUser, 'alternation'> {
   const { username, password, last_vault_rotation: changedMs } = sent;
   if (username === '') throw badRequest('username: must not be empty');
   const rotation = rotationOf(sent, undefined);

@@ -3,7 +3,25 @@ export type { Schedule } from './schedule.ts';
 export { describeRotation, hasMissedWindow, nextRotationMs, rootRotationOf, rotationOf } from './rotation.ts';
 export type { Rotation } from './rotation.ts';
 export { defineStaticPassword, nextChangeOf } from './static-password.ts';
-export type { StaticPassword, StaticUser } from './static-password.ts';
+export type { StaticPassword } from './static-password.ts';
+export {
+  configuredUsers,
+  describeUsers,
+  lostRotationRemedy,
+  servedPasswordsOf,
+  usersOf,
+  warnOfKeptPasswords,
+} from './static-user.ts';
+export type { RoleUser, StaticUser } from './static-user.ts';
+export {
+  alternateUsernameField,
+  authorizeAlternate,
+  changeAlternate,
+  checkAlternateChange,
+  withErrorPrefix,
+} from './alternate-user.ts';
+export type { AlternatingUsers } from './alternate-user.ts';
+export { rotateInRequest } from './manual-rotation.ts';
 export { importedUser, importedUserFields } from './imported-rotation.ts';
 export {
   applyRootRotationFields,

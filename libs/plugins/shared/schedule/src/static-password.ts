@@ -1,89 +1,133 @@
 import { isDeepStrictEqual } from 'node:util';
 import { definePasswordChange, defineTask } from '@coffer/sdk';
 import type {
-  ChangingPassword,
   Collection,
   DefinedPasswordChange,
   DefinedTask,
   MountContext,
   MountEvent,
   PasswordChangeSpec,
+  TaskRun,
 } from '@coffer/sdk';
 import { hasMissedWindow, nextRotationMs } from './rotation.ts';
 import type { Rotation } from './rotation.ts';
+import type { RoleUser, StaticUser } from './static-user.ts';
 
-/** A user outside who stays, and whose password is changed again and again. */
-export interface StaticUser extends ChangingPassword {
-  readonly username: string;
-  readonly rotation: Rotation;
-  /** Empty until it is known. Secret. */
-  readonly password: string;
-  /** Wall-clock milliseconds. */
-  readonly changedMs?: number;
-  readonly nextChangeMs: number;
+export interface MountedEngine {
+  readonly mount: MountContext;
 }
 
-export interface StaticPassword<E> {
+/** As for `definePasswordChange`. `change` and `isSet` get the role with the user whose password is changed. */
+export interface StaticPasswordSpec<E, R extends StaticUser<U> & U, U extends RoleUser> extends Pick<
+  PasswordChangeSpec<E, R>,
+  'make' | 'change' | 'isSet'
+> {
+  readonly records: Collection<R>;
+  /** Copies the members that belong to one user, including those that are undefined. */
+  readonly userOf: (user: U) => U;
+  /** What a role keeps of its former password. */
+  readonly keep?: (former: R, next: string) => Partial<R>;
+  /** What is told of each change; `dataAt` is where the new password can be read, before the role's name. */
+  readonly event: { readonly type: MountEvent['type']; readonly dataAt: string };
+}
+
+export interface StaticPassword<E, R extends StaticUser<U> & U, U extends RoleUser> {
+  readonly spec: StaticPasswordSpec<E, R, U>;
   /** One of `taskTypes`: changes the password when it is due. */
   readonly rotation: DefinedTask<E>;
   /** One of `intentTypes`. */
-  readonly password: DefinedPasswordChange<E>;
+  readonly password: DefinedPasswordChange<E, R>;
+}
+
+/**
+ * When a role that is rotated at `fromMs` is rotated again. After a late or manual rotation of alternating users, the
+ * next time of a schedule may be moments away, and would end the former credential before clients have left it. So
+ * that time is skipped if it is nearer than the previous one.
+ */
+function followingChangeMs({ rotation, alternation }: StaticUser, fromMs: number): number {
+  const nextMs = nextRotationMs(rotation, fromMs);
+  if (!alternation || !('schedule' in rotation)) return nextMs;
+  const remainingMs = nextMs - fromMs;
+  const isNearer = nextRotationMs(rotation, fromMs - remainingMs) === nextMs;
+  return isNearer ? nextRotationMs(rotation, nextMs) : nextMs;
 }
 
 /**
  * When the password of a role is changed next. Another rotation counts from the last change. The same one goes on as it
  * was planned: whoever writes a role each hour would put the change off for ever.
  */
-export function nextChangeOf(role: StaticUser, nowMs: number, rotation = role.rotation): number {
-  if (!isDeepStrictEqual(rotation, role.rotation)) return nextRotationMs(rotation, role.changedMs ?? nowMs);
+export function nextChangeOf(role: StaticUser, nowMs: number, rotation: Rotation = role.rotation): number {
   // A clock that was ahead may have planned it.
-  return Math.min(role.nextChangeMs, nextRotationMs(rotation, nowMs));
+  if (isDeepStrictEqual(rotation, role.rotation)) return Math.min(role.nextChangeMs, followingChangeMs(role, nowMs));
+  const plannedMs = nextRotationMs(rotation, role.changedMs ?? nowMs);
+  // Only its task finishes a scheduled rotation that was interrupted, so that task must not be put off.
+  return role.nextPassword === undefined ? plannedMs : Math.min(role.nextChangeMs, plannedMs);
 }
 
-/**
- * Declares how the passwords of static roles are changed, by hand and at their times.
- *
- * @param spec as for `definePasswordChange`; `keep` says what a role keeps of its former password
- */
-export function defineStaticPassword<E extends { readonly mount: MountContext }, R extends StaticUser>(
-  spec: Pick<PasswordChangeSpec<E, R>, 'make' | 'change' | 'isSet'> & {
-    readonly records: Collection<R>;
-    readonly keep?: (former: R, next: string) => Partial<R>;
-    /** What is told of each change; `dataAt` is where the new password can be read, before the role's name. */
-    readonly event: { readonly type: MountEvent['type']; readonly dataAt: string };
-  },
-): StaticPassword<E> {
-  const { records, make, change, isSet, keep, event } = spec;
+/** Whether no rotation has ended between two readings of a role. */
+export const servesSame = (role: StaticUser, earlier: StaticUser): boolean =>
+  role.username === earlier.username && role.changedMs === earlier.changedMs;
+
+const hasSameUsers = (role: StaticUser, earlier: StaticUser): boolean =>
+  role.username === earlier.username && role.alternation?.idle.username === earlier.alternation?.idle.username;
+
+/** The role as it is once it serves the user whose password the next rotation changes. */
+export function withNextUser<R extends StaticUser<U> & U, U extends RoleUser>(role: R, userOf: (user: U) => U): R {
+  const { alternation } = role;
+  if (!alternation) return role;
+  const swapped = { ...alternation, idle: userOf(role), servesAlternate: !alternation.servesAlternate };
+  return { ...role, ...userOf(alternation.idle), alternation: swapped };
+}
+
+async function rotateWhenDue<E extends MountedEngine, R extends StaticUser<U> & U, U extends RoleUser>(
+  { spec: { records }, rotation, password }: StaticPassword<E, R, U>,
+  engine: E,
+  name: string,
+  { dueMs, signal }: TaskRun,
+): Promise<void> {
+  const { mount } = engine;
+  const role = await records.get(mount.view, name);
+  if (!role) return;
+  const nowMs = mount.clock.nowMs();
+  const reschedule = (timeOf: (current: R) => number): Promise<void> =>
+    mount.transact(async (view) => {
+      const current = await records.get(view, name);
+      if (!current) return;
+      const nextChangeMs = timeOf(current);
+      records.put(view, name, { ...current, nextChangeMs });
+      await rotation.at(mount, view, name, nextChangeMs);
+    });
+  // A manual or resumed rotation may have ended since this task fell due, or may end while it waits for its turn.
+  const { changedMs = -Infinity } = role;
+  const isRotated = dueMs <= changedMs && changedMs <= nowMs && dueMs < role.nextChangeMs;
+  if (isRotated) return reschedule((current) => nextChangeOf(current, nowMs));
+  if (!hasMissedWindow(role.rotation, dueMs, nowMs))
+    return password.inTask(engine, name, signal, (current) => servesSame(current, role));
+  mount.log.warn('static role missed its rotation window; it will be rotated in the next one', { role: name });
+  await reschedule((current) => nextRotationMs(current.rotation, nowMs));
+}
+
+/** Declares how the passwords of static roles are changed, by hand and at their times. */
+export function defineStaticPassword<E extends MountedEngine, R extends StaticUser<U> & U, U extends RoleUser>(
+  spec: StaticPasswordSpec<E, R, U>,
+): StaticPassword<E, R, U> {
+  const { records, userOf, make, change, isSet, keep, event } = spec;
 
   const rotation = defineTask('static-role', {
     work: 'rotation',
-    async run(engine: E, name: string, { dueMs, signal }): Promise<void> {
-      const { mount } = engine;
-      const role = await records.get(mount.view, name);
-      if (!role) return;
-      const nowMs = mount.clock.nowMs();
-      if (!hasMissedWindow(role.rotation, dueMs, nowMs)) return password.inTask(engine, name, signal);
-      mount.log.warn('static role missed its rotation window; it will be rotated in the next one', { role: name });
-      await mount.transact(async (view) => {
-        const now = await records.get(view, name);
-        if (!now) return;
-        const nextChangeMs = nextRotationMs(now.rotation, nowMs);
-        records.put(view, name, { ...now, nextChangeMs });
-        await rotation.at(mount, view, name, nextChangeMs);
-      });
-    },
+    run: (engine: E, name: string, run): Promise<void> => rotateWhenDue(declared, engine, name, run),
   });
 
   const password = definePasswordChange<E, R>('static-role-password', {
     records,
     make,
-    change,
-    isSet,
+    change: (engine, role, next) => change(engine, withNextUser(role, userOf), next),
+    isSet: (engine, role, next) => isSet(engine, withNextUser(role, userOf), next),
     keep: async ({ mount }, role, { name, password: next, former, view }) => {
-      // It may be another role of the same name by now.
-      if (role.username !== former.username) return role;
+      // It may be another role of the same name by now, or have lost the user whose password was changed.
+      if (!hasSameUsers(role, former)) return role;
       const changedMs = mount.clock.nowMs();
-      const nextChangeMs = nextRotationMs(role.rotation, changedMs);
+      const nextChangeMs = followingChangeMs(role, changedMs);
       await mount.events.send(view, {
         type: event.type,
         path: `rotate-role/${name}`,
@@ -92,8 +136,11 @@ export function defineStaticPassword<E extends { readonly mount: MountContext },
         details: { name },
       });
       if (nextChangeMs !== role.nextChangeMs) await rotation.at(mount, view, name, nextChangeMs);
-      return { ...role, password: next, ...keep?.(former, next), changedMs, nextChangeMs };
+      const kept = keep?.(withNextUser(former, userOf), next);
+      return { ...withNextUser(role, userOf), password: next, ...kept, changedMs, nextChangeMs };
     },
   });
-  return { rotation, password };
+
+  const declared: StaticPassword<E, R, U> = { spec, rotation, password };
+  return declared;
 }

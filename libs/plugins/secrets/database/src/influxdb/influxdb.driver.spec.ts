@@ -100,7 +100,13 @@ describe('the database engine on InfluxDB', () => {
     await engine.update('rotate-root/own');
     expect(askAs({ username: 'keeper', password: 'k' }, 'SHOW USERS')).toContain('authorization failed');
     await engine.update('static-roles/clerk', { db_name: 'own', username: 'clerk', rotation_period: '1h' });
-    expect(askAs((await engine.read('static-creds/clerk'))?.data, 'SHOW DATABASES')).toContain('"results"');
+    const first = (await engine.read('static-creds/clerk'))?.data;
+    server.ask(`CREATE USER twin WITH PASSWORD 't'`);
+    await engine.update('static-roles/clerk', { alternate_username: 'twin' });
+    await engine.update('rotate-role/clerk');
+    const second = (await engine.read('static-creds/clerk'))?.data;
+    expect(second?.username).toBe('twin');
+    for (const login of [first, second]) expect(askAs(login, 'SHOW DATABASES')).toContain('"results"');
   });
 
   it('judges the certificate of the server, and sends the stored password to no other', async () => {

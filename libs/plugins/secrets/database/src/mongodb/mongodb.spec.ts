@@ -91,6 +91,13 @@ describe('the engine with MongoDB', () => {
     expect(engine.warnings).toEqual(['rotation_statements have no effect with mongodb-database-plugin']);
     const { password } = (await engine.read('static-creds/batch'))?.data ?? {};
     expect(await letsIn(server.port, 'batch', password, 'shop')).toBe(true);
+
+    await createUser('shop', 'twin');
+    await engine.update('static-roles/batch', { alternate_username: 'twin' });
+    await engine.update('rotate-role/batch');
+    const next = (await engine.read('static-creds/batch'))?.data;
+    expect(await letsIn(server.port, 'twin', next?.password, 'shop')).toBe(true);
+    expect(await letsIn(server.port, 'batch', password, 'shop')).toBe(true);
   });
 
   it('sends the write concern, and warns of statements that it does not run', async () => {
