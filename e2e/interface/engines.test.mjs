@@ -290,6 +290,19 @@ describe('the pages of engines', () => {
       assert.equal(await letsIn('billing', await revealed('the password of billing')), true);
     });
 
+    it('shows the served one of alternating users, and says that the former password stays valid', async () => {
+      postgresql.run('CREATE ROLE twin LOGIN');
+      await ask('POST', 'database/static-roles/billing', { alternate_username: 'twin' });
+      await page.reload();
+      const before = await revealed('the password of billing');
+      await button('Rotate now, billing').click();
+      await page.getByRole('dialog').getByText('works until the next rotation').waitFor();
+      await confirm('Rotate');
+      await page.getByRole('row', { name: /billing.*twin/ }).waitFor();
+      assert.equal(await letsIn('twin', await revealed('the password of billing')), true);
+      assert.equal(await letsIn('billing', before), true);
+    });
+
     it('puts first who could not be removed', async () => {
       // A lease is told as such after six attempts, which take minutes.
       const leases = [

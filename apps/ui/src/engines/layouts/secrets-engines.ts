@@ -35,7 +35,10 @@ const DATABASE: readonly ObjectKind[] = [
     path: 'static-roles/',
     title: 'Static roles',
     noun: 'static role',
-    groups: { Account: ['db_name', 'username'], Rotation: ['rotation_period', 'rotation_schedule', 'rotation_window'] },
+    groups: {
+      Account: ['db_name', 'username', 'alternate_username'],
+      Rotation: ['rotation_period', 'rotation_schedule', 'rotation_window'],
+    },
     required: ['db_name', 'username'],
     resend: [],
     note: 'Creating a static role rotates the password of its database user, unless "Skip import rotation" is Yes.',
@@ -176,7 +179,10 @@ const LDAP: readonly ObjectKind[] = [
     path: 'static-role/',
     title: 'Static roles',
     noun: 'static role',
-    groups: { Account: ['username', 'dn'], Rotation: ['rotation_period', 'rotation_schedule', 'rotation_window'] },
+    groups: {
+      Account: ['username', 'dn', 'alternate_username', 'alternate_dn'],
+      Rotation: ['rotation_period', 'rotation_schedule', 'rotation_window'],
+    },
     resend: [],
     allowsSlashInName: true,
     note: 'Creating a static role rotates the password of its account, unless "Skip import rotation" is Yes.',

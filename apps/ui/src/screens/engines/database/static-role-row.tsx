@@ -28,13 +28,22 @@ export function StaticRoleRow({ mount, name }: StaticRoleRowProps): ReactElement
   );
   // The credentials name the user, also to who may not read the role.
   const [readUser, setReadUser] = useState<string>();
-  const user = role?.username ?? readUser;
+  // With alternating users, the name must be the one that came with the password.
+  const user = readUser ?? role?.active_username ?? role?.username;
   const secret = role?.credential_type === 'rsa_private_key' ? 'private key' : 'password';
   const read = async (): Promise<string> => {
     const current = await askData('GET {database}/static-creds/{name}', { database: mount, name });
     setReadUser(current.username);
     return current.rsa_private_key ?? current.password ?? '';
   };
+  const rotateNow = async (): Promise<void> => {
+    await ask('POST {database}/rotate-role/{name}', { database: mount, name });
+    setReadUser(undefined);
+  };
+  const effect =
+    role?.alternate_username === undefined
+      ? `The current ${secret} stops working immediately. Applications must read the new one.`
+      : 'The other user gets a new password and is served. The current password works until the next rotation: after a leak, rotate twice.';
   return (
     <>
       <tr>
@@ -54,8 +63,8 @@ export function StaticRoleRow({ mount, name }: StaticRoleRowProps): ReactElement
               of={`the ${secret} of ${name}`}
               label={`Rotate now, ${name}`}
               confirmVerb="Rotate"
-              confirm={`The current ${secret} stops working immediately. Applications must read the new one.`}
-              act={() => ask('POST {database}/rotate-role/{name}', { database: mount, name })}
+              confirm={effect}
+              act={rotateNow}
               done={`Rotated the ${secret} of ${name}.`}
               failed="Not rotated."
             />
