@@ -103,6 +103,17 @@ describe('a static role with a key pair', { skip: skipWithoutGo }, () => {
     assert.equal(lastCall().public_key, await servedKey('old'));
   });
 
+  it('has one user, whereas a role with passwords may have two', async () => {
+    const role = { ...ROLE, username: 'first', alternate_username: 'second' };
+    const rejected = await post('static-roles/two', { ...role, ...KEY });
+    assert.match(rejected.body.errors[0], /^alternate_username: requires credential_type=password/);
+    await cluster.must('POST', 'db/static-roles/two', role);
+    for (const username of ['second', 'first']) {
+      await cluster.must('POST', 'db/rotate-role/two');
+      assert.deepEqual([lastCall().user, (await creds('two')).username], [username, username]);
+    }
+  });
+
   it('is rejected by a plugin without key pairs, and with a malformed key', async () => {
     const server = { host: '127.0.0.1', port: node.apiPort, username: 'root', password: 'unused' };
     const connection = { ...server, plugin_name: 'redis', allowed_roles: '*', verify_connection: false };
