@@ -72,6 +72,7 @@ export const SERVICES = {
       },
       nameIn: byUsername,
       port,
+      run,
       // Its sessions die with it.
       ...dying(program, 'SIGQUIT'),
       stop: async () => {

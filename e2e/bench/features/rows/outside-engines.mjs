@@ -44,6 +44,29 @@ function credentials(name, serviceName, covers) {
 
 const startPostgresql = starterOf('postgresql');
 
+/** One client rotates a static role of PostgreSQL again and again. */
+function staticRotation(name, hasAlternate) {
+  return {
+    name,
+    clients: 1,
+    ...(hasAlternate && { cofferOnly: 'a static role of Vault has one user' }),
+    async prepare(server) {
+      const { outside } = await mountEngine(server, name, startPostgresql);
+      const [username, alternate_username] = ['a', 'b'].map((suffix) => `${server.id}-${hasAlternate}-${suffix}`);
+      outside.run(`CREATE ROLE "${username}" LOGIN; CREATE ROLE "${alternate_username}" LOGIN`);
+      const role = { db_name: 'db', username, rotation_period: '24h', ...(hasAlternate && { alternate_username }) };
+      await server.write(`${name}/static-roles/app`, role);
+      let password;
+      return async () => {
+        await server.write(`${name}/rotate-role/app`, {});
+        const former = password;
+        ({ password } = await server.read(`${name}/static-creds/app`));
+        assert.notEqual(password, former);
+      };
+    },
+  };
+}
+
 /** @returns {Promise<object>} the configuration of a connection */
 async function startMongodb(cleanups) {
   const { MongoClient } = await import('mongodb');
@@ -100,6 +123,8 @@ export const rows = [
       };
     },
   },
+  staticRotation('database-static-rotation', false),
+  staticRotation('database-static-rotation-alternating', true),
   credentials('database-credentials-postgresql', 'postgresql', ['secrets/database', 'database/postgresql']),
   credentials('database-credentials-mysql', 'mysql', 'database/mysql'),
   credentials('database-credentials-redis', 'redis', 'database/redis'),
