@@ -239,7 +239,7 @@ export interface EngineType<E = unknown> {
   readonly lostWrites?: LostWritesDeclaration;
   readonly externalSessions?: ExternalSessions<E>;
   /**
-   * Digests of the passwords that a static role has served and not yet replaced. Incident response rotates the role
+   * Digests of a static role's current passwords, one for each of its users. Incident response rotates the role
    * until none of them is left; without this, once. They are neither stored nor shown. Ignored in an external plugin.
    */
   readonly servedPasswords?: (view: ReadableView, staticRole: string) => Promise<readonly string[]>;

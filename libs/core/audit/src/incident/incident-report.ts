@@ -61,7 +61,7 @@ export interface CredentialRow extends InNamespace, Revocation {
 export interface RoleRow extends InNamespace, Synced, Result<'pending' | 'rotated' | 'manual'> {
   readonly path: string;
   readonly read_time: string;
-  /** How many served passwords are valid at once, if more than one. */
+  /** How many passwords it has, if more than one. Each rotation replaces one of them. */
   readonly passwords?: number;
 }
 

@@ -79,7 +79,7 @@ export const reportResponse = returns.data(
     }),
     static_roles: schema.array('The static roles that they read.', {
       ...readShape,
-      passwords: schema.int('2 if both alternating users have a valid password. A response replaces both.').optional(),
+      passwords: schema.int('2 for a role with alternating users. A response replaces both.').optional(),
     }),
     secrets: schema.array('The secrets that they read.', {
       ...readShape,

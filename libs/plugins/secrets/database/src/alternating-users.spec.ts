@@ -100,6 +100,18 @@ describe('a rotation of alternating users', () => {
     expect([await works(await rotate()), await hasInitial(a)]).toEqual([true, false]);
   });
 
+  it('is needed twice to replace the password of a new role, as incidents and offboardings learn', async () => {
+    await create();
+    const digests = async (): Promise<readonly string[]> =>
+      (await engine.type.servedPasswords?.(engine.mount.view, 'shop')) ?? [];
+    const leaked = await digests();
+    const remaining = async (): Promise<number> => (await digests()).filter((digest) => leaked.includes(digest)).length;
+    for (const count of [2, 1, 0]) {
+      expect(await remaining()).toBe(count);
+      await rotate();
+    }
+  });
+
   it('happens once for many missed periods', async () => {
     await create();
     const first = await served();
@@ -127,7 +139,7 @@ describe('a rotation of alternating users', () => {
     const release = await holdRotations();
     const requests = Promise.all([rotate(), rotate()]);
     await until(isPending);
-    await engine.clock.advance(1000);
+    await engine.clock.advance(1005);
     await release();
     await requests;
     await engine.idle();

@@ -56,8 +56,8 @@ export function describeUsers(role: StaticUser): {
 
 /** See `EngineType.servedPasswords`. */
 export function servedPasswordsOf(role: StaticUser | undefined): readonly string[] {
-  const served = (role ? usersOf(role) : []).filter(({ password }) => password !== '');
-  return served.map(({ username, password }) => createHash('sha256').update(`${username}\n${password}`).digest('hex'));
+  const users = role ? usersOf(role) : [];
+  return users.map(({ username, password }) => createHash('sha256').update(`${username}\n${password}`).digest('hex'));
 }
 
 /** Warns of what stays valid after the deletion of a role that has two users. */
