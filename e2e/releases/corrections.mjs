@@ -15,6 +15,13 @@ export const SURFACE_CORRECTIONS = {
       ],
     },
     {
+      reason: 'It is still an IntentType. It has gained members, and a type parameter with a default.',
+      changes: [
+        'export sdk DefinedPasswordChange: :IntentType<E> removed or retyped',
+        'export sdk definePasswordChange: ():DefinedPasswordChange<E> removed or retyped',
+      ],
+    },
+    {
       reason: 'It warned that leases could not be revoked, and now they can. It had no effect in an external plugin.',
       changes: ['export sdk warnOfLeases: removed'],
     },
