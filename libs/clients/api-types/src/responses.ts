@@ -490,6 +490,8 @@ type DatabaseReadStaticRolesByNameResult = Envelope & {
   readonly data: {
     readonly db_name: string;
     readonly username: string;
+    readonly alternate_username?: string;
+    readonly active_username?: string;
     readonly rotation_statements: readonly string[];
     readonly skip_import_rotation: boolean;
     readonly rotation_period?: number;
@@ -3013,6 +3015,7 @@ type SysWriteIncidentsReportResult = Envelope & {
           | 'INTERNAL_VAULT_ERROR';
       }[];
       readonly remedy?: string;
+      readonly passwords?: number;
     }[];
     readonly secrets: readonly {
       readonly status: string;
