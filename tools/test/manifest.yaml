@@ -275,6 +275,7 @@ tasks:
       - libs/plugins/auth/ldap/src/check.spec.ts
       - libs/plugins/auth/ldap/src/ldap.spec.ts
       - libs/plugins/auth/ldap/src/rotate-root.spec.ts
+      - libs/plugins/secrets/ldap/src/alternating-users.spec.ts
       - libs/plugins/secrets/ldap/src/ldap.spec.ts
       - libs/plugins/secrets/ldap/src/nested-names.spec.ts
       - libs/plugins/secrets/ldap/src/self-managed.spec.ts
@@ -290,6 +291,7 @@ tasks:
     seconds: 94
     needs: [postgresql]
     specs:
+      - libs/plugins/secrets/database/src/alternating-users.spec.ts
       - libs/plugins/secrets/database/src/database-faults.spec.ts
       - libs/plugins/secrets/database/src/database.spec.ts
       - libs/plugins/secrets/database/src/former-connections.spec.ts
@@ -642,6 +644,7 @@ tasks:
     run: e2e/document/document.mjs check
 
   engines/aws-federation: { tier: rotating, seconds: 5, needs: [netns] }
+  engines/alternating-users: { tier: rotating, seconds: 80, needs: [mariadb, postgresql, slapd] }
   engines/database: { tier: core, seconds: 40, needs: [postgresql] }
   engines/database-pooler: { tier: rotating, seconds: 10, needs: [pgbouncer, postgresql] }
   engines/database-sessions: { tier: rotating, seconds: 30, needs: [mariadb, postgresql] }
@@ -963,6 +966,8 @@ tasks:
   vault/cloud-logins: { tier: rotating, seconds: 35, needs: [freeradius, netns, slapd, vault] }
   vault/completion: { tier: rotating, seconds: 25, needs: [netns, shells, vault] }
   vault/cut-over: { tier: rotating, seconds: 54, needs: [hvac, netns, postgresql, vault] }
+  vault/alternating-users:
+    { tier: rotating, seconds: 130, cores: 0.5, needs: [mariadb, netns, postgresql, slapd, vault] }
   vault/database-drivers: { tier: rotating, seconds: 26, needs: [mongodb, netns, vault] }
   vault/import-auth: { tier: rotating, seconds: 72, needs: [freeradius, netns, openssl, slapd, vault] }
   vault/import-beside-source: { tier: rotating, seconds: 35, needs: [mariadb, netns, postgresql, vault] }
