@@ -118,18 +118,27 @@ it('reports a failure if only one password was replaced', async () => {
   assert.deepEqual([(await respond(token)).static_roles[0].status, await system.works(leaked)], ['rotated', false]);
 });
 
-it('tells an offboarding to rotate twice', async () => {
+it('replaces both passwords in an offboarding, once, and ends their sessions', async () => {
   await write('auth/userpass/users/ann', { password: 'ann-password', token_policies: 'reader' }, cluster.token);
   const { auth } = await write('auth/userpass/login/ann', { password: 'ann-password' }, '');
-  await served(systems.LDAP, auth.client_token);
-  const { stdout, stderr } = await cluster.cli(await cluster.active(), [
-    'access',
-    'remove',
-    '-namespace=team',
-    '-yes',
-    'userpass/ann',
-  ]);
-  assert.match(stdout, /ldap\/static-cred\/app.*rotate it twice/, stderr);
+  const system = systems.PostgreSQL;
+  const known = [await served(system, auth.client_token), await rotate(system, auth.client_token)];
+  const session = await system.connect(known[0]);
+  const remove = async (...args) =>
+    cluster.cli(await cluster.active(), ['access', 'remove', '-namespace=team', ...args]);
+  assert.match((await remove('userpass/ann')).stdout, /static-creds\/app.*both users get new passwords/);
+  assert.deepEqual(await whichWork(system, known), [true, true]);
+
+  system.server.run(`ALTER ROLE ${known[1].username} SUPERUSER`);
+  assert.equal((await remove('-yes', 'userpass/ann')).code, 2);
+  system.server.run(`ALTER ROLE ${known[1].username} NOSUPERUSER`);
+  const { code, stdout, stderr } = await remove('-yes', auth.entity_id);
+  assert.equal(code, 0, stdout + stderr);
+  const current = await served(system);
+  assert.deepEqual(await whichWork(system, [...known, current]), [false, false, true]);
+  await assert.rejects(session.query('SELECT 1'));
+  assert.equal((await remove('-yes', auth.entity_id)).code, 0);
+  assert.deepEqual(await served(system), current);
 });
 
 it('takes a second user after the approval that its policy asks for', async () => {

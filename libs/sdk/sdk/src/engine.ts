@@ -216,6 +216,14 @@ export interface UnverifiedConnection {
   readonly remedy: string;
 }
 
+/** The current passwords of a static role. */
+export interface ServedPasswords {
+  /** One for each of its users. They are neither stored nor shown. */
+  readonly digests: readonly string[];
+  /** When the oldest was first served, in wall-clock milliseconds; 0 if that is unknown. */
+  readonly sinceMs: number;
+}
+
 /**
  * A type of secrets engine or auth method: one provider for the process. `E` is a mount's instance, made from
  * replicated state after unsealing and dropped at sealing; caches in it are told of every applied key.
@@ -239,10 +247,10 @@ export interface EngineType<E = unknown> {
   readonly lostWrites?: LostWritesDeclaration;
   readonly externalSessions?: ExternalSessions<E>;
   /**
-   * Digests of a static role's current passwords, one for each of its users. Incident response rotates the role
-   * until none of them is left; without this, once. They are neither stored nor shown. Ignored in an external plugin.
+   * Incident response rotates a static role until none of these passwords is left; without this, once. Ignored in an
+   * external plugin.
    */
-  readonly servedPasswords?: (view: ReadableView, staticRole: string) => Promise<readonly string[]>;
+  readonly servedPasswords?: (view: ReadableView, staticRole: string) => Promise<ServedPasswords | undefined>;
   /** The accounts in other systems whose credentials it holds or rotates. Ignored in an external plugin. */
   readonly externalAccounts?: ExternalAccounts<E>;
   /** Of a type that keeps secrets by path: the core finds, copies and moves them by it. */

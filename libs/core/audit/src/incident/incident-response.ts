@@ -10,8 +10,6 @@ import type {
   TokenStore,
 } from '@coffer/core-api';
 import { inParallel, loopShare } from '@coffer/kernel';
-import { collection } from '@coffer/sdk';
-import type { SessionFinding } from '@coffer/sdk';
 import { attempt } from './attempt.ts';
 import { targetsOf } from './exposed-targets.ts';
 import type { ReadRole, ReadSecret } from './exposed-targets.ts';
@@ -21,7 +19,7 @@ import type { CredentialRow, Findings, LeaseRow, Result, RoleRow, SecretRow, Tok
 import type { FoundLease, Investigation } from './investigation.ts';
 import type { FoundCredential } from './issued-credentials.ts';
 import type { OpenSessions } from './open-sessions.ts';
-import { replacePasswords, servedPasswordsOf } from './role-rotation.ts';
+import { rotateLeakedRole, rotationFor, servedPasswordsOf } from './role-rotation.ts';
 import { LeakedRotations } from './secret-rotation.ts';
 import { copyFinder } from './synced-copies.ts';
 import type { FindCopies } from './synced-copies.ts';
@@ -52,9 +50,6 @@ export interface Actions {
 const ROUNDS_MAX = 3;
 const ROUND_SEARCH_MS = 10_000;
 const BATCH_TOKEN = /^(hv)?b\./;
-
-/** In a mount's storage, by static role: the leaked read after which a response last rotated it. */
-const rotations = collection<{ readonly readMs: number; readonly sessions?: SessionFinding }>('exposed-role/');
 
 /** Acts on what an investigation found. Without actions it is the preview. One failure does not stop the rest. */
 export class IncidentResponse {
@@ -171,7 +166,7 @@ export class IncidentResponse {
 
   async #roleRow({ namespace, path, name, mount, readMs }: ReadRole, findCopies: FindCopies): Promise<RoleRow> {
     const synced = mount && (await findCopies(mount, `static-roles/${name}`));
-    const passwords = mount ? (await servedPasswordsOf(mount, name)).length : 0;
+    const passwords = (mount && (await servedPasswordsOf(mount, name))?.digests.length) ?? 0;
     const row = {
       namespace: namespace.path,
       path,
@@ -182,16 +177,12 @@ export class IncidentResponse {
     if (!mount) return { ...row, status: 'manual' };
     // A rotation would send the new password to that destination.
     if (row.remedy) return { ...row, status: 'pending' };
-    const stored = await rotations.get(mount.context.view, name);
-    const isRotated = stored?.readMs === readMs;
-    let found = isRotated ? stored.sessions : undefined;
-    if (!isRotated && !this.#actions?.rotate) return { ...row, status: 'pending' };
+    const role = { mount, name, readMs };
+    const earlier = await rotationFor(role);
+    let found = earlier?.sessions;
+    if (!earlier && !this.#actions?.rotate) return { ...row, status: 'pending' };
     const result = await attempt('rotated', async () => {
-      if (!this.#actions?.rotate || (found && !found.remaining)) return;
-      if (!isRotated) await replacePasswords(mount, name, this.#actions.subrequest);
-      const sessions = await this.#deps.sessions.terminate(mount, name);
-      await mount.context.transact((view) => rotations.put(view, name, { readMs, sessions }));
-      found = sessions;
+      if (this.#actions?.rotate) found = await rotateLeakedRole(role, this.#actions.subrequest, this.#deps.sessions);
     });
     if (found) this.#deps.sessions.note(namespace.path + path, found);
     return { ...row, ...result, ...(found?.remaining && { remedy: found.remaining }) };

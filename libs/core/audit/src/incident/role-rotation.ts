@@ -1,27 +1,66 @@
 import type { LiveMount, Subrequest } from '@coffer/core-api';
-import { badRequest } from '@coffer/sdk';
+import { badRequest, collection } from '@coffer/sdk';
+import type { ServedPasswords, SessionFinding } from '@coffer/sdk';
 import { rotatePathOf } from './exposed-targets.ts';
+import type { OpenSessions } from './open-sessions.ts';
 
 /** One rotation for each of two users, and one for a request that counts as the retry of an interrupted rotation. */
 const ROTATIONS_MAX = 3;
 
+/** A static role that can be rotated, and when its credentials last leaked. */
+export interface LeakedRole {
+  readonly mount: LiveMount;
+  readonly name: string;
+  readonly readMs: number;
+}
+
+interface RoleRotation {
+  readonly readMs: number;
+  readonly sessions?: SessionFinding;
+}
+
+/** In a mount's storage, by static role: the leaked read after which a response last rotated it. */
+const rotations = collection<RoleRotation>('exposed-role/');
+
+/** Undefined unless a response has rotated the role for this leak. */
+export async function rotationFor({ mount, name, readMs }: LeakedRole): Promise<RoleRotation | undefined> {
+  const stored = await rotations.get(mount.context.view, name);
+  return stored?.readMs === readMs ? stored : undefined;
+}
+
 /** See `EngineType.servedPasswords`. */
-export async function servedPasswordsOf(mount: LiveMount, role: string): Promise<readonly string[]> {
-  return mount.type.servedPasswords?.(mount.context.view, role) ?? [];
+export async function servedPasswordsOf(mount: LiveMount, role: string): Promise<ServedPasswords | undefined> {
+  return mount.type.servedPasswords?.(mount.context.view, role);
+}
+
+/** Rotates a static role until none of the passwords that it has served so far is valid. */
+async function replacePasswords({ mount, name }: LeakedRole, subrequest: Subrequest): Promise<void> {
+  const target = { namespace: mount.entry.namespace, path: mount.prefix + rotatePathOf(name) };
+  const digests = async (): Promise<readonly string[]> => (await servedPasswordsOf(mount, name))?.digests ?? [];
+  const leaked = new Set(await digests());
+  for (let attempts = 0; attempts < ROTATIONS_MAX; attempts++) {
+    await subrequest(target, {});
+    if (!(await digests()).some((digest) => leaked.has(digest))) return;
+  }
+  throw badRequest('a password of the role is still valid after its rotations');
 }
 
 /**
- * Rotates a static role until none of the passwords that it has served so far is valid.
+ * Replaces the role's passwords, once for each leak, and terminates its sessions.
  *
- * @throws RequestError if a rotation fails, or one of those passwords remains
+ * @returns what is known of its sessions afterwards
+ * @throws RequestError if a rotation fails, or a leaked password remains
  */
-export async function replacePasswords(mount: LiveMount, role: string, subrequest: Subrequest): Promise<void> {
-  const target = { namespace: mount.entry.namespace, path: mount.prefix + rotatePathOf(role) };
-  const leaked = new Set(await servedPasswordsOf(mount, role));
-  for (let rotations = 0; rotations < ROTATIONS_MAX; rotations++) {
-    await subrequest(target, {});
-    const valid = await servedPasswordsOf(mount, role);
-    if (!valid.some((password) => leaked.has(password))) return;
-  }
-  throw badRequest('a password of the role is still valid after its rotations');
+export async function rotateLeakedRole(
+  role: LeakedRole,
+  subrequest: Subrequest,
+  openSessions: OpenSessions,
+): Promise<SessionFinding> {
+  const { mount, name, readMs } = role;
+  const earlier = await rotationFor(role);
+  if (earlier?.sessions && !earlier.sessions.remaining) return earlier.sessions;
+  if (!earlier) await replacePasswords(role, subrequest);
+  const sessions = await openSessions.terminate(mount, name);
+  await mount.context.transact((view) => rotations.put(view, name, { readMs, sessions }));
+  return sessions;
 }

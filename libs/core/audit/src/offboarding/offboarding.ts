@@ -18,6 +18,7 @@ import type { Person } from './person.ts';
 import type { REMOVAL_FIELDS, RemovalReport } from './removal-schema.ts';
 import { Removal } from './removal.ts';
 import type { Step } from './removal.ts';
+import { alternatingRoleSteps } from './role-steps.ts';
 
 interface Holdings {
   readonly person: Person;
@@ -67,8 +68,8 @@ export class Offboarding {
     const tokens = new PersonTokens(this.#deps, person);
     const holdings = { person, tokens, leases: new PersonLeases(this.#deps, person) };
     await this.#endStored(holdings);
-    if (person.entityId !== undefined) await this.#endLogged(holdings);
     const sessions = new OpenSessions(this.#context.request.signal);
+    if (person.entityId !== undefined) await this.#endLogged(holdings, sessions);
     const unconfirmed = await holdings.leases.finish(removal, sessions);
     await removal.run(unconfirmed);
     const rows = Object.values(removal.lists).flat();
@@ -139,7 +140,7 @@ export class Offboarding {
     if (denial && !hasBegun) throw new RequestError('permission-denied', `${denial}. ${state}`);
   }
 
-  async #endLogged(holdings: Holdings): Promise<void> {
+  async #endLogged(holdings: Holdings, sessions: OpenSessions): Promise<void> {
     const { tokens, leases } = holdings;
     const trace = await this.#trace(holdings);
     // The search took time: the caller may have lost its rights.
@@ -152,7 +153,15 @@ export class Offboarding {
     for (const lease of investigation.leases.values()) leases.add(lease, tokens.listOf(lease.token));
     const logged = await loggedSteps(this.#deps, investigation, findings);
     const unlisted = logged.filter(({ namespace, name }) => !this.#ownedPaths.has(namespace.path + name));
-    await this.#end(holdings, investigation.family.tokens, unlisted);
+    const roles = await alternatingRoleSteps(trace, sessions);
+    const rotated = new Set(roles.map(({ namespace, id }) => namespace.path + id));
+    const others = unlisted.filter(
+      ({ type, namespace, id }) => type !== 'static-role' || !rotated.has(namespace.path + id),
+    );
+    await this.#end(holdings, investigation.family.tokens, others);
+    // The tokens have ended, so none of them can read the new passwords.
+    await this.#removal.stepUp(roles);
+    await this.#removal.run(roles);
   }
 
   /** When the oldest of the person's entities was created, if that is known. */

@@ -17,6 +17,8 @@ export interface Step {
   readonly id?: string;
   readonly detail?: string;
   readonly request?: SubrequestTarget & Pick<Access, 'data'>;
+  /** Sends the request itself, where one is not enough. @throws RequestError */
+  readonly run?: (subrequest: Subrequest) => Promise<void>;
   /** Reads the state afterwards. Without it, the request is one transaction, whose success is the evidence. */
   readonly hasEnded?: () => Promise<boolean>;
 }
@@ -75,7 +77,10 @@ export class Removal {
     await inParallel(fresh, async (step) => {
       const { request } = step;
       if (!subrequest || !request || !this.includes(step)) return;
-      const { error } = await attempt('removed', () => subrequest(request, request.data ?? {}));
+      const { error } = await attempt(
+        'removed',
+        () => step.run?.(subrequest) ?? subrequest(request, request.data ?? {}),
+      );
       errors.set(step, error);
     });
     for (const step of fresh) {

@@ -103,13 +103,26 @@ describe('a rotation of alternating users', () => {
   it('is needed twice to replace the password of a new role, as incidents and offboardings learn', async () => {
     await create();
     const digests = async (): Promise<readonly string[]> =>
-      (await engine.type.servedPasswords?.(engine.mount.view, 'shop')) ?? [];
+      (await engine.type.servedPasswords?.(engine.mount.view, 'shop'))?.digests ?? [];
     const leaked = await digests();
     const remaining = async (): Promise<number> => (await digests()).filter((digest) => leaked.includes(digest)).length;
     for (const count of [2, 1, 0]) {
       expect(await remaining()).toBe(count);
       await rotate();
     }
+  });
+
+  it('tells an offboarding since when its oldest valid password is served', async () => {
+    await create();
+    const sinceMs = async () => (await engine.type.servedPasswords?.(engine.mount.view, 'shop'))?.sinceMs;
+    const createdMs = await sinceMs();
+    await engine.clock.advance(1000);
+    const firstRotationMs = engine.clock.nowMs();
+    await rotate();
+    expect(await sinceMs()).toBe(createdMs);
+    await engine.clock.advance(1000);
+    await rotate();
+    expect(await sinceMs()).toBe(firstRotationMs);
   });
 
   it('happens once for many missed periods', async () => {

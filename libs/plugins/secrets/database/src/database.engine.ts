@@ -1,5 +1,5 @@
 import { servedPasswordsOf } from '@coffer/schedule';
-import type { EngineType, MountContext, ReadableView } from '@coffer/sdk';
+import type { EngineType, MountContext, ReadableView, ServedPasswords } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
 import { externalAccounts } from './account-uses.ts';
 import { checkPath } from './check.path.ts';
@@ -59,10 +59,10 @@ export class DatabaseEngine implements EngineType<Database> {
   readonly intentTypes = [makingUser, takingOver, rootPassword, staticPassword];
   readonly taskTypes = [staticRotation, rootRotation, delayedTermination];
 
-  async servedPasswords(view: ReadableView, name: string): Promise<readonly string[]> {
+  async servedPasswords(view: ReadableView, name: string): Promise<ServedPasswords | undefined> {
     const role = await staticRoles.get(view, name);
     // A role with a key pair may still store a password from before, which no rotation changes.
-    return role?.credential.type === 'rsa_private_key' ? [] : servedPasswordsOf(role);
+    return role?.credential.type === 'rsa_private_key' ? undefined : servedPasswordsOf(role);
   }
 
   create(mount: MountContext): Database {

@@ -1,5 +1,5 @@
 import { servedPasswordsOf } from '@coffer/schedule';
-import type { EngineType, MountContext, ReadableView } from '@coffer/sdk';
+import type { EngineType, MountContext, ReadableView, ServedPasswords } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
 import { externalAccounts } from './account-uses.ts';
 import { takingOver } from './account-password.ts';
@@ -56,7 +56,7 @@ export class LdapEngine implements EngineType<Ldap> {
   readonly intentTypes = [makingAccount, takingOver, bindPassword, staticPassword, checkingIn];
   readonly taskTypes = [staticRotation, rootRotation];
 
-  async servedPasswords(view: ReadableView, name: string): Promise<readonly string[]> {
+  async servedPasswords(view: ReadableView, name: string): Promise<ServedPasswords | undefined> {
     // The paths of static roles ignore the case of a name.
     return servedPasswordsOf(await staticRoles.get(view, name.toLowerCase()));
   }

@@ -75,7 +75,12 @@ const hasSameUsers = (role: StaticUser, earlier: StaticUser): boolean =>
 export function withNextUser<R extends StaticUser<U> & U, U extends RoleUser>(role: R, userOf: (user: U) => U): R {
   const { alternation } = role;
   if (!alternation) return role;
-  const swapped = { ...alternation, idle: userOf(role), servesAlternate: !alternation.servesAlternate };
+  const swapped = {
+    ...alternation,
+    idle: userOf(role),
+    idleSinceMs: role.changedMs,
+    servesAlternate: !alternation.servesAlternate,
+  };
   return { ...role, ...userOf(alternation.idle), alternation: swapped };
 }
 

@@ -1,6 +1,6 @@
 /* What a static role stores of its users. With two, a rotation changes the idle one's password and then serves it. */
-import { createHash } from 'node:crypto';
-import type { ChangingPassword } from '@coffer/sdk';
+import { hash } from 'node:crypto';
+import type { ChangingPassword, ServedPasswords } from '@coffer/sdk';
 import type { Rotation } from './rotation.ts';
 
 /** The members of a static role that belong to one user. An engine may add its own. */
@@ -14,6 +14,8 @@ export interface RoleUser {
 export interface Alternation<U extends RoleUser = RoleUser> {
   /** The user who is not served. Clients may still use its password, and the role's `nextPassword` is meant for it. */
   readonly idle: U;
+  /** When its password was first served, in wall-clock milliseconds, if that is known. */
+  readonly idleSinceMs?: number | undefined;
   /** Whether the served user is the one of `alternate_username`. */
   readonly servesAlternate: boolean;
   /** The user who was served when a manual rotation began, until that request has succeeded. */
@@ -55,9 +57,12 @@ export function describeUsers(role: StaticUser): {
 }
 
 /** See `EngineType.servedPasswords`. */
-export function servedPasswordsOf(role: StaticUser | undefined): readonly string[] {
-  const users = role ? usersOf(role) : [];
-  return users.map(({ username, password }) => createHash('sha256').update(`${username}\n${password}`).digest('hex'));
+export function servedPasswordsOf(role: StaticUser | undefined): ServedPasswords | undefined {
+  if (!role) return undefined;
+  const { alternation, changedMs } = role;
+  const digestOf = ({ username, password }: RoleUser): string => hash('sha256', `${username}\n${password}`, 'hex');
+  const sinceMs = alternation?.idle.password ? alternation.idleSinceMs : changedMs;
+  return { digests: usersOf(role).map(digestOf), sinceMs: sinceMs ?? 0 };
 }
 
 /** Warns of what stays valid after the deletion of a role that has two users. */
