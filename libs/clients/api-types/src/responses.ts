@@ -1333,6 +1333,7 @@ type SysListSecretsRotationsResult = Envelope & {
             readonly actor_entity_id?: string;
             readonly since: string;
           } | null;
+          readonly unset: boolean;
           readonly status: 'active' | 'failing' | 'paused' | 'unset';
           readonly last_error: string;
           readonly current_id: string | null;
@@ -2471,6 +2472,7 @@ type SysReadSecretsRotationsByPathResult = Envelope & {
       readonly actor_entity_id?: string;
       readonly since: string;
     } | null;
+    readonly unset: boolean;
     readonly status: 'active' | 'failing' | 'paused' | 'unset';
     readonly last_error: string;
     readonly current_id: string | null;
@@ -3036,6 +3038,7 @@ type SysWriteIncidentsReportResult = Envelope & {
           | 'INTERNAL_VAULT_ERROR';
       }[];
       readonly remedy?: string;
+      readonly rotation?: 'pending' | 'rotated';
     }[];
     readonly requests: readonly {
       readonly namespace: string;
