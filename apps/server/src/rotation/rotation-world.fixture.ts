@@ -13,6 +13,8 @@ import { RotatorMock } from './rotator-mock.fixture.ts';
 
 export const HOUR_MS = 3_600_000;
 export const ROTATIONS = 'sys/secrets/rotations/';
+/** A task that is scheduled again for the same time gets a slightly later one. */
+const RESCHEDULED_MS = 3;
 
 export interface Reply {
   readonly status: number;
@@ -79,9 +81,12 @@ export class RotationWorld {
   /** Lets time pass, and waits until the work that is due has ended. */
   async pass(ms = 0): Promise<void> {
     await this.clock.leap(ms);
-    for (let index = -1; index !== this.backend.appliedIndex() || this.clock.hasTimerWithin(0) || this.#isBusy();) {
+    for (
+      let index = -1;
+      index !== this.backend.appliedIndex() || this.clock.hasTimerWithin(RESCHEDULED_MS) || this.#isBusy();
+    ) {
       index = this.backend.appliedIndex();
-      await this.clock.advance(0);
+      await this.clock.advance(this.clock.hasTimerWithin(RESCHEDULED_MS) ? RESCHEDULED_MS : 0);
     }
   }
 

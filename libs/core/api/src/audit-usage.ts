@@ -90,7 +90,7 @@ export interface AuditUsage {
   ): Promise<T>;
   /**
    * For the server's own work, on the active node: what all namespaces' requests since a time are known to have done.
-   * It authorizes nothing, searches for a few seconds at most, and finds nothing without a file device.
+   * It authorizes nothing, searches for 24 seconds at most, and finds nothing without a file device.
    */
   knownUsage(selector: UsageSelector, sinceMs: number, signal: AbortSignal): Promise<readonly UsageGroup[]>;
 }

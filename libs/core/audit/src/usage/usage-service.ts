@@ -16,7 +16,7 @@ export type UsageServiceDeps = NodeStreamsDeps & Pick<KnownParts, 'authorizer' |
 
 /** Of the time that `max_request_duration` leaves. The rest is for the evaluation. */
 const SEARCH_SHARE = 0.6;
-const BACKGROUND_MS_MAX = 20_000;
+const BACKGROUND_MS_MAX = 40_000;
 const BUSY = 'another usage report is in progress; try again';
 
 /** See `AuditUsage`. */

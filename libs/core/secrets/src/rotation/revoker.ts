@@ -27,7 +27,7 @@ export class Revoker {
   constructor(deps: RotationDeps, store: RotationStore) {
     this.#deps = deps;
     this.#store = store;
-    this.#staleReaders = new StaleReaders(deps);
+    this.#staleReaders = new StaleReaders(deps, store);
   }
 
   /** Takes the next step for the former value that is due. Storing the outcome schedules the step after it. */

@@ -1,36 +1,45 @@
-/* Finds who is known to still run on a former value. */
+/* Finds the clients that are known to still run on a former value. */
 import type { UsageGroup } from '@coffer/core-api';
 import { SerialQueue } from '@coffer/kernel';
 import { readersOf } from '../secret-usage.ts';
 import type { RotationDeps } from './deps.ts';
-import type { RotatedSecret } from './rotated-secret.ts';
+import { RotatedSecret } from './rotated-secret.ts';
+import type { RotationStore } from './rotation-store.ts';
 import type { FormerValue } from './rotation.ts';
 import { systemMount } from './work.ts';
 
 const NAMES_MAX = 20;
 
+/** One pass over the audit logs. */
 interface Search {
-  readonly secrets: RotatedSecret[];
-  sinceMs: number;
+  readonly startMs: number;
+  /** It covers reads from this time on. */
+  readonly sinceMs: number;
+  /** By `keyOf`, for each secret that it covers. */
+  readonly reads: ReadonlyMap<string, readonly UsageGroup[]>;
 }
 
+const keyOf = (accessor: string | undefined, dataPath: string): string => `${accessor ?? ''}/${dataPath}`;
+
+/** A search takes seconds, so it covers all former values that are due when it starts. */
 export class StaleReaders {
   readonly #deps: RotationDeps;
+  readonly #store: RotationStore;
   readonly #searches = new SerialQueue();
-  /** The search that has not begun. All that fall due meanwhile share its pass over the audit logs. */
-  #next: { readonly search: Search; readonly groups: Promise<readonly UsageGroup[]> } | undefined;
+  #latest: Search | undefined;
 
-  constructor(deps: RotationDeps) {
+  constructor(deps: RotationDeps, store: RotationStore) {
     this.#deps = deps;
+    this.#store = store;
   }
 
   /** The names of the clients that have read it but not its replacement, and of sync destinations that lag. */
-  async of(secret: RotatedSecret, { sinceMs, replacedBy }: FormerValue): Promise<readonly string[]> {
+  async of(secret: RotatedSecret, former: FormerValue): Promise<readonly string[]> {
+    const { sinceMs, replacedBy } = former;
     if (!replacedBy) return [];
-    const { mount, name, dataPath } = secret;
-    const reads = (await this.#usageOf(secret, sinceMs))
-      .filter(({ mountAccessor, path }) => mountAccessor === mount.entry.accessor && path === dataPath)
-      .filter(({ operation, lastMs }) => operation === 'read' && lastMs >= sinceMs)
+    const { mount, name } = secret;
+    const reads = (await this.#searches.take(() => this.#readsOf(secret, former)))
+      .filter(({ lastMs }) => lastMs >= sinceMs)
       // A later version has the replacement too.
       .map((read) => ({ ...read, version: read.version && Math.min(read.version, replacedBy.version) }));
     const readers = await readersOf(mount, reads, replacedBy);
@@ -42,22 +51,38 @@ export class StaleReaders {
     return [...new Set(names)].slice(0, NAMES_MAX);
   }
 
-  #usageOf(secret: RotatedSecret, sinceMs: number): Promise<readonly UsageGroup[]> {
-    if (!this.#next) {
-      const search: Search = { secrets: [], sinceMs };
-      this.#next = { search, groups: this.#searches.take(() => this.#run(search)) };
-    }
-    const { search, groups } = this.#next;
-    search.secrets.push(secret);
-    search.sinceMs = Math.min(search.sinceMs, sinceMs);
-    return groups;
+  async #readsOf(secret: RotatedSecret, former: FormerValue): Promise<readonly UsageGroup[]> {
+    const key = keyOf(secret.source.accessor, secret.dataPath);
+    const latest = this.#latest;
+    const isCovered = latest?.reads.has(key) && latest.startMs >= former.checkMs && latest.sinceMs <= former.sinceMs;
+    if (!isCovered) this.#latest = await this.#search(secret, former);
+    return this.#latest?.reads.get(key) ?? [];
   }
 
-  #run({ secrets, sinceMs }: Search): Promise<readonly UsageGroup[]> {
-    this.#next = undefined;
-    const mountAccessors = [...new Set(secrets.map(({ mount }) => mount.entry.accessor))];
+  async #search(first: RotatedSecret, former: FormerValue): Promise<Search> {
+    const startMs = this.#deps.clock.nowMs();
+    const isDue = ({ status, checkMs }: FormerValue): boolean =>
+      (status === 'overlap' || status === 'extended') && checkMs <= startMs;
+    const secrets = [first];
+    let { sinceMs } = former;
+    for await (const rotation of this.#store.all()) {
+      const due = rotation.formerValues.filter(isDue);
+      if (due.length === 0) continue;
+      secrets.push(await RotatedSecret.of(this.#deps, rotation));
+      sinceMs = Math.min(sinceMs, ...due.map((each) => each.sinceMs));
+    }
+
+    const mountAccessors = [...new Set(secrets.map(({ source }) => source.accessor))];
     const paths = [...new Set(secrets.map(({ dataPath }) => dataPath))];
     const { signal } = systemMount(this.#deps).context;
-    return this.#deps.auditUsage().knownUsage({ type: 'secrets', mountAccessors, paths }, sinceMs, signal);
+    const groups = await this.#deps
+      .auditUsage()
+      .knownUsage({ type: 'secrets', mountAccessors, paths }, sinceMs, signal);
+    const reads = new Map(
+      secrets.map(({ source, dataPath }) => [keyOf(source.accessor, dataPath), [] as UsageGroup[]]),
+    );
+    for (const group of groups)
+      if (group.operation === 'read') reads.get(keyOf(group.mountAccessor, group.path))?.push(group);
+    return { startMs, sinceMs, reads };
   }
 }
