@@ -77,15 +77,14 @@ function cleared(path) {
 
 /**
  * Makes `node_modules/node/bin/node` the machine's Node if that is supported, and otherwise the pinned one. A later
- * major version is accepted where no pinned Node runs, or if it was copied there.
+ * major version is accepted where no pinned Node runs.
  *
  * @param {string} root the checkout
  * @param {string} [machineNode]
  */
 export function provideNode(root, machineNode = process.env.npm_node_execpath ?? process.execPath) {
   const own = join(root, 'node_modules/node/bin/node');
-  const isAccepted = fs.lstatSync(own, { throwIfNoEntry: false })?.isFile() ? isRecent : isSupportedVersion;
-  if (!isAccepted(versionOf(own))) {
+  if (!isSupportedVersion(versionOf(own))) {
     const version = versionOf(machineNode);
     // The Node of another checkout may go away.
     const isPreferred = isSupportedVersion(version) && !machineNode.includes(`${sep}node_modules${sep}`);

@@ -56,10 +56,10 @@ it("falls back to the machine's Node where no pinned one runs, unless that is to
   assert.equal(versionInScripts(), 'v28.1.0');
 });
 
-it('keeps a later major version that was copied into the checkout', () => {
+it('replaces a later major version that was copied into the checkout', () => {
   program('node_modules/node/bin/node', 'echo v28.1.0');
   provideNode(folder, program('machine', `echo v${NODE_VERSION}`));
-  assert.equal(versionInScripts(), 'v28.1.0');
+  assert.equal(versionInScripts(), `v${NODE_VERSION}`);
 });
 
 it("rejects another platform's package unless it matches the lock file", () => {
