@@ -4,7 +4,7 @@ import { diffArrays } from 'diff';
 /** Braces in a string or a comment open no block. */
 const STRING_OR_COMMENT = /"(?:[^"\\\n]|\\.)*"|(?:#|\/\/).*|\/\*[^]*?(?:\*\/|$)/g;
 
-/** Removes strings and comments. One of several lines becomes an empty block, so that no rule is merged into it. */
+/** Removes strings and comments. A multiline comment becomes an empty block, so that no rule is merged into it. */
 function codeOf(text: string): string {
   return text.replaceAll(STRING_OR_COMMENT, (found) => {
     const lineBreaks = found.replaceAll(/[^\n]/g, '');
