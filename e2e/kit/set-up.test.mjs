@@ -64,6 +64,22 @@ it('replaces a later major version that was copied into the checkout', () => {
   assert.equal(versionInScripts(), `v${NODE_VERSION}`);
 });
 
+it('starts the program only with a Node of the PATH that the launcher names as supported', () => {
+  const launcher = join(folder, 'apps/cli/bin/coffer');
+  fs.cpSync(join(root, 'apps/cli/bin/coffer'), launcher);
+  const launch = (version) => {
+    const preload = `data:text/javascript,Object.defineProperty(process.versions,"node",{value:"${version}"})`;
+    program(
+      'bin/node',
+      `if [ "$1" = -e ]; then exec '${process.execPath}' --import '${preload}' "$@"; fi; echo started`,
+    );
+    const { stdout, stderr } = spawnSync(launcher, ['version'], { encoding: 'utf8' });
+    return stdout + stderr;
+  };
+  for (const version of ['24.24.0', '26.7.0', '26.14.9']) assert.match(launch(version), /needs Node 26.15 or later/);
+  for (const version of ['26.15.0', '26.100.0', '28.0.0']) assert.equal(launch(version), 'started\n');
+});
+
 it("rejects another platform's package unless it matches the lock file", () => {
   const download = (specifier) => () => downloadLockedPackage(specifier, { root, scratch: folder });
   assert.throws(download('@koromix/koffi-darwin-arm64@*'), /koffi-darwin-arm64@\d.*: expected the hash sha512-/);
