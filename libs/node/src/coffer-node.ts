@@ -1,6 +1,6 @@
 import { SerialQueue, assert } from '@coffer/kernel';
 import type { MaybePromise, Secret } from '@coffer/kernel';
-import { AesGcmBarrier, KEYRING_KEY } from '@coffer/barrier';
+import { AesGcmBarrier } from '@coffer/barrier';
 import type { InitRequest, SealManager, SealStatus } from '@coffer/barrier';
 import type { ClusterPauses, Router } from '@coffer/core-api';
 import { NodeNamespaces } from '@coffer/core-namespaces';
@@ -14,6 +14,7 @@ import { unconfirmedOf } from '@coffer/replication';
 import { ROOT_NAMESPACE, RequestError } from '@coffer/sdk';
 import type { EngineType } from '@coffer/sdk';
 import type { Backend, HaState } from '@coffer/storage';
+import { hasLostData } from './cluster/lost-data.ts';
 import { SigningCheck } from './cluster/signing-check.ts';
 import { conditionOfStatus } from './cluster/storage.conditions.ts';
 import { PartCalls } from './forwarding/part-calls.ts';
@@ -205,7 +206,7 @@ export class CofferNode implements NodeOperations, NodeStatus {
       log,
       serves: () => this.#life.current !== undefined,
       sealed: () => this.#barrier.sealed,
-      hasLostData: async () => (await this.#parts.backend.get(KEYRING_KEY)) === undefined,
+      hasLostData: () => hasLostData(this.#parts.backend),
       cutOff: () => this.#life.current?.transactor.close(),
       stopServices: () => this.#life.stop(),
       startServices: () => this.#life.start(),

@@ -1,6 +1,5 @@
 import { sleep } from '@coffer/kernel';
 import type { CancelTimer, Clock, Log, Random } from '@coffer/kernel';
-import { KEYRING_KEY } from '@coffer/barrier';
 import type { AesGcmBarrier } from '@coffer/barrier';
 import type { ClockWatch, ForwardPort } from '@coffer/cluster';
 import type { StorageTrouble } from '@coffer/core-system';
@@ -17,6 +16,7 @@ import type { StandbyList } from './standby-list.ts';
 import { TLS_RECORD } from './cluster-tls.ts';
 import type { AuthorityTimes } from './cluster-tls.ts';
 import { CONTACT_TICK_MS, DatabaseContact } from './database-contact.ts';
+import { hasLostData } from './lost-data.ts';
 import { EMPTIED, SLOW_ANSWER_MS, remoteTrouble } from './remote-trouble.ts';
 
 export interface RemoteMemberDeps {
@@ -68,7 +68,7 @@ export class RemoteMember implements ClusterPart {
   async #lookForKeyring(): Promise<void> {
     const { backend, log } = this.#deps;
     try {
-      this.#isEmptied = (await backend.get(KEYRING_KEY)) === undefined;
+      this.#isEmptied = await hasLostData(backend);
       if (this.#isEmptied) log.error(EMPTIED);
     } catch (error) {
       log.warn('the database was rolled back, and checking for remaining data failed', { error });
