@@ -10,7 +10,7 @@ import { allVote } from '../harness/members.mjs';
 import { eventually } from '../harness/program.mjs';
 import { restore, save } from '../harness/snapshots.mjs';
 import { flipCompacted } from '../snapshots/bit-flips.mjs';
-import { conditionTest } from './condition-test.mjs';
+import { check, conditionTest } from './condition-test.mjs';
 
 let cluster;
 before(async () => {
@@ -60,8 +60,16 @@ conditionTest('storage-damaged', 'a bit flips on a standby', async () => {
 conditionTest('digest-mismatch', 'a standby has inherited damage', async () => {
   const [node] = await cluster.standbys();
   await damageUnnoticed([node]);
+  const blamedNodes = async () => {
+    const { conditions } = await check(cluster, await cluster.active(), cluster.token, ['-conditions-only']);
+    const active = conditions.filter(({ code, status }) => code === 'digest-mismatch' && status === 'active');
+    const blamed = active.map((condition) => condition.node).filter(Boolean);
+    return blamed.length > 0 && blamed;
+  };
   const repair = async (condition) => {
-    assert.equal(condition.node, node.id);
+    // Until all three members are compared, the condition names no node.
+    const blamed = condition.node ? [condition.node] : await eventually('a node is named', blamedNodes);
+    assert.deepEqual(blamed, [node.id]);
     if ((await cluster.active()) === node) await cluster.must('PUT', 'sys/step-down');
     await eventually('another node leads', async () => (await cluster.active()) !== node);
     await repairFromOthers(node);

@@ -65,6 +65,7 @@ it.each([
 it.each([
   [{ healthy: true, integrity: 'intact' }, ''],
   [{ healthy: true, integrity: 'differs' }, 'digest-mismatch'],
+  [{ healthy: true, integrity: 'undecided' }, 'digest-mismatch'],
   [{ healthy: true, integrity: 'unknown' }, 'digest-mismatch?'],
   [{ healthy: false, integrity: 'unknown' }, 'node-unhealthy'],
   [{ healthy: false, integrity: 'unknown', isPending: true }, ''],

@@ -7,6 +7,12 @@ const unknown = (message: string): Finding => ({
   remedy: "Check again later. If it stays unknown, see the active node's log.",
 });
 
+/** The mismatch is certain, but no node may be blamed for it yet. */
+const UNDECIDED: Finding = {
+  message: 'Members have different digests. Which is wrong is unknown until the other members are compared.',
+  remedy: 'Repair no node yet. Start and unseal all members, and check again.',
+};
+
 export const integrityConditions: readonly NodeCondition[] = [
   {
     code: 'digest-mismatch',
@@ -15,11 +21,15 @@ export const integrityConditions: readonly NodeCondition[] = [
     effect: 'Clients may get different data from different nodes.',
     remedy: 'If the node is active, step it down. "coffer operator raft verify" then gives the way to repair it.',
     runbook: 'operations/runbooks.md#the-data-on-disk-is-corrupt',
-    detect: ({ parts }) =>
-      (parts.raft?.autopilotState()?.servers ?? []).flatMap(({ nodeId: node, integrity, healthy }): Finding[] => {
+    detect: ({ parts }) => {
+      const servers = parts.raft?.autopilotState()?.servers ?? [];
+      const ofNodes = servers.flatMap(({ nodeId: node, integrity, healthy }): Finding[] => {
         if (integrity === 'differs') return [{ node, message: "The node's digest is not that of most members." }];
         return integrity === 'unknown' && healthy ? [{ node, ...unknown("The node's data is not compared yet.") }] : [];
-      }),
+      });
+      const isUndecided = servers.some(({ integrity }) => integrity === 'undecided');
+      return isUndecided ? [UNDECIDED, ...ofNodes] : ofNodes;
+    },
   },
   {
     code: 'records-undecryptable',

@@ -1,8 +1,9 @@
 /**
  * The data of a Raft member. `damaged`: its disk does not hold what it applied. `differs`: it applied other records
- * than most members. `unknown`: it could not be checked or compared.
+ * than most members. `undecided`: its records are not those of another member, and the members that could not be
+ * compared would decide which is right. `unknown`: it could not be checked or compared.
  */
-export type StorageIntegrity = 'intact' | 'damaged' | 'differs' | 'unknown';
+export type StorageIntegrity = 'intact' | 'damaged' | 'differs' | 'undecided' | 'unknown';
 
 /** One member in a `ClusterVerification`. Texts are empty where they do not apply. */
 export interface VerifiedServer {

@@ -135,7 +135,7 @@ function stateText(data: State): string {
     lines.push(`   ${id}`);
     for (const [title, field] of SERVER_ROWS)
       if (server[field] !== undefined && server[field] !== '') lines.push(row('      ', 19, title, server[field]));
-    if (['damaged', 'differs'].includes(String(server.storage_integrity)))
+    if (['damaged', 'differs', 'undecided'].includes(String(server.storage_integrity)))
       lines.push(row('      ', 19, 'Storage Integrity', server.storage_integrity));
   }
   lines.push(...upgradeLines(data.upgrade_info));

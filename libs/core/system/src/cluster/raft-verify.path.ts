@@ -34,7 +34,7 @@ const response = returns.data({
   servers: schema.array('The members.', {
     node_id: schema.string('ID of the node.'),
     leader: schema.bool('Whether it is the leader.'),
-    status: schema.string('`intact`, `damaged`, `differs` or `unknown`.'),
+    status: schema.string('`intact`, `damaged`, `differs`, `undecided` or `unknown`.'),
     digest: schema.string('Number and checksum of the records that it has applied.'),
     error: schema.string('What is damaged, or why that is unknown.'),
     damaged_records: schema.int('The number of its damaged records, if it is damaged and could tell.').optional(),

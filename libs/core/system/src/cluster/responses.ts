@@ -13,7 +13,7 @@ export const serverShape = {
   redundancy_zone: schema.string('Its redundancy zone.').optional(),
   stable_since: schema.string('When its health last changed (RFC 3339).'),
   status: schema.string('`leader`, `voter` or `non-voter`.'),
-  storage_integrity: schema.string('`intact`, `damaged`, `differs` or `unknown`.').optional(),
+  storage_integrity: schema.string('`intact`, `damaged`, `differs`, `undecided` or `unknown`.').optional(),
   version: schema.string('Its version.'),
   upgrade_version: schema.string('Its version for automated upgrades.'),
 };

@@ -9,13 +9,18 @@ export interface MemberEvidence {
   readonly digest: string | undefined;
 }
 
-/** Names the outliers if most members agree. Otherwise nobody knows which data is right, and all differ. */
+/**
+ * Names the outliers if most members agree. While the members that are not compared yet could still give a digest its
+ * majority, that is undecided. If no digest can get one, nobody knows which data is right, and all differ.
+ */
 export function statusOf({ isDamaged, digest }: MemberEvidence, all: readonly MemberEvidence[]): StorageIntegrity {
   if (isDamaged) return 'damaged';
   if (digest === undefined) return 'unknown';
-  const compared = all.filter((other) => other.digest !== undefined);
-  const agreeing = compared.filter((other) => other.digest === digest).length;
-  if (agreeing < compared.length && agreeing * 2 <= all.length) return 'differs';
+  const isMajority = (count: number): boolean => count * 2 > all.length;
+  const agreeing = all.filter((other) => other.digest === digest).length;
+  const uncompared = all.filter((other) => other.digest === undefined).length;
+  const isContradicted = agreeing + uncompared < all.length;
+  if (isContradicted && !isMajority(agreeing)) return isMajority(agreeing + uncompared) ? 'undecided' : 'differs';
   return isDamaged === undefined ? 'unknown' : 'intact';
 }
 

@@ -25,7 +25,8 @@ export function verificationOf(
     repairRisk: repairRisk(result, leader, results),
   }));
   const statuses = new Set(servers.map(({ status }) => status));
-  if (statuses.has('damaged') || statuses.has('differs')) return { status: 'failed', servers };
+  const hasFailed = statuses.has('damaged') || statuses.has('differs') || statuses.has('undecided');
+  if (hasFailed) return { status: 'failed', servers };
   return { status: statuses.has('unknown') ? 'unknown' : 'verified', servers };
 }
 
