@@ -19,6 +19,7 @@ const fields = {
   idle: field.int('Does nothing.', { noEffect: 'there is no cache' }),
   barred: field.duration('Cannot work.', { rejected: 'nothing rotates' }),
   fence: field.string('Restricts, which its name does not say.', { protection: 'limit' }),
+  newer_guard: field.string('Guards the write.', { sinceFormat: { format: 8, storesNothing: true } }),
   options: field.map('Holds options.', { knownOptions: { max_age: field.int('Restricts.') } }),
   secret: field.string('Is hashed.', { secret: true }),
   colour: field.string('Has values to choose from.', { allowedValues: ['red', 'blue'] }),
@@ -99,11 +100,17 @@ const PROBES: Readonly<Record<keyof FieldOptions<unknown>, () => Promise<void>>>
     for (const newer of ['', 'x']) await write({ newer });
     for (const name of ['old', 'new']) await write({ newer_value: name });
     for (const name of ['old', 'new']) await write({ newer_member: { [name]: 'x' } });
+    // This field stores nothing, so it needs the format only while a member does not support it.
+    await write({ newer_guard: 'x' });
+    const supported = jest.spyOn(formats, 'isSupported').mockReturnValue(false);
+    await write({ newer_guard: 'x' });
+    supported.mockRestore();
     upgrading.mockRestore();
     expect(required.mock.calls).toEqual([
       ['the field "newer"', 8],
       ['"new" in the field "newer_value"', 8],
       ['the field "newer_member.new"', 8],
+      ['the field "newer_guard"', 8],
     ]);
   },
   async required() {

@@ -11,16 +11,22 @@ export interface RequiredFormat {
 export const formatRulesOf = (since: SinceFormat = []): readonly FormatRule[] =>
   [since].flat().map((rule) => (typeof rule === 'number' ? { format: rule } : rule));
 
-/** The newest data format that a write needs, by the `sinceFormat` of its path and fields. */
+/**
+ * The newest data format that a write needs, by the `sinceFormat` of its path and fields.
+ *
+ * @param isSupported whether all members are known to support a format
+ */
 export function requiredFormat(
   { sinceFormat, fields, operations }: PathDeclaration<unknown>,
   request: Request,
+  isSupported: (format: number) => boolean,
 ): RequiredFormat | undefined {
   if (request.operation === 'delete' && (operations.update ?? operations.patch)) return undefined;
   const used: RequiredFormat[] = [];
   for (const { format } of formatRulesOf(sinceFormat)) used.push({ format, name: 'this endpoint' });
   for (const [key, field] of Object.entries(fields))
     for (const rule of formatRulesOf(field.sinceFormat)) {
+      if (rule.storesNothing && isSupported(rule.format)) continue;
       const name = usedPart(key, field, rule, request.data);
       if (name !== undefined) used.push({ format: rule.format, name });
     }

@@ -15,7 +15,7 @@ const WRITES: ReadonlySet<string> = new Set(['create', 'update', 'patch', 'delet
  * @throws RequestError `bad-request`
  */
 export async function requireDataFormat(run: UnsealedRun, context: StageContext): Promise<void> {
-  const feature = needsFormatCheck(run, context) && featureOf(run);
+  const feature = needsFormatCheck(run, context) && featureOf(run, context);
   if (feature) await context.node.formats?.require(feature.name, feature.format);
 }
 
@@ -30,7 +30,7 @@ export async function requireDataFormatToForward(run: UnsealedRun, context: Stag
   if (!needsFormatCheck(run, context)) return;
   // Only new routes restrict a delete, and an older leader rejects those itself.
   if (run.request.operation === 'delete') return;
-  const feature = featureOf(run.path ? run : await locateOnNewestState(run, context));
+  const feature = featureOf(run.path ? run : await locateOnNewestState(run, context), context);
   if (!feature || node.formats?.isSupported(feature.format)) return;
   const { token } = run.request;
   if (!token) throw new RequestError('permission-denied');
@@ -42,7 +42,10 @@ export async function requireDataFormatToForward(run: UnsealedRun, context: Stag
 const needsFormatCheck = ({ request }: UnsealedRun, { node }: StageContext): boolean =>
   node.formats?.isUpgrading === true && WRITES.has(request.operation);
 
-const featureOf = ({ path, request }: UnsealedRun): RequiredFormat | undefined => path && requiredFormat(path, request);
+function featureOf({ path, request }: UnsealedRun, { node }: StageContext): RequiredFormat | undefined {
+  const isSupported = (format: number): boolean => node.formats?.isSupported(format) === true;
+  return path && requiredFormat(path, request, isSupported);
+}
 
 /** A standby may not have loaded a mount that the leader has just created. @throws RequestError `unavailable` */
 export async function locateOnNewestState(
