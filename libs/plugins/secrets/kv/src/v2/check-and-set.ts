@@ -1,11 +1,15 @@
 import { RequestError, badRequest, coerce, field, unknownMembers } from '@coffer/sdk';
 import type { JsonObject } from '@coffer/sdk';
+import { isGone, timeText, versionOf } from './records.ts';
 import type { KeyRecord, Kv2Config } from './records.ts';
 
 const casField = field.int('Expected current version (check-and-set).');
 
 /** The members of `options` in a write. */
-export const writeOptions = { cas: casField };
+export const writeOptions = {
+  cas: casField,
+  cas_created_time: field.string('Expected `created_time` of the current version, or "deleted" if none can be read.'),
+};
 
 /**
  * Terraform's provider sends `cas` beside `options` in every write, as 0 unless it is set, and expects it to be
@@ -46,7 +50,29 @@ export function checkAndSet(
     });
 }
 
-/** The same for metadata. @throws RequestError `bad-request` */
+/**
+ * Notices what `cas` does not: a secret that was recreated up to the same version, or deleted or undeleted.
+ *
+ * @throws RequestError `bad-request`
+ */
+export function checkCreatedTime(
+  options: Readonly<Record<string, unknown>> | undefined,
+  key: KeyRecord | undefined,
+  nowMs: number,
+): void {
+  const expected = options?.cas_created_time;
+  if (expected === undefined) return;
+  if (typeof expected !== 'string' || expected === '')
+    throw badRequest('options: expected a created_time or "deleted" in cas_created_time');
+  const current = key && versionOf(key, key.currentVersion);
+  const actual = current && !isGone(current, nowMs) ? timeText(current.createdMs) : 'deleted';
+  if (expected !== actual)
+    throw new RequestError('bad-request', 'cas_created_time did not match the current version', {
+      detail: { type: 'cas-mismatch' },
+    });
+}
+
+/** As `checkAndSet`, for metadata. @throws RequestError `bad-request` */
 export function checkAndSetMetadata(sent: number | undefined, config: Kv2Config, key: KeyRecord | undefined): void {
   if (sent === undefined) {
     if (config.metadataCasRequired || key?.metadataCasRequired)

@@ -3,7 +3,7 @@ import { RequestError, confirmedMs, definePath, field, returns, trustedMs } from
 import type { ReadableView } from '@coffer/sdk';
 import { refuseFolder } from '../refuse-folder.ts';
 import { authorOf, deletedNow, withVersions } from './author.ts';
-import { casOfTerraform, checkAndSet, warningsOfOptions, writeOptions } from './check-and-set.ts';
+import { casOfTerraform, checkAndSet, checkCreatedTime, warningsOfOptions, writeOptions } from './check-and-set.ts';
 import { elsewhere } from './elsewhere.ts';
 import type { Kv2 } from './kv2.ts';
 import { configOf, isGone, keyRecords, newKey, versionData, versionOf } from './records.ts';
@@ -42,7 +42,14 @@ export const dataPath = definePath('data/:path*', {
   fields: {
     path: field.name('Location of the secret.'),
     data: field.any('The keys and values of the secret, as an object.', { secret: true }),
-    options: field.map('Write options: `cas`, the expected current version.', { knownOptions: writeOptions }),
+    options: field.map(
+      'Write options: `cas`, the expected current version, and `cas_created_time`, its `created_time`.',
+      {
+        knownOptions: writeOptions,
+        usedBy: ['update', 'patch', 'delete'],
+        sinceFormat: { format: 8, member: 'cas_created_time', storesNothing: true },
+      },
+    ),
     version: field.int('The version to read; the newest if left out.', { default: 0, inQuery: true, usedBy: ['read'] }),
   },
   help: {
@@ -82,6 +89,7 @@ export const dataPath = definePath('data/:path*', {
       const config = await configOf(engine, view);
       const key = await keyRecords.get(view, path);
       checkAndSet(options, config, key);
+      checkCreatedTime(options, key, nowMs);
       const before = key ?? newKey(nowMs);
       const after = writeVersion(view, path, before, config, data, nowMs, authorOf(context, key ? 'update' : 'create'));
       await tellNewest(engine, view, 'data-write', path, after);
@@ -101,6 +109,7 @@ export const dataPath = definePath('data/:path*', {
       if (!key) throw new RequestError('not-found');
       const config = await configOf(engine, view);
       checkAndSet(options, config, key);
+      checkCreatedTime(options, key, nowMs);
       const found = await readVersion(view, path, 0, nowMs);
       if (!found) throw new RequestError('not-found');
       if (found.data === undefined) return { status: 404, data: versionData(found.key, found.version) };
@@ -115,10 +124,13 @@ export const dataPath = definePath('data/:path*', {
     removes: (_: Kv2, { path }, context) => versionsRemoval(context, path, 'latest'),
     onlyStores: true,
     response: returns.empty,
-    handler: async (engine: Kv2, { path }, context): Promise<undefined> => {
+    handler: async (engine: Kv2, { path, options }, context): Promise<undefined> => {
       const { view } = context;
       const nowMs = trustedMs(engine.mount.clock);
       const key = await keyRecords.get(view, path);
+      // `cas_required` does not apply to a delete.
+      if (options?.cas !== undefined) checkAndSet(options, await configOf(engine, view), key);
+      checkCreatedTime(options, key, context.nowMs);
       const record = key && versionOf(key, key.currentVersion);
       if (!key || !record || isGone(record, confirmedMs(engine.mount.clock))) return;
       const versions = key.versions.map((each) =>
