@@ -76,6 +76,8 @@ it.each<[string, (index: number) => object]>([
   ['sys/quotas/tenant/team', (a) => ({ max_mounts: 100 + a })],
   ['sys/events/webhooks/hook', (a) => ({ url: 'https://receiver.invalid', event_types: `never/${String(a)}` })],
   ['sys/sync/config', (a) => ({ queue_capacity: a })],
+  ['sys/internal/counters/config', (a) => ({ default_report_months: a })],
+  ['sys/storage/raft/autopilot/configuration', (a) => ({ max_trailing_logs: 1000 + a })],
   ['team/auth/jwt/config', (a) => ({ jwt_validation_pubkeys: PUBLIC_KEY, bound_issuer: String(a) })],
 ])('lets one of concurrent writes to %s succeed, although only the leader reads it', async (path, body) => {
   for (const start of [0, 10]) {
@@ -116,6 +118,93 @@ it('creates and deletes only what was read', async () => {
   const { data, etag } = await admin.send('GET', 'kv1/new');
   expect(data).toEqual({ a: 1 });
   expect((await admin.writeIf(etag, 'kv1/new', undefined, 'DELETE')).status).toBe(204);
+});
+
+describe('a merge of entities', () => {
+  const MERGE = 'identity/entity/merge';
+
+  async function readEntities() {
+    const target = String((await server.write('team/identity/entity')).data.id);
+    const source = String((await server.write('team/identity/entity')).data.id);
+    const etags = await Promise.all([target, source].map((id) => admin.etagOf(`identity/entity/id/${id}`)));
+    return { target, source, etags, body: { to_entity_id: target, from_entity_ids: [source] } };
+  }
+
+  it('takes the ETags of the target and the sources, in that order', async () => {
+    const { etags, body } = await readEntities();
+    expect(await admin.writeIf(etags.toReversed().join(', '), MERGE, body)).toMatchObject(CONFLICT);
+    expect((await admin.writeIf(etags[0], MERGE, body)).text).toContain('X-Coffer-If-Match: expected 2 ETags');
+    expect((await admin.writeIf(etags.join(', '), MERGE, body)).status).toBe(204);
+  });
+
+  it.each(['target', 'source'] as const)('fails if the %s has changed', async (changed) => {
+    const { etags, body, ...ids } = await readEntities();
+    await server.write(`team/identity/entity/id/${ids[changed]}`, { policies: 'theirs' });
+    expect(await admin.writeIf(etags.join(', '), MERGE, body)).toMatchObject(CONFLICT);
+    expect((await root.send('GET', `identity/entity/id/${ids.source}`)).status).toBe(200);
+  });
+
+  it('fails if an ID leads to no entity', async () => {
+    const { etags, body } = await readEntities();
+    for (const id of ['unknown', 'a/b', ''])
+      expect((await admin.writeIf(etags.join(', '), MERGE, { ...body, to_entity_id: id })).status).toBe(400);
+  });
+});
+
+describe('create_only', () => {
+  it('keeps an MFA method that has the name', async () => {
+    const create = (issuer: string) =>
+      admin.send('POST', 'identity/mfa/method/totp', { method_name: 'phone', issuer, create_only: true });
+    expect((await create('first')).status).toBe(200);
+    expect((await create('second')).text).toContain('method_name: an MFA method with this name already exists');
+    expect((await root.send('GET', 'sys/mfa/method/totp/phone')).data).toMatchObject({ issuer: 'first' });
+  });
+
+  it("keeps a group's alias", async () => {
+    const { data: group } = await server.write('team/identity/group', { type: 'external' });
+    const { accessor } = (await root.send('GET', 'sys/auth/jwt')).data as { accessor: string };
+    const alias = { canonical_id: group.id, mount_accessor: accessor, create_only: true };
+    const create = (name: string, more = {}) => admin.send('POST', 'identity/group-alias', { ...alias, name, ...more });
+    const { id } = (await create('first')).data as { id: string };
+    expect((await create('second')).text).toContain('an alias of this group already exists');
+    expect((await create('second', { id })).text).toContain('create_only cannot be combined with id');
+    expect((await root.send('GET', `identity/group-alias/id/${id}`)).data).toMatchObject({ name: 'first' });
+  });
+});
+
+describe('cas_created_time', () => {
+  const create = async (path: string, a: string) =>
+    (await server.write(`team/kv2/data/${path}`, { data: { a } })).data.created_time;
+  const send = (method: string, path: string, createdTime: unknown) => {
+    const options = { cas: 1, cas_created_time: createdTime };
+    if (method !== 'DELETE') return admin.send(method, `kv2/data/${path}`, { data: { a: 'mine' }, options });
+    return admin.send(method, `kv2/data/${path}?options=${encodeURIComponent(JSON.stringify(options))}`);
+  };
+
+  it.each(['POST', 'PATCH', 'DELETE'])('stops a %s of a secret that was recreated', async (method) => {
+    const path = `recreated-${method}`;
+    const first = await create(path, 'first');
+    let second = first;
+    while (second === first) {
+      await root.send('DELETE', `kv2/metadata/${path}`);
+      second = await create(path, 'theirs');
+    }
+    expect(await send(method, path, first)).toMatchObject(CONFLICT);
+    expect((await root.send('GET', `kv2/data/${path}`)).data).toMatchObject({ data: { a: 'theirs' } });
+    expect((await send(method, path, second)).status).toBeLessThan(300);
+  });
+
+  it('is "deleted" for a write that must not replace an undeleted version', async () => {
+    await create('undeleted', 'kept');
+    expect(await send('POST', 'undeleted', 'deleted')).toMatchObject(CONFLICT);
+    await root.send('DELETE', 'kv2/data/undeleted');
+    expect((await send('POST', 'undeleted', 'deleted')).status).toBe(200);
+  });
+
+  it.each([1, '', null, {}])('is rejected as %j', async (createdTime) => {
+    const body = { data: {}, options: { cas_created_time: createdTime } };
+    expect((await admin.send('POST', 'kv2/data/invalid', body)).text).toContain('expected a created_time');
+  });
 });
 
 it('notices what cas does not: a deleted, undeleted or destroyed version', async () => {

@@ -1,4 +1,4 @@
-import type { JsonObject, Operation, RequestContext, Response, WriteReview } from '@coffer/sdk';
+import type { JsonObject, Operation, RequestContext, RequestError, Response, WriteReview } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { HeldRequest } from './approvals.ts';
 import type { Access, Authorized, Principal } from './authorization.ts';
@@ -81,6 +81,13 @@ export interface CoreRequestContext extends RequestContext {
    * @throws RequestError `permission-denied`
    */
   readonly confirmWrite?: () => Promise<void>;
+  /** Of a write with `X-Coffer-If-Match`. The pipeline checks it, unless an external plugin serves the path. */
+  readonly conditionalWrite?:
+    | {
+        /** @throws RequestError `bad-request` unless the result of the plugin's read has the write's ETag */
+        checkPluginRead(current: Response | RequestError | undefined): Promise<void>;
+      }
+    | undefined;
   /** For an `onlyStores` handler, before it calls another service. @throws StorageError on a deposed leader */
   readonly confirmLeadership?: () => Promise<void>;
   /** Has a request done that was held until others approved it; its answer takes the place of this one. */

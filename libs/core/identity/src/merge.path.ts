@@ -60,6 +60,8 @@ export function mergePath({ router, service }: IdentityPathDeps): PathDeclaratio
     update: {
       summary: 'Merge entities',
       response: returns.empty,
+      comparedPaths: ({ to_entity_id: toId = '', from_entity_ids: fromIds = [] }) =>
+        [toId, ...fromIds].map((id) => `entity/id/${id}`),
       handler: async (_: null, sent, context): Promise<undefined> => {
         const tx = transactionOf(context);
         if (!sent.to_entity_id) throw badRequest('missing entity id to merge to');

@@ -50,13 +50,14 @@ async function save<F extends Named>(
   service: MfaService,
   { type, methodOf }: MethodType<F>,
   id: string | undefined,
-  sent: FieldValues<Named>,
+  sent: FieldValues<Named> & { readonly create_only?: boolean | undefined },
   context: RequestContext,
 ): Promise<ResponseOf<typeof savedMethodResponse> | undefined> {
   const config = await configOf(context);
   const all = allMethods(config);
   const name = sent.method_name ?? '';
   const named = all.find((known) => name !== '' && known.name === name);
+  if (sent.create_only && named) throw badRequest('method_name: an MFA method with this name already exists');
   const before = id === undefined ? named : all.find((known) => known.id === id);
   if (id !== undefined && !before) throw new RequestError('not-found', `there is no MFA method with the ID ${id}`);
   if (before && named && before !== named)
@@ -71,6 +72,7 @@ async function save<F extends Named>(
 }
 
 const idField = field.name('ID of the MFA method.');
+const createOnlyField = field.bool('Fail instead of updating a method that has this name.', { sinceFormat: 8 });
 
 function pathsOf<F extends Named>(kind: MethodType<F>): readonly PathDeclaration<MfaService>[] {
   const { type, title, description } = kind;
@@ -78,7 +80,7 @@ function pathsOf<F extends Named>(kind: MethodType<F>): readonly PathDeclaration
   const one = `${/^[AEIOU]/.test(title) ? 'an' : 'a'} ${title}`;
   return [
     definePath(`mfa/method/${type}`, {
-      fields,
+      fields: { ...fields, create_only: createOnlyField },
       help: { synopsis: `Creates or lists ${title} MFA methods.` },
       storedPaths: async ({ method_name: name }, lookup) => (name ? pathsOfMethod('name', name, lookup) : []),
       target: (_: MfaService, { method_name: name }, context) => name && configOf(context),

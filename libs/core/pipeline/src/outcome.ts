@@ -1,6 +1,6 @@
 import type { RequestEvent, SecondFactorDemand } from '@coffer/core-api';
 import type { Detail, Response, TokenAuth } from '@coffer/sdk';
-import type { RequestError } from '@coffer/sdk';
+import { RequestError } from '@coffer/sdk';
 
 export interface Answered {
   readonly kind: 'answered';
@@ -16,6 +16,16 @@ export interface Answered {
   readonly etag?: string;
   /** See `AuditEvent.events`. */
   readonly events?: readonly RequestEvent[];
+}
+
+/** The error with which a read reports a missing object. Its ETag lets a write create that object. */
+export class ErrorWithEtag extends RequestError {
+  readonly etag: string;
+
+  constructor({ code, clientTexts, cause, data, detail }: RequestError, etag: string) {
+    super(code, clientTexts, { cause, data, detail });
+    this.etag = etag;
+  }
 }
 
 /** What became of a request. */

@@ -1,6 +1,7 @@
 import { WARNING_HEADER, formatWarningHeader, parseWarningHeader, whenReady } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { describeDemand } from './describe-demand.ts';
+import { ErrorWithEtag } from './outcome.ts';
 import type { Answered, Outcome, Rendered } from './outcome.ts';
 import { ERRORS, errorsInAList, wantsDetails } from '@coffer/sdk';
 import type { Detail, ErrorCode, RawResponse, Request, RequestError, Response, TokenAuth } from '@coffer/sdk';
@@ -58,8 +59,11 @@ export function render(request: Asked, outcome: Outcome): MaybePromise<Rendered>
         ...(wantsDetails(request) && { details }),
       };
       const retryAfterSeconds = error.retryAfterSeconds ?? (WORTH_A_RETRY.has(error.code) ? 1 : undefined);
-      const headers =
-        retryAfterSeconds === undefined ? JSON_HEADERS : { ...JSON_HEADERS, 'retry-after': String(retryAfterSeconds) };
+      const headers = {
+        ...JSON_HEADERS,
+        ...(retryAfterSeconds !== undefined && { 'retry-after': String(retryAfterSeconds) }),
+        ...(error instanceof ErrorWithEtag && { 'x-coffer-etag': error.etag }),
+      };
       return withCodes({ status: error.status, headers, body: `${JSON.stringify(body)}\n` }, details);
     }
     case 'answered': {

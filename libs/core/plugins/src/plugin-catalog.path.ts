@@ -19,6 +19,10 @@ export const pluginFields = {
 
 const NAMED_MAX = 10;
 
+const createOnlyField = field.bool('Fail instead of replacing a version that is already registered.', {
+  sinceFormat: 8,
+});
+
 const forceField = field.bool('Forget the version even if mounts use it. They cannot start again.', {
   default: false,
   usedBy: ['delete'],
@@ -72,13 +76,16 @@ async function register(
   service: PluginService,
   wantedKind: PluginKind | undefined,
   name: string,
-  fields: FieldValues<typeof registrationFields>,
+  fields: FieldValues<typeof registrationFields> & { readonly create_only?: boolean | undefined },
   context: RequestContext,
 ): Promise<ResponseWith | undefined> {
   requireRootNamespace(context);
   const { kind, registration: sent } = await checkRegistration(service, wantedKind, name, fields);
   const view = catalogView(context);
-  const before = findRunnable(await readEntry(view, kind, name), sent.version);
+  const entry = await readEntry(view, kind, name);
+  if (fields.create_only && findVersion(entry, sent.version))
+    throw badRequest('version: this version of the plugin is already registered');
+  const before = findRunnable(entry, sent.version);
   // Vault's clients cannot send the namespaces.
   const keepsNamespaces = before !== undefined && fields.allowed_namespaces === undefined;
   const registration = keepsNamespaces ? { ...sent, allowedNamespaces: before.allowedNamespaces } : sent;
@@ -208,7 +215,7 @@ async function describe(
 }
 
 const pluginPath = definePath('plugins/catalog/:type/:name+', {
-  fields: { ...pluginFields, ...registrationFields, force: forceField },
+  fields: { ...pluginFields, ...registrationFields, create_only: createOnlyField, force: forceField },
   help: { synopsis: 'Registers, reads or deregisters a plugin in the catalog.' },
   sudo: true,
   rootNamespaceOnly: false,

@@ -18,7 +18,10 @@ export const FEATURE_FORMATS = {
   deferredTokenLeases: 8,
   /** An overwrite by a copy or move obeys `cas_required`. Its `cas` could not be sent before. */
   overwriteCas: 8,
-  /** An ETag leaves out volatile properties, and reads on the leader have one. An older leader would reject both. */
+  /**
+   * An ETag leaves out volatile properties. Reads on the leader have one, and so do reads that report a missing object
+   * with an error. An older leader would reject all of these.
+   */
   stableEtags: 8,
 } as const;
 

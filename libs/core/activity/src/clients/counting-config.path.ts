@@ -5,6 +5,7 @@ import type { ActivityService } from '../activity-service.ts';
 import { RETENTION_MONTHS_MAX, isCounting, putConfig, readConfig } from './counting-config.ts';
 import type { CountingConfig } from './counting-config.ts';
 import { monthOf, startOf, timeText } from './months.ts';
+import { configResponse } from './responses.ts';
 
 const SETTINGS: ReadonlySet<string> = new Set<CountingConfig['enabled']>(['default', 'enable', 'disable']);
 const isSetting = (text: string): text is CountingConfig['enabled'] => SETTINGS.has(text);
@@ -40,7 +41,9 @@ export const countingConfigPath: PathDeclaration<ActivityService> = definePath('
   read: {
     summary: 'Read the client count configuration',
     runs: 'active',
-    handler: async ({ clients }: ActivityService, _fields, context): Promise<Response> => {
+    response: configResponse,
+    comparedBy: true,
+    handler: async ({ clients }: ActivityService, _fields, context) => {
       const config = await readConfig(coreContext(context).transaction);
       const { first } = await clients.period(undefined);
       return {

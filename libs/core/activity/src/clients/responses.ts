@@ -34,3 +34,13 @@ export const activityResponse = returns.data({
 });
 
 export const monthlyResponse = returns.data({ ...countsShape, ...breakdownShape });
+
+export const configResponse = returns.data({
+  enabled: schema.string('"enable", "disable" or "default-enabled".'),
+  default_report_months: schema.int('Number of months to report when a request has no start_time.'),
+  retention_months: schema.int('Number of months of data to retain.'),
+  queries_available: schema.bool('Whether a past month has counts.').volatile(),
+  billing_start_timestamp: schema.string('Start of a report that has no start_time.').volatile(),
+  reporting_enabled: schema.bool('Always false.'),
+  minimum_retention_months: schema.int('Always 0.'),
+});

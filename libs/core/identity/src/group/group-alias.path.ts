@@ -1,5 +1,6 @@
 import { badRequest, definePath, field, pageFields, pageOf, returns } from '@coffer/sdk';
 import type { FieldValues, OtherPath, PathDeclaration, PathLookup, RequestContext, ResponseOf } from '@coffer/sdk';
+import { refuseExisting } from '../create-only.ts';
 import { ofNamespace, transactionOf } from '../identity-paths.ts';
 import type { IdentityPathDeps } from '../identity-paths.ts';
 import { NAME_LENGTH_MAX } from '../identity-service.ts';
@@ -21,7 +22,8 @@ const fields = {
   mount_accessor: field.string('Accessor of the mount.'),
   canonical_id: field.string('ID of the external group. If omitted, a group is created.'),
 };
-type Sent = FieldValues<typeof fields>;
+const createOnlyField = field.bool('Fail instead of replacing the alias that the group has.', { sinceFormat: 8 });
+type Sent = FieldValues<typeof fields> & { readonly create_only?: boolean | undefined };
 
 const MEMBERS_REMOVED = "the group's members were removed: those who match the alias join at their next login";
 const REPLACED =
@@ -60,6 +62,7 @@ async function save(
   if (name.length > NAME_LENGTH_MAX) throw badRequest('the name of the alias is too long');
   if (!mountAccessor) throw badRequest('missing mount_accessor');
   const target = (await targetOf(sent, context)) ?? known?.group;
+  refuseExisting(sent.create_only, target?.alias, 'an alias of this group');
   if (
     known &&
     known.alias.name === name &&
@@ -98,6 +101,7 @@ async function change(
   sent: Sent,
   context: RequestContext,
 ): Promise<ResponseOf<typeof savedAliasResponse> | undefined> {
+  if (sent.create_only) throw badRequest('create_only cannot be combined with id');
   const known = await findAlias(id, context);
   if (!known) throw badRequest('invalid group alias ID');
   return save(deps, sent, known, context);
@@ -125,7 +129,7 @@ async function ownerPathsOf({ id, canonical_id: groupId }: Sent, lookup: PathLoo
 export function groupAliasPaths(deps: IdentityPathDeps): readonly PathDeclaration<null>[] {
   return [
     definePath('group-alias', {
-      fields,
+      fields: { ...fields, create_only: createOnlyField },
       help: { synopsis: 'Creates or updates an alias of an external group.' },
       storedPaths: async (sent, lookup) => [
         ...pathsOfAlias(sent.id, ['group-alias']),

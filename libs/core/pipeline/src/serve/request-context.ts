@@ -53,6 +53,7 @@ export function contextFor(run: RoutedRun, transaction: Transaction, warnings: s
     stepUp: (required) => validateMfa(run, required),
     reauthorize: () => reauthorize(run),
     confirmWrite: () => recheckCreateOrUpdate(run, contextFor(run, transaction, warnings)),
+    conditionalWrite: run.conditionalWrite,
     confirmLeadership: () => run.leadership.confirm(),
     release: (held) => {
       run.released = held;

@@ -37,9 +37,7 @@ export async function serveRequest(authorized: CallerRun, context: StageContext)
   const { bodyStream } = run.request;
   if (bodyStream) run.request = { ...run.request, bodyStream: reauthorizedAtEnd(run, bodyStream) };
   const work = (): Promise<Outcome> =>
-    (wantsEtag(run) ? serve(run).then((outcome) => withEtag(run, outcome)) : serve(run)).then((outcome) =>
-      guardLongResponse(run, context, outcome),
-    );
+    (wantsEtag(run) ? withEtag(run, serve) : serve(run)).then((outcome) => guardLongResponse(run, context, outcome));
   const kind = run.path.work;
   const isAffected = kind && (pauseOf(context.node, kind) ?? warningOf(context.node, kind));
   return forOneUse(run, isAffected ? () => serveDuringPause(context.node, kind, work) : work);

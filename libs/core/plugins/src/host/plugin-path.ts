@@ -37,7 +37,8 @@ export function pluginPath(kind: 'secret' | 'auth', access: Access): PathDeclara
     login: isOpen && kind === 'auth',
     clientCertificates: kind === 'auth',
     ...(isOpen ? {} : { exists }),
-    read: operation,
+    // `handleLocked` repeats the read for a conditional write.
+    read: isOpen ? operation : { ...operation, comparedBy: true },
     head: operation,
     update: operation,
     patch: operation,
@@ -46,6 +47,8 @@ export function pluginPath(kind: 'secret' | 'auth', access: Access): PathDeclara
     scan: operation,
   });
 }
+
+const WRITES: ReadonlySet<string> = new Set(['create', 'update', 'patch', 'delete']);
 
 /** `unchecked`: the path has no existence check. It is always updated, never created. */
 type Existence = 'present' | 'absent' | 'unchecked';
@@ -89,19 +92,49 @@ async function operationOf(
   return access === 'unauthenticated' || (await exists(mount, fields, context)) ? 'update' : 'create';
 }
 
-/** What changes whether an entry exists runs alone. Updates run together, since some paths serve many at once. */
-async function lockFor(mount: PluginMount, fields: object, context: RequestContext): Promise<LockMode | undefined> {
+/** Whether the plugin's existence check decides if the request creates or updates. */
+async function dependsOnExistence(mount: PluginMount, fields: object, context: RequestContext): Promise<boolean> {
   const { operation } = context.request;
-  if (operation === 'delete') return 'exclusive';
-  if (operation !== 'update' && operation !== 'create') return undefined;
-  const found = await existenceOf(mount, fields, context);
-  if (found === 'unchecked') return undefined;
-  return found === 'absent' ? 'exclusive' : 'shared';
+  if (operation !== 'update' && operation !== 'create') return false;
+  return (await existenceOf(mount, fields, context)) !== 'unchecked';
+}
+
+/**
+ * A conditional write runs alone, and so does what changes whether an entry exists. Other writes run together, since
+ * some paths serve many at once.
+ */
+async function lockFor(mount: PluginMount, fields: object, context: RequestContext): Promise<LockMode> {
+  if (context.request.operation === 'delete' || coreContext(context).conditionalWrite) return 'exclusive';
+  const isCreation = (await dependsOnExistence(mount, fields, context)) && !(await exists(mount, fields, context));
+  return isCreation ? 'exclusive' : 'shared';
+}
+
+/** Reads the path of a conditional write. A credential that the read generates is revoked, since nobody gets it. */
+function readCompared(mount: PluginMount, context: RequestContext): Promise<Response | RequestError | undefined> {
+  const reading = { ...context, request: { ...context.request, data: {} } };
+  const request = clientRequest(mount.context, 'read', reading);
+  return mount.useFor(context.request, async (backend, signal) => {
+    const handled = await backend.call(BACKEND.HandleRequest, { request }, signal);
+    let reply: Reply | undefined;
+    try {
+      reply = replyOf(handled, false);
+    } catch (error) {
+      // Some plugins report a missing object with an error, which is compared too.
+      if (error instanceof RequestError && error.status < 500) return error;
+      throw error;
+    }
+    if (!reply?.secret) return reply && responseOf(reply);
+    const issued = { kept: keptOf(reply.secret, context.nowMs), path: context.relativePath, data: reply.data ?? {} };
+    const intent = await issuing.record(mount.context, issued);
+    intent.abandon();
+    return { secret: grantOf(issued) };
+  });
 }
 
 /**
  * A plugin's writes are not part of the request's transaction, so nothing conflicts if an entry comes or goes after the
- * existence check. The check is therefore repeated under the path's lock, and the write authorized by its result.
+ * existence check. The check is therefore repeated under the path's lock, and the write authorized by its result. A
+ * conditional write compares under the same lock.
  */
 async function handleLocked(
   mount: PluginMount,
@@ -109,15 +142,20 @@ async function handleLocked(
   fields: object,
   context: RequestContext,
 ): Promise<Response | undefined> {
-  const mode = access === 'unauthenticated' || sent.has(fields) ? undefined : await lockFor(mount, fields, context);
-  if (!mode) return handle(mount, access, fields, context);
+  const needsLock = access !== 'unauthenticated' && WRITES.has(context.request.operation) && !sent.has(fields);
+  if (!needsLock) return handle(mount, access, fields, context);
+  const { confirmWrite, conditionalWrite } = coreContext(context);
+  const mode = await lockFor(mount, fields, context);
   // Plugins often ignore case and a trailing slash, so such paths share a lock.
   const key = context.relativePath.toLowerCase().replace(/\/$/, '');
   return mount.locks.run(
     key,
     async () => {
-      existence.delete(fields);
-      await coreContext(context).confirmWrite?.();
+      if (await dependsOnExistence(mount, fields, context)) {
+        existence.delete(fields);
+        await confirmWrite?.();
+      }
+      if (conditionalWrite) await conditionalWrite.checkPluginRead(await readCompared(mount, context));
       return handle(mount, access, fields, context);
     },
     mode,
@@ -130,8 +168,6 @@ interface Handled {
   /** Of the mount, before the plugin got the request. */
   readonly revision: string;
 }
-
-const WRITES: ReadonlySet<string> = new Set(['create', 'update', 'patch', 'delete']);
 
 async function handle(
   mount: PluginMount,

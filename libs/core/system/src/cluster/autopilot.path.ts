@@ -1,3 +1,4 @@
+import { JudgedTurns } from '@coffer/core-authorizer';
 import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import type { DataOf, Infer, PathDeclaration, Response } from '@coffer/sdk';
 import { formatDuration } from '@coffer/kernel';
@@ -49,6 +50,8 @@ export function autopilotPaths(raft: AutopilotOperations): readonly PathDeclarat
 }
 
 function configurationPath(raft: AutopilotOperations): PathDeclaration<unknown> {
+  // The settings are stored outside the request's transaction. A conditional write is checked again in its turn.
+  const turns = new JudgedTurns();
   return definePath('storage/raft/autopilot/configuration', {
     fields: {
       cleanup_dead_servers: field.bool('Remove dead servers from the cluster automatically.'),
@@ -67,6 +70,7 @@ function configurationPath(raft: AutopilotOperations): PathDeclaration<unknown> 
     read: {
       summary: 'Read the configuration',
       runs: 'active',
+      comparedBy: true,
       handler: async (): Promise<Response> => ({ data: settingsData(await raft.autopilotSettings()) }),
     },
     update: {
@@ -82,9 +86,11 @@ function configurationPath(raft: AutopilotOperations): PathDeclaration<unknown> 
           ...given('serverStabilizationSeconds', notNegative(fields, 'server_stabilization_time')),
           ...given('disableUpgradeMigration', fields.disable_upgrade_migration),
         };
-        const before = await raft.autopilotSettings();
-        refuseUnsafe({ ...before, ...withoutZeros(change) });
-        await raft.setAutopilot(change);
+        await turns.take(async () => {
+          const before = await raft.autopilotSettings();
+          refuseUnsafe({ ...before, ...withoutZeros(change) });
+          await raft.setAutopilot(change);
+        });
         return undefined;
       },
     },

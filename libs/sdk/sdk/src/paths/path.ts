@@ -44,6 +44,11 @@ export interface OperationDeclaration<E, F extends Fields> {
    * handler does that.
    */
   readonly comparedBy?: true | Handler<E, F>;
+  /**
+   * For a write to objects that have other paths in the same mount: those paths. `X-Coffer-If-Match` then lists the
+   * ETags of their reads, in this order. Not for external plugins.
+   */
+  readonly comparedPaths?: (fields: FieldValues<F>) => readonly string[];
   /** Overrides the `effect` of the path. Only this applies to a read, or where `runs` is not `active`. */
   readonly effect?: WriteEffect;
   /**
