@@ -173,6 +173,25 @@ describe('moving in by the web interface', () => {
     assert.deepEqual(leftOvers(), []);
   });
 
+  it('forces the cut-over of an unfinished import only after a further confirmation', async () => {
+    const hold = await read('sys/import-hold');
+    const [{ source }] = hold.mounts;
+    const unfinished = { data: { ...hold, unfinished: [source], left_behind: [] } };
+    await page.route('**/v1/sys/import-hold', (route) => route.fulfill({ json: unfinished }));
+    await page.route('**/v1/sys/import-cut-over', (route) => route.fulfill({ status: 400, json: { errors: ['no'] } }));
+    await page.reload();
+    await button('Cut over…').click();
+    await page.getByLabel('The source server is stopped or sealed').check();
+    assert.ok(await button('Cut over').isDisabled());
+    await page.getByLabel(/Cut over regardless/).check();
+    const sent = page.waitForRequest('**/v1/sys/import-cut-over');
+    await button('Cut over').click();
+    assert.deepEqual((await sent).postDataJSON(), { source, force: true });
+    await button('Cancel').click();
+    await page.unrouteAll();
+    await page.reload();
+  });
+
   it('holds the imported mounts until the cut-over is confirmed', async () => {
     assert.equal((await read('sys/import-hold')).held, true);
     await button('Cut over…').click();

@@ -65,6 +65,19 @@ describe('the Replication page', () => {
     for (const site of sites) await site.stop();
   });
 
+  it('offers to end a quarantine', async () => {
+    const status = await sites[0].must('GET', 'sys/replication/dr/status');
+    const paused = { data: { ...status.data, paused: 'restored', paused_by: 'restore-hold' } };
+    await a.page.route('**/v1/sys/replication/dr/status', (route) => route.fulfill({ json: paused }));
+    await a.page.route('**/v1/sys/storage/raft/restore-hold', (route) =>
+      route.fulfill({ json: { data: { held: true } } }),
+    );
+    await a.page.reload();
+    await a.page.getByRole('button', { name: /^Take over/ }).waitFor();
+    await a.page.unrouteAll();
+    await a.page.reload();
+  });
+
   it('links two clusters', async () => {
     await a.page.getByRole('button', { name: 'Enable as primary' }).waitFor();
     await assertAccessible(a.page, 'disabled');

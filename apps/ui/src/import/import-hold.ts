@@ -27,5 +27,6 @@ export const useImportCheck = (source: string): UseQueryResult<Data<'GET sys/imp
 export const acceptLeftBehind = (source: string, accept: string): Promise<unknown> =>
   ask('POST sys/import-left-behind/{source}', { source, accept });
 
-/** @throws ApiError */
-export const cutOver = (source: string): Promise<unknown> => ask('POST sys/import-cut-over', { source });
+/** @param force although the last import is incomplete @throws ApiError */
+export const cutOver = (source: string, force: boolean): Promise<unknown> =>
+  ask('POST sys/import-cut-over', { source, force });

@@ -27,7 +27,7 @@ export function Hold({ state }: { readonly state: ImportState }): ReactElement |
   );
 }
 
-/** Why the server would reject the cut-over. */
+/** Why the server would reject a cut-over that is not forced. */
 function obstacleOf({ unfinished, rejected }: ImportHold, id: string): string | undefined {
   if (unfinished?.includes(id)) return 'The last import is unfinished. Run it to its end before the cut-over.';
   const components = rejected?.[id]?.join(', ');
@@ -49,13 +49,15 @@ interface SourceProps {
 function CutOverQuestion({ id, hold, close }: SourceProps & { readonly close: () => void }): ReactElement {
   const [isStopped, setStopped] = useState(false);
   const [isAccepted, setAccepted] = useState(false);
+  const [isForced, setForced] = useState(false);
+  const obstacle = obstacleOf(hold, id);
   const leftBehind = (hold.left_behind ?? []).filter(({ source }) => source === id);
   const components = [...new Set(leftBehind.map(({ component }) => component))];
   const act = async (): Promise<void> => {
     for (const component of components) await acceptLeftBehind(id, component);
-    await cutOver(id);
+    await cutOver(id, isForced);
   };
-  const isReady = isStopped && (isAccepted || components.length === 0);
+  const isReady = isStopped && (isAccepted || components.length === 0) && (isForced || obstacle === undefined);
   return (
     <Question
       title="Cut over to Coffer?"
@@ -71,6 +73,15 @@ function CutOverQuestion({ id, hold, close }: SourceProps & { readonly close: ()
         and afterwards only what stayed behind can be imported.
       </p>
       <Problems source={id} />
+      {obstacle !== undefined && (
+        <>
+          <p>{obstacle}</p>
+          <label className="check">
+            <input type="checkbox" checked={isForced} onChange={({ target }) => setForced(target.checked)} />
+            Cut over regardless, with an incomplete import and even if a plugin fails
+          </label>
+        </>
+      )}
       {components.length > 0 && (
         <label className="check">
           <input type="checkbox" checked={isAccepted} onChange={({ target }) => setAccepted(target.checked)} />
@@ -102,13 +113,9 @@ function Source({ id, hold }: SourceProps): ReactElement {
         </summary>
         <p className="import-paths">{mounts.map(({ path }) => path).join(', ')}</p>
       </details>
-      {obstacle !== undefined && (
-        <p className="read">
-          {obstacle} To cut over regardless, run <code>coffer operator import cut-over -force</code>.
-        </p>
-      )}
+      {obstacle !== undefined && <p className="read">{obstacle}</p>}
       <p>
-        <button type="button" className="button" disabled={obstacle !== undefined} onClick={() => setAsking(true)}>
+        <button type="button" className="button" onClick={() => setAsking(true)}>
           Cut over…
         </button>
       </p>

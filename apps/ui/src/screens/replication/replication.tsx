@@ -4,6 +4,7 @@ import { useCapabilities } from '../../api/capabilities.ts';
 import { ActForm } from '../../parts/act-form.tsx';
 import { Failure } from '../../parts/failure.tsx';
 import { PageHead } from '../../parts/page-head.tsx';
+import { RestoreHold } from '../snapshots/restore-hold.tsx';
 import { Conflict } from './conflict.tsx';
 import { EnableReplication } from './enable-replication.tsx';
 import { DR, useReplication } from './replication-api.ts';
@@ -12,9 +13,6 @@ import { SecondaryStatus } from './secondary-gate.tsx';
 
 const RESUME = `${DR}/resume`;
 const DISABLE = `${DR}/primary/disable`;
-
-const RESTORE_HOLD =
-  'Quarantine pauses lease expiry, rotations and webhooks until "coffer operator raft snapshot release-hold".';
 
 const SUMMARIES = {
   disabled: 'DR replication keeps a copy of all data on a second cluster, which can take over. It is not enabled.',
@@ -63,7 +61,7 @@ export function Replication(): ReactElement {
       </PageHead>
       {error && <Failure error={error} path={`${DR}/status`} retry={refetch} />}
       {status && <Conflict status={status} />}
-      {isRestoreHold && <p>{RESTORE_HOLD}</p>}
+      {isRestoreHold && <RestoreHold />}
       {status?.paused && !isRestoreHold ? <Paused reason={status.paused} /> : undefined}
       {status?.serving === true && <SecondaryStatus status={status} />}
       {status?.mode === 'disabled' && <EnableReplication />}

@@ -7,6 +7,7 @@ import { UNCHANGED } from '../../parts/action.ts';
 import { Failure } from '../../parts/failure.tsx';
 import { Needs } from '../../parts/needs.tsx';
 import { readInRoot } from '../overview/read-if-granted.ts';
+import '../admin/admin.css';
 
 const HOLD = 'sys/storage/raft/restore-hold';
 
