@@ -108,7 +108,7 @@ describe('a change during an MFA dialog', () => {
     await press(/^Delete( version 1)?$/);
     await page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click();
     await passMfa(() => write('secret/data/newer', { data: { A: '2' } }));
-    await see('Somebody else wrote version 2');
+    await see('Somebody else changed this secret');
     assert.deepEqual((await read('secret/data/newer')).data, { A: '2' });
   });
 
@@ -193,6 +193,84 @@ describe('a change between the last check of a form and its write', () => {
       };
     },
   };
+
+  /** Lets somebody else write just before the page's next write to `path` arrives. */
+  const beforeWrite = (path, theirs) =>
+    page.route(`**/v1/${path}`, async (route) => {
+      if (route.request().method() !== 'GET') await theirs();
+      await route.continue();
+    });
+  const open = (screen, on = page) => on.goto(`${server.url}/ui/${screen}`);
+  const press = (name, on = page) => on.getByRole('button', { name, exact: true }).last().click();
+
+  async function pageWith(t, policy) {
+    await write('sys/policies/acl/limited', { policy });
+    const { auth } = await must(server, 'POST', 'auth/token/create', { policies: ['limited'] });
+    const { page: limited } = await openPage(browser);
+    t.after(() => limited.close());
+    await signInByToken(limited, `${server.url}/ui/`, auth.client_token);
+    return limited;
+  }
+
+  it('stops a merge of entities', async () => {
+    const target = await write('identity/entity', { name: 'target' });
+    const source = await write('identity/entity', { name: 'source' });
+    await open(`identity?entity=${target.id}`);
+    await press('Merge');
+    await page.getByLabel('Entity to merge').fill('source');
+    await page
+      .getByRole('dialog')
+      .getByRole('checkbox', { name: /source/ })
+      .click();
+    await beforeWrite('identity/entity/merge', () => write(`identity/entity/id/${source.id}`, { policies: 'theirs' }));
+    await press('Merge entities');
+    await page.getByText('Somebody else changed one of these entities').waitFor();
+    assert.deepEqual((await must(server, 'GET', `identity/entity/id/${source.id}`)).data.policies, ['theirs']);
+    await press('Cancel');
+  });
+
+  it('stops the creation of an MFA method with the same name', async () => {
+    const path = 'identity/mfa/method/totp';
+    await open('mfa');
+    await press('New TOTP method');
+    await page.getByLabel('Name').first().fill('taken');
+    await page.getByLabel('Issuer').fill('mine');
+    await beforeWrite(path, () => write(path, { method_name: 'taken', issuer: 'theirs' }));
+    await press('Create');
+    await page.getByText('already exists').waitFor();
+    assert.equal((await must(server, 'GET', 'sys/mfa/method/totp/taken')).data.issuer, 'theirs');
+    await press('Cancel');
+  });
+
+  it('cannot be noticed without read, so an edit is rejected', async (t) => {
+    await write('identity/mfa/method/totp', { method_name: 'listed', issuer: 'kept' });
+    const limited = await pageWith(t, 'path "identity/mfa/*" { capabilities = ["list", "update"] }');
+    await open('mfa', limited);
+    await press('Edit method listed', limited);
+    await limited.getByLabel('Issuer').fill('mine');
+    await press('Save', limited);
+    await limited.getByText(/Without read on identity\/mfa\/method\/totp/).waitFor();
+    assert.equal((await must(server, 'GET', 'sys/mfa/method/totp/listed')).data.issuer, 'kept');
+  });
+
+  it('cannot be noticed without read, so a creation names what it replaces, and asks', async (t) => {
+    const path = 'sys/quotas/lease-count/unseen';
+    await write(path, { max_leases: 1000 });
+    const limited = await pageWith(t, 'path "sys/quotas/*" { capabilities = ["list", "create", "update"] }');
+    await open('quotas', limited);
+    await limited.getByRole('button', { name: /^New lease/ }).click();
+    await limited.getByLabel('Name').fill('unseen');
+    await limited.getByLabel('Maximum leases').fill('2000');
+    await limited
+      .getByRole('dialog')
+      .getByRole('button', { name: /^(Create|Save)$/ })
+      .click();
+    await limited.getByText(/this replaces .*Maximum leases/).waitFor();
+    assert.equal((await must(server, 'GET', path)).data.max_leases, 1000);
+    await press('Replace unseen', limited);
+    await limited.getByText(/^Saved/).waitFor();
+    assert.equal((await must(server, 'GET', path)).data.max_leases, 2000);
+  });
 
   for (const [name, prepare] of Object.entries(FORMS))
     it(`is kept in ${name}`, async () => {

@@ -22,7 +22,7 @@ export function changedFields(before: Fields, after: Fields): readonly string[] 
 }
 
 /**
- * Call it right before a write to a path without check-and-set, with a fresh read.
+ * Compares a fresh read, whose ETag the write then carries, with what the user has seen.
  *
  * @param original what the form was opened with; `undefined` for a new object
  * @param current what is stored now; `undefined` if nothing is

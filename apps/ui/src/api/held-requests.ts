@@ -44,8 +44,7 @@ export function discardHeldReads(): void {
 /** Sends a request, and takes the user through its approval and MFA. @throws ApiError */
 export async function sendAuthorized(request: Outgoing): Promise<Response> {
   const { key, resource, isBackground, isRead, isReusable } = request;
-  if (!isRead && !isBackground)
-    return sendWrite({ ...request, send: withPrecondition(resource, request.subject, request.send) });
+  if (!isRead && !isBackground) return sendWrite({ ...request, send: withPrecondition(resource, request.send) });
   const kept = isReusable ? reusable.get(key) : undefined;
   if (kept) return kept.clone();
   if (!isBackground) return notingEtag(resource, () => sendWithPrompts(request));

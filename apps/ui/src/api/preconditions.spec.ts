@@ -8,26 +8,37 @@ const dialog = () => promptUser({ kind: 'mfa', subject: '', methods: [] });
 const found = (etag: string) => () => Promise.resolve(new Response('', { headers: { 'x-coffer-etag': etag } }));
 const missing = () => Promise.reject(Object.assign(new ApiError(404, ''), { etag: 'none' }));
 
-it.each([
-  ['repeats a plain read, and sends its ETag', 'role', found('e'), 'read, write e, read, write e'],
-  ['sends the ETag of a read that took a dialog', 'role', () => dialog().then(found('e')), 'read, write e, write e'],
-  ['sends the ETag of a missing object', 'role', () => dialog().then(missing), 'read, write none, write none'],
-  ['repeats a read without an ETag', 'role', () => dialog().then(found('')), 'read, write, read, write'],
-  ['repeats a read of another path', 'roles', () => dialog().then(found('e')), 'read, write, read, write'],
-])("%s around the write's dialog", async (_, resource, read, expected) => {
-  const sent: string[] = [];
-  await checkedWrite(
-    () => Promise.allSettled([notingEtag(resource, read)]).then(() => sent.push('read')),
-    async () => {
-      const send = withPrecondition('role', '', (headers) =>
-        Promise.resolve(sent.push(['write', ...Object.values(headers)].join(' '))),
-      );
-      await send({});
-      await dialog();
-      await send({});
-    },
-  );
-  expect(sent.join(', ')).toBe(expected);
+describe('the first attempt and the one after a dialog', () => {
+  let sent: string[];
+
+  function save(resource: string, read: () => Promise<Response>): Promise<void> {
+    sent = [];
+    return checkedWrite(
+      () => Promise.allSettled([notingEtag(resource, read)]),
+      async () => {
+        const send = withPrecondition('role', (headers) => Promise.resolve(sent.push(...Object.values(headers))));
+        await send({});
+        await dialog();
+        await send({});
+      },
+    );
+  }
+
+  it.each([
+    ['an object', found('e'), 'e'],
+    ['a missing object', missing, 'none'],
+  ])('carry the ETag of %s', async (_, read, etag) => {
+    await save('role', read);
+    expect(sent).toEqual([etag, etag]);
+  });
+
+  it.each([
+    ['a read without an ETag', 'role', found('')],
+    ['a read of another path', 'roles', found('e')],
+  ])('are not sent after %s', async (_, resource, read) => {
+    await expect(save(resource, read)).rejects.toThrow('write it with the CLI');
+    expect(sent).toEqual([]);
+  });
 });
 
 describe('after a change between the check and the write', () => {
@@ -45,7 +56,7 @@ describe('after a change between the check and the write', () => {
     };
     await checkedWrite(
       () => notingEtag('role', found(`e${String(++reads)}`)).then(() => check(reads)),
-      () => withPrecondition('role', '', send)({}),
+      () => withPrecondition('role', send)({}),
     );
   }
 

@@ -34,9 +34,6 @@ export const prompts = new Observable<readonly OpenPrompt[]>([]);
 
 let lastId = 0;
 
-/** How many were opened so far. */
-export const promptCount = (): number => lastId;
-
 /** @returns what the user entered or chose; undefined if they cancelled, or if nobody is signed in */
 export function promptUser(prompt: Prompt): Promise<string | undefined> {
   if (!prompts.isObserved) return Promise.resolve(undefined);

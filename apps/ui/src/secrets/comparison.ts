@@ -27,7 +27,7 @@ export interface Side extends Column {
   readonly seen: 'values' | 'keys' | 'absent' | 'nothing';
   /** The latest; 0 if there is none, and undefined if it is unknown. */
   readonly version: number | undefined;
-  /** When that version was written, if its keys were read. A recreated secret repeats the version, but not this. */
+  /** When that version was written, if that is known. A recreated secret repeats the version, but not this. */
   readonly writtenAt?: string | undefined;
 }
 
@@ -74,7 +74,9 @@ async function readContents(client: QueryClient, place: Place, wanted: Wanted): 
 async function readState(client: QueryClient, { mount, path }: Place): Promise<Found> {
   const cell = await client.fetchQuery({ ...cellQuery(mount, unknownAt(path)), staleTime: 0, retry: false });
   const version = cell.version > 0 || cell.state === 'missing' ? cell.version : undefined;
-  return isLacking(cell) ? absent(version) : { seen: 'nothing', version, contents: undefined };
+  return isLacking(cell)
+    ? absent(version)
+    : { seen: 'nothing', version, writtenAt: cell.writtenAt, contents: undefined };
 }
 
 /**

@@ -18,6 +18,8 @@ export interface Listed {
   readonly version: number;
   /** When it was last written, as the API writes it; '' where only the name is known. */
   readonly updated: string;
+  /** When the latest version was written, if that is known. `updated` also counts writes of the metadata. */
+  readonly writtenAt?: string | undefined;
   readonly state: SecretState;
   readonly owner: string;
 }
@@ -38,6 +40,7 @@ export const listedOf = (path: string, metadata: Partial<Metadata> = {}): Listed
   path,
   version: metadata.current_version ?? 0,
   updated: metadata.updated_time ?? '',
+  writtenAt: metadata.versions?.[String(metadata.current_version)]?.created_time,
   state: stateOf(metadata),
   owner: metadata.custom_metadata?.owner ?? '',
 });

@@ -1,5 +1,6 @@
 import { jest } from '@jest/globals';
 import type { KeyState } from '@coffer/secret-files';
+import { prompts } from '../api/prompts.ts';
 import type { Side } from './comparison.ts';
 import { promote, promotedValues, promotionsOf, writeOperation } from './promotion.ts';
 import type { Effect, Promotion } from './promotion.ts';
@@ -13,7 +14,7 @@ function side(name: string, seen: Side['seen'], capabilities: string, version: n
     references: [],
     seen,
     version,
-    writtenAt: 'first',
+    writtenAt: seen === 'absent' ? undefined : 'first',
   };
 }
 
@@ -88,7 +89,7 @@ describe('the write', () => {
     jest.spyOn(globalThis, 'fetch').mockImplementation((url, { method, body, headers } = {}) => {
       condition = new Headers(headers).get('x-coffer-if-match');
       if (method !== 'GET') writes.push([method, JSON.parse(body as string)]);
-      const name = method === 'GET' ? String((url as string).split('/').at(-1)).replace('?depth=1', '') : 'write';
+      const name = method === 'GET' ? String((url as string).split('/').at(-1)) : 'write';
       const etag = (url as string).includes('/data/') ? { 'x-coffer-etag': `of ${name}` } : {};
       return Promise.resolve(Response.json(responses[name], { headers: etag }));
     });
@@ -97,10 +98,31 @@ describe('the write', () => {
   }
 
   it.each([
-    [WRITER, 'changed', 'POST', { A: 'new', C: 'kept' }],
-    [PATCHER, 'replaced', 'PATCH', { A: 'new' }],
-  ] as const)('has the chosen keys, keeps the others, and checks the version: %#', async (to, effect, method, data) => {
-    expect([await run(to, effect, {}), writes]).toEqual([4, [[method, { data, options: { cas: 3 } }]]]);
+    [WRITER, 'changed', 'POST', { A: 'new', C: 'kept' }, {}],
+    [PATCHER, 'replaced', 'PATCH', { A: 'new' }, { cas_created_time: 'first' }],
+    [side('prod', 'nothing', 'patch', 3), 'set', 'PATCH', { A: 'new' }, { cas_created_time: 'first' }],
+    [side('prod', 'absent', 'update', 3), 'added', 'POST', { A: 'new' }, { cas_created_time: 'deleted' }],
+  ] as const)(
+    'has the chosen keys, keeps the others, and checks the version: %#',
+    async (to, effect, method, data, more) => {
+      expect([await run(to, effect, {}), writes]).toEqual([4, [[method, { data, options: { cas: 3, ...more } }]]]);
+    },
+  );
+
+  it.each([
+    ['Replace unseen', 1],
+    [undefined, 0],
+  ])('names the keys and asks if nothing of the target can be read: %s', async (answer, count) => {
+    const asked: unknown[] = [];
+    const unsubscribe = prompts.subscribe(() => {
+      const [prompt] = prompts.get();
+      if (prompt) asked.push(prompt);
+      prompt?.settle(answer);
+    });
+    await Promise.allSettled([run(side('prod', 'nothing', 'patch', undefined), 'set', {})]);
+    unsubscribe();
+    expect(asked).toMatchObject([{ text: expect.stringContaining('replaces A,') as string }]);
+    expect(writes).toHaveLength(count);
   });
 
   it.each([
@@ -109,9 +131,7 @@ describe('the write', () => {
     ['the source was recreated', WRITER, 'changed', { dev: stored({ A: 'x' }, 5, 'second') }, 'A', 'dev has changed'],
     ['the target was recreated', WRITER, 'changed', RECREATED, 'A', 'prod has changed'],
     ['the target of a patch was recreated', READER, 'changed', RECREATED, 'A', 'prod has changed'],
-    ['a target with unread values was recreated', PATCHER, 'replaced', RECREATED, 'A', 'prod has changed'],
     ['the preview showed another effect', WRITER, 'added', {}, 'A', 'has changed'],
-    ['the target was undeleted', side('prod', 'absent', 'read update', 3), 'added', {}, 'B', 'prod has changed'],
     ['a patch would remove the key', PATCHER, 'added', {}, 'N', 'A patch cannot copy'],
   ] as const)('is not sent if %s', async (_, to, effect, now, key, message) => {
     await expect(run(to, effect, now, key)).rejects.toThrow(message);

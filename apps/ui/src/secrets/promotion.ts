@@ -1,19 +1,19 @@
-import { mergeKeys, patchProblem, selectKeys } from '@coffer/secret-files';
+import { displayKey, mergeKeys, patchProblem, selectKeys } from '@coffer/secret-files';
 import type { KeyState, Values } from '@coffer/secret-files';
 import { ApiError, detailOf } from '../api/api-error.ts';
 import { keepsVersions } from '../api/mounts.ts';
-import { checkedWrite } from '../api/preconditions.ts';
+import { confirmBlindWrite } from '../api/preconditions.ts';
 import type { Comparison, Side } from './comparison.ts';
 import {
   FOR_DISPLAY,
+  dataPath,
   deletedVersionOf,
   overwriteSecret,
   readLatest,
-  readOutline,
   sendPatch,
   writeSecret,
 } from './store.ts';
-import type { Outline, Stored } from './store.ts';
+import type { Expected, Outline, Stored } from './store.ts';
 
 /** `set`: added or replaced. `replaced`: by a value that may be the same. `skipped`: the source does not have it. */
 export type Effect = 'added' | 'changed' | 'unchanged' | 'replaced' | 'set' | 'skipped';
@@ -124,8 +124,7 @@ export async function promotedValues(plan: Promotion): Promise<Promoted> {
     const values = patchOf(plan, selected);
     return { values, replaced: to.seen === 'values' ? await readAgain(to, FOR_DISPLAY) : undefined };
   }
-  // A deleted target is read too, if possible: undeleting keeps the version, so check-and-set does not notice it.
-  const isRead = to.seen === 'values' || !isVersioned || (to.version !== 0 && to.access.may('read'));
+  const isRead = to.seen === 'values' || !isVersioned;
   const replaced = isRead ? await readAgain(to, FOR_DISPLAY) : undefined;
   const { data, changes } = mergeKeys(replaced?.values ?? {}, selected);
   // KV version 1 has nothing else to compare.
@@ -134,26 +133,22 @@ export async function promotedValues(plan: Promotion): Promise<Promoted> {
   return { values: data, replaced };
 }
 
-/** Only a read of the values has an ETag. If just the keys were compared, they are read again before the write. */
-function patchTarget(to: Side, { values, replaced }: Promoted): Promise<number> {
-  const send = (): Promise<number> => sendPatch(to.place, values, to.version, replaced?.etag);
-  const check = async (): Promise<void> => {
-    if (!isCompared(to, await readOutline(to.place))) throw outdated(to);
-  };
-  return to.seen === 'keys' ? checkedWrite(check, send) : send();
-}
+/** The target as it was compared; undefined if the token may learn nothing of its versions. */
+const expectedOf = ({ version, writtenAt }: Side, replaced: Stored | undefined): Expected | undefined =>
+  version === undefined ? undefined : { version, writtenAt, etag: replaced?.etag };
 
 /** @returns the new version; none in KV version 1 @throws ApiError */
 export async function promote({ to }: Promotion, { values, replaced }: Promoted): Promise<number | undefined> {
   const isPatch = writeOperation(to) === 'patch';
   try {
     if (!keepsVersions(to.place.mount)) {
-      await overwriteSecret(to.place, JSON.stringify(values), replaced);
+      await overwriteSecret(to.place, JSON.stringify(values), replaced?.etag);
       return undefined;
     }
-    return await (isPatch
-      ? patchTarget(to, { values, replaced })
-      : writeSecret(to.place, JSON.stringify(values), to.version ?? 0, replaced));
+    const expected = expectedOf(to, replaced);
+    if (!isPatch) return await writeSecret(to.place, JSON.stringify(values), expected ?? { version: 0 });
+    if (!expected) await confirmBlindWrite(dataPath(to.place), Object.keys(values).map(displayKey));
+    return await sendPatch(to.place, values, expected);
   } catch (error) {
     if (detailOf(error, 'cas-mismatch')) throw outdated(to);
     if (!isPatch || !(error instanceof ApiError) || error.status !== 404) throw error;

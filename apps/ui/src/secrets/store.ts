@@ -7,9 +7,9 @@ import type { Mount } from '../api/mounts.ts';
 import { keepsVersions } from '../api/mounts.ts';
 import { nowMs } from '../clock.ts';
 import type { Data, Responses } from '@coffer/api-types';
-import { assertUnchanged } from '../api/conflict.ts';
+import { callText } from '../api/call.ts';
 import type { CallOptions } from '../api/call.ts';
-import { checkedWrite, ifMatch } from '../api/preconditions.ts';
+import { ifMatch } from '../api/preconditions.ts';
 
 /** Where a secret is. */
 export interface Place {
@@ -70,7 +70,7 @@ export async function readOutline(place: Place): Promise<Outline> {
   return { names: Object.keys(subkeys ?? {}), version: metadata.version, writtenAt: metadata.created_time };
 }
 
-/** One approval or MFA code shows all keys of a secret. A write that is based on it must pass it as `replaced`. */
+/** One approval or MFA code shows all keys of a secret. A write that is based on it must carry its ETag. */
 export const FOR_DISPLAY = { isReusable: true } as const;
 
 type ReadOptions = Partial<typeof FOR_DISPLAY> & Pick<CallOptions, 'onEtag'> & { readonly isBackground?: true };
@@ -118,65 +118,63 @@ export const readLatest = (place: Place, how?: ReadOptions): Promise<StoredVersi
 export const readValues = async (place: Place, version = 0, how?: ReadOptions): Promise<Values> =>
   (await readVersion(place, version, how)).values;
 
+/** The state of a secret that a write expects to find. */
+export interface Expected {
+  /** The latest version, even if it is deleted; 0 for a new secret. */
+  readonly version: number;
+  /** When that version was written; undefined if it is deleted or there is none. */
+  readonly writtenAt?: string | undefined;
+  /** Of a read of the values, if there was one. */
+  readonly etag?: string | undefined;
+}
+
+/** `cas` alone does not notice that a secret was recreated or undeleted. An ETag does, and so does the time. */
+function optionsOf({ version, writtenAt, etag }: Expected): Readonly<Record<string, string | number>> {
+  if (etag !== undefined || version === 0) return { cas: version };
+  return { cas: version, cas_created_time: writtenAt ?? 'deleted' };
+}
+
+const conditionOf = (expected: Expected | undefined): Pick<CallOptions, 'headers'> =>
+  expected?.etag === undefined ? {} : { headers: ifMatch(expected.etag) };
+
+/** Puts a failed check-and-set in the user's words. @throws ApiError */
+async function unlessChanged<T>(write: Promise<T>): Promise<T> {
+  try {
+    return await write;
+  } catch (error) {
+    const mismatch = detailOf(error, 'cas-mismatch');
+    throw mismatch ? new ApiError(400, 'Somebody else changed this secret in the meantime', [mismatch]) : error;
+  }
+}
+
 /**
  * Sends a JSON merge patch.
  *
- * @param cas undefined if it is unknown
- * @param etag of a read of the values, if there was one
+ * @param expected undefined only after `confirmBlindWrite`
  * @returns the new version
  * @throws ApiError
  */
-export async function sendPatch(place: Place, data: Values, cas: number | undefined, etag?: string): Promise<number> {
-  const fields = { ...versioned(place), ...(cas !== undefined && { options: { cas } }), data };
-  return written(await ask('PATCH {kv}/data/{path}', fields, etag === undefined ? {} : { headers: ifMatch(etag) }));
+export async function sendPatch(place: Place, data: Values, expected: Expected | undefined): Promise<number> {
+  const fields = { ...versioned(place), ...(expected && { options: optionsOf(expected) }), data };
+  return written(await unlessChanged(ask('PATCH {kv}/data/{path}', fields, conditionOf(expected))));
 }
 
-/** @param replaced what the caller has read, if anything @throws ApiError if the secret has changed since */
-function unlessChanged<T>(
-  place: Place,
-  replaced: Stored | undefined,
-  write: (condition: Pick<CallOptions, 'headers'>) => Promise<T>,
-): Promise<T> {
-  if (!replaced) return write({});
-  if (replaced.etag !== undefined)
-    return write({ headers: ifMatch(replaced.etag) }).catch((error: unknown) => {
-      const mismatch = detailOf(error, 'cas-mismatch');
-      throw mismatch ? new ApiError(400, 'Somebody else changed this secret in the meantime', [mismatch]) : error;
-    });
-  return checkedWrite(
-    async () => assertUnchanged(replaced.values, (await readIfPresent(place)).values),
-    () => write({}),
-  );
-}
-
-/**
- * Writes a whole secret.
- *
- * @param data JSON, sent as it is
- * @param cas 0 for a new one
- * @param replaced see `unlessChanged`: `cas` does not notice that a version was undeleted or destroyed
- * @throws ApiError
- */
-export async function writeSecret(place: Place, data: string, cas: number, replaced?: Stored): Promise<number> {
-  const text = `{"options":{"cas":${String(cas)}},"data":${data}}`;
-  return written(
-    await unlessChanged(place, replaced, (condition) =>
-      ask('POST {kv}/data/{path}', versioned(place), { text, ...condition }),
-    ),
-  );
+/** Writes a whole secret. @param data JSON, sent as it is @returns the new version @throws ApiError */
+export async function writeSecret(place: Place, data: string, expected: Expected): Promise<number> {
+  const text = `{"options":${JSON.stringify(optionsOf(expected))},"data":${data}}`;
+  const write = ask('POST {kv}/data/{path}', versioned(place), { text, ...conditionOf(expected) });
+  return written(await unlessChanged(write));
 }
 
 /**
  * Writes a whole secret where no versions are kept: what was there is lost.
  *
  * @param data JSON
- * @param replaced see `unlessChanged`
- * @throws ApiError
+ * @param etag of the read that the write rests on
+ * @throws ApiError; 409 without a write if that read had no ETag
  */
-export async function overwriteSecret(place: Place, data: string, replaced: Stored | undefined): Promise<void> {
-  await unlessChanged(place, replaced, (condition) =>
-    ask('POST {kv1}/{path}', plain(place), { text: data, ...condition }),
-  );
+export async function overwriteSecret(place: Place, data: string, etag: string | undefined): Promise<void> {
+  await unlessChanged(ask('POST {kv1}/{path}', plain(place), { text: data, headers: ifMatch(etag) }));
 }
 
 const readIfPresent = (place: Place): Promise<Stored & { readonly isAbsent?: true }> =>
@@ -194,10 +192,10 @@ export async function makeSecret(place: Place, data: string): Promise<void> {
       throw new ApiError(400, 'You cannot read this path, so the write could overwrite an existing secret');
     });
     if (!stored.isAbsent) throw new ApiError(400, taken);
-    return overwriteSecret(place, data, stored);
+    return overwriteSecret(place, data, stored.etag);
   }
   try {
-    await writeSecret(place, data, 0);
+    await writeSecret(place, data, { version: 0 });
   } catch (error) {
     // With `cas` 0 the server refuses to write over what is there.
     if (detailOf(error, 'cas-mismatch')) throw new ApiError(400, taken);
@@ -211,8 +209,9 @@ function written({ data }: { readonly data: Written['data'] | null }): number {
 }
 
 /** Deletes the newest version; it can be brought back. @throws ApiError */
-export async function deleteNewest(place: Place): Promise<void> {
-  await ask('DELETE {kv}/data/{path}', versioned(place));
+export async function deleteNewest(place: Place, expected: Expected): Promise<void> {
+  const query = { options: JSON.stringify(optionsOf(expected)) };
+  await unlessChanged(callText('DELETE', dataPath(place), { query, template: '{kv}/data/{path}' }));
 }
 
 /** @throws ApiError 409 if the version is destroyed, or no longer kept */

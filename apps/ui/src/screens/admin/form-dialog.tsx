@@ -1,7 +1,7 @@
 import type { ReactElement, ReactNode } from 'react';
 import { useQueryClient } from '@tanstack/react-query';
 import { isGranted } from '../../api/capabilities.ts';
-import { checkedWrite } from '../../api/preconditions.ts';
+import { checkedWrite, confirmBlindWrite, readRequired } from '../../api/preconditions.ts';
 import { useFormDraft } from '../../editor/use-form-draft.ts';
 import { Question } from '../../parts/question.tsx';
 import { FormField, trimmed } from './form-field.tsx';
@@ -11,7 +11,7 @@ import './admin.css';
 
 /** How a form finds out that somebody else has written its object. */
 interface Stored<V> {
-  /** The API path that `read` reads. A token that may not read it saves without the check. */
+  /** The API path that `read` reads, and that the form writes. */
   readonly path: (values: V) => string;
   /** The stored object as form values; undefined if there is none. */
   readonly read: (values: V) => Promise<V | undefined>;
@@ -40,16 +40,21 @@ export function FormDialog<V extends Values>(props: FormDialogProps<V>): ReactEl
   const labelOf = (name: string): string => `"${fields.find((field) => field.name === name)?.label ?? name}"`;
   const draft = useFormDraft<Values>(initial, { isNew: !isEdit, canRecreate: true, labelOf });
   const values = draft.values as V;
-  const checkConflict = async ({ path, read, needsSudo }: Stored<V>): Promise<void> => {
-    if (!(await isGranted(queries, 'read', path(values)))) return;
-    if (needsSudo && !(await isGranted(queries, 'sudo', path(values)))) return;
-    draft.check(await read(values));
+  const shownFields = fields.filter(({ isKey, isShown }) => !(isKey && isEdit) && (isShown?.(values) ?? true));
+  const mayRead = async (path: string): Promise<boolean> => {
+    if (!(await isGranted(queries, 'read', path))) return false;
+    return !stored?.needsSudo || isGranted(queries, 'sudo', path);
   };
-  const act = async (): Promise<void> => {
-    await checkedWrite(
-      async () => stored && checkConflict(stored),
-      async () => await save(trimmed(fields, values)),
-    );
+  const act = async (): Promise<unknown> => {
+    const write = async (): Promise<unknown> => await save(trimmed(fields, values));
+    if (!stored) return write();
+    const path = stored.path(values);
+    const check = async (): Promise<void> => draft.check(await stored.read(values));
+    if (await mayRead(path)) return checkedWrite(check, write);
+    if (isEdit) throw readRequired(path);
+    const written = shownFields.filter(({ isKey }) => !isKey).map(({ label }) => label);
+    await confirmBlindWrite(path, written);
+    return write();
   };
   return (
     <Question
@@ -61,16 +66,14 @@ export function FormDialog<V extends Values>(props: FormDialogProps<V>): ReactEl
     >
       {children}
       <div className="form admin-fields">
-        {fields
-          .filter(({ isKey, isShown }) => !(isKey && isEdit) && (isShown?.(values) ?? true))
-          .map((field) => (
-            <FormField
-              key={field.name}
-              field={field}
-              value={values[field.name] ?? ''}
-              change={draft.bind(field.name).set}
-            />
-          ))}
+        {shownFields.map((field) => (
+          <FormField
+            key={field.name}
+            field={field}
+            value={values[field.name] ?? ''}
+            change={draft.bind(field.name).set}
+          />
+        ))}
       </div>
     </Question>
   );

@@ -10,7 +10,7 @@ import { FormDialog } from './form-dialog.tsx';
 import type { Field } from './form-field.tsx';
 import { itemsOf, linesOf, segmentOf } from './form-values.ts';
 import { ADMIN_PATHS } from './paths.ts';
-import { PLUGIN_TYPES, labelOf, pinnedVersion, readCatalog, readPins } from './plugin-api.ts';
+import { PLUGIN_TYPES, labelOf, pinnedVersion, readPins } from './plugin-api.ts';
 import type { Plugin } from './plugin-api.ts';
 
 const NEW_PLUGIN = {
@@ -37,14 +37,6 @@ const FIELDS: readonly Field<PluginValues>[] = [
   { name: 'namespaces', label: 'Allowed namespaces', hint: 'Comma-separated; * for all. Empty: only the root.' },
 ];
 
-/** Registering a version again would replace it. */
-async function readRegistered(values: PluginValues): Promise<PluginValues | undefined> {
-  const wanted = [values.type, values.name.trim(), values.version.trim().replace(/^v?/, 'v')].join();
-  return (await readCatalog()).some(({ type, name, version }) => [type, name, version].join() === wanted)
-    ? values
-    : undefined;
-}
-
 export function RegisterPlugin({ close }: { readonly close: () => void }): ReactElement {
   const save = async (values: PluginValues): Promise<void> => {
     await ask('POST sys/plugins/catalog/{type}/{name}', {
@@ -56,16 +48,15 @@ export function RegisterPlugin({ close }: { readonly close: () => void }): React
       args: linesOf(values.args),
       env: linesOf(values.env),
       allowed_namespaces: itemsOf(values.namespaces),
+      create_only: true,
     });
   };
-  const stored = { path: () => ADMIN_PATHS.catalog, read: readRegistered };
   return (
     <FormDialog
       title="Register a plugin"
       action="Register"
       fields={FIELDS}
       initial={NEW_PLUGIN}
-      stored={stored}
       save={save}
       done={({ name, version }) => `Registered ${name} ${version}.`}
       close={close}

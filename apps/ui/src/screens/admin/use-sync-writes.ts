@@ -2,7 +2,7 @@ import { useQueryClient } from '@tanstack/react-query';
 import { callText } from '../../api/call.ts';
 import type { CallOptions } from '../../api/call.ts';
 import { readAccess } from '../../api/capabilities.ts';
-import { checkedWrite } from '../../api/preconditions.ts';
+import { checkedWrite, confirmBlindWrite } from '../../api/preconditions.ts';
 import { FOLDER, readDestination } from './sync-status.ts';
 
 /** The server syncs in the background, and usually has a result by then. */
@@ -24,9 +24,12 @@ export function useSyncWrites(): SyncWrites {
   const update: SyncWrites['update'] = async (id, body) => {
     const { may } = await readAccess(queries, [FOLDER + id]);
     if (may(FOLDER + id, 'patch')) return send('PATCH', id, { body });
+    const write = (): Promise<void> => send('POST', id, { body });
     // A POST would recreate a destination that somebody has just deleted.
-    const exists = async (): Promise<unknown> => may(FOLDER + id, 'read') && readDestination(id);
-    return checkedWrite(exists, () => send('POST', id, { body }));
+    if (may(FOLDER + id, 'read')) return checkedWrite(() => readDestination(id), write);
+    const names = Object.keys(body);
+    if (names.length > 0) await confirmBlindWrite(FOLDER + id, names);
+    return write();
   };
   return { send, update };
 }

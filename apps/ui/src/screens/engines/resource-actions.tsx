@@ -2,7 +2,7 @@ import { useCallback, useState } from 'react';
 import type { ReactElement } from 'react';
 import { ApiError } from '../../api/api-error.ts';
 import type { Capability } from '../../api/capabilities.ts';
-import { checkedWrite } from '../../api/preconditions.ts';
+import { checkedWrite, confirmBlindWrite } from '../../api/preconditions.ts';
 import { bodyOf } from '../../engines/api-document.ts';
 import type { Resource } from '../../engines/api-document.ts';
 import { askDeclared } from '../../engines/ask-declared.ts';
@@ -75,12 +75,16 @@ export function ResourceActions({ mount, path, resource, may, typed, setTyped }:
   const closeAnswer = useCallback(() => setAnswer(undefined), []);
   const { run, isBusy, failure } = useAction();
   const read = (): void => run({ act: () => send('GET', path), after: setAnswer, done: 'Read.', failed: 'Not read.' });
-  // A read of a path that cannot be deleted may generate credentials.
-  const mayCompare = resource.canRead && resource.canDelete && may('read');
+  const sendBody = async (body: Data): Promise<Told | undefined> => {
+    const post = (): Promise<Told | undefined> => send('POST', path, body);
+    // A read of a path that cannot be deleted may generate credentials.
+    if (!resource.canRead || !resource.canDelete) return post();
+    if (may('read')) return checkedWrite(() => assertSeen(path, body, answer, setAnswer), post);
+    await confirmBlindWrite(path, Object.keys(body).map(labelOf));
+    return post();
+  };
   const write = async (): Promise<void> => {
-    const body = bodyOf(resource.fields, typed);
-    const check = (): Promise<void> => (mayCompare ? assertSeen(path, body, answer, setAnswer) : Promise.resolve());
-    setAnswer(await checkedWrite(check, () => send('POST', path, body)));
+    setAnswer(await sendBody(bodyOf(resource.fields, typed)));
     // It may be a password, and is where it belongs now.
     setTyped(new Map());
   };

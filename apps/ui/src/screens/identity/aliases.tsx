@@ -1,5 +1,4 @@
 import type { ReactElement } from 'react';
-import { ApiError } from '../../api/api-error.ts';
 import { ask } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
 import { checkedWrite } from '../../api/preconditions.ts';
@@ -102,14 +101,9 @@ function AliasDialog({ kind, owner, alias }: OwnerProps & { readonly alias?: Ali
           : ask('POST identity/group-alias/id/{id}', { id, ...names }),
       );
     }
-    const created = { ...names, canonical_id: owner.id };
-    if (kind === 'entity') return ask('POST identity/entity-alias', { ...created, ...metadata, create_only: true });
-    // The server would replace it.
-    const checkAbsent = async (): Promise<void> => {
-      if ((await readAliases(kind, owner.id)).length > 0)
-        throw new ApiError(409, 'Somebody else gave this group an alias while you were editing');
-    };
-    return checkedWrite(checkAbsent, () => ask('POST identity/group-alias', created));
+    const created = { ...names, canonical_id: owner.id, create_only: true };
+    if (kind === 'entity') return ask('POST identity/entity-alias', { ...created, ...metadata });
+    return ask('POST identity/group-alias', created);
   };
   return (
     <Dialog

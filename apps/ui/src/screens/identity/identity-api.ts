@@ -2,6 +2,7 @@ import { useQuery } from '@tanstack/react-query';
 import type { UseQueryResult } from '@tanstack/react-query';
 import { ApiError } from '../../api/api-error.ts';
 import { askData } from '../../api/ask.ts';
+import type { CallOptions } from '../../api/call.ts';
 import { useMayTry } from '../../api/capabilities.ts';
 import type { Data, KeyInfo } from '@coffer/api-types';
 
@@ -44,8 +45,8 @@ export async function ifExists<T>(read: Promise<T>): Promise<T | undefined> {
 }
 
 /** @throws ApiError */
-export const readEntity = (id: string): Promise<Entity | undefined> =>
-  ifExists(askData('GET identity/entity/id/{id}', { id }));
+export const readEntity = (id: string, options?: Pick<CallOptions, 'onEtag'>): Promise<Entity | undefined> =>
+  ifExists(askData('GET identity/entity/id/{id}', { id }, options));
 
 /** @throws ApiError */
 export const readGroup = (id: string): Promise<Group | undefined> =>

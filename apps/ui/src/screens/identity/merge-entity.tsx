@@ -1,8 +1,9 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
+import { ApiError, detailOf } from '../../api/api-error.ts';
 import { ask } from '../../api/ask.ts';
 import { assertUnchanged } from '../../api/conflict.ts';
-import { checkedWrite } from '../../api/preconditions.ts';
+import { ifMatch } from '../../api/preconditions.ts';
 import { entityTitle } from '../../words/entity.ts';
 import { Dialog } from './dialogs.tsx';
 import { CheckField, SelectField, pairsOf } from './fields.tsx';
@@ -21,6 +22,14 @@ const previewed = (entity: Entity | undefined) =>
     metadata: entity.metadata,
     disabled: entity.disabled,
   };
+
+/** Reads an entity again. @throws ApiError 409 unless it is as the preview shows it */
+async function etagOfPreviewed(entity: Entity): Promise<string | undefined> {
+  let etag: string | undefined;
+  const current = await readEntity(entity.id, { onEtag: (received) => (etag = received) });
+  assertUnchanged(previewed(entity), previewed(current));
+  return etag;
+}
 
 /** Pairs of aliases on one auth mount, of which one must go. */
 const clashesOf = (target: Entity, source: Entity) =>
@@ -41,18 +50,20 @@ export function MergeEntity({ target: opened }: { readonly target: Entity }): Re
   const source = ids.length > 0 ? read.query.data : undefined;
   const clashes = source ? clashesOf(target, source) : [];
   const merge = async (): Promise<void> => {
-    const check = async (): Promise<void> => {
-      for (const entity of [target, ...(source ? [source] : [])])
-        assertUnchanged(previewed(entity), previewed(await readEntity(entity.id)));
+    const etags = [];
+    for (const entity of [target, ...(source ? [source] : [])]) etags.push(await etagOfPreviewed(entity));
+    const fields = {
+      to_entity_id: target.id,
+      from_entity_ids: ids,
+      conflicting_alias_ids_to_keep: clashes.flatMap(({ other }) => kept[other.id] ?? []),
+      force,
     };
-    await checkedWrite(check, () =>
-      ask('POST identity/entity/merge', {
-        to_entity_id: target.id,
-        from_entity_ids: ids,
-        conflicting_alias_ids_to_keep: clashes.flatMap(({ other }) => kept[other.id] ?? []),
-        force,
-      }),
-    );
+    try {
+      await ask('POST identity/entity/merge', fields, { headers: ifMatch(...etags) });
+    } catch (error) {
+      if (!detailOf(error, 'cas-mismatch')) throw error;
+      throw new ApiError(409, 'Somebody else changed one of these entities. Review the preview, and merge again');
+    }
   };
   return (
     <Dialog

@@ -1,5 +1,4 @@
 import type { ReactElement } from 'react';
-import { assertUnchanged } from '../../api/conflict.ts';
 import { callText } from '../../api/call.ts';
 import { checkedWrite } from '../../api/preconditions.ts';
 import { readEtag } from '../../api/read-etag.ts';
@@ -21,14 +20,16 @@ export function MethodDialog({ type, method }: { readonly type: MethodType; read
   const name = String(draft.values.method_name);
   const save = async (): Promise<void> => {
     const body = bodyOf(type, draft.values, draft.edits);
+    if (!method) {
+      await callText('POST', METHODS + type, { body: { ...body, create_only: true } });
+      return;
+    }
     const check = async (): Promise<void> => {
-      if (method) await readEtag(methodPath(method));
-      const stored = await listMethods();
-      const current = stored.find((other) => (method ? other.id === method.id : other.name === name));
-      if (method) draft.check(current && valuesOf(type, current));
-      else assertUnchanged(undefined, current);
+      await readEtag(methodPath(method));
+      const current = (await listMethods()).find((other) => other.id === method.id);
+      draft.check(current && valuesOf(type, current));
     };
-    await checkedWrite(check, () => callText('POST', method ? methodPath(method) : METHODS + type, { body }));
+    await checkedWrite(check, () => callText('POST', methodPath(method), { body }));
   };
   const unread = method ? unreadFields(method) : [];
   return (

@@ -5,8 +5,6 @@ import type { Known } from './use-secret.ts';
 const PLACE = { mount: { path: 'kv/', type: 'kv', description: '', options: { version: '2' } }, path: 'app' };
 const PATCHER = { mayPatch: true, mayRead: false, headSource: 'subkeys' } as Known;
 
-let methods: unknown[];
-
 beforeAll(() => {
   const storage = { getItem: () => null, setItem: () => undefined };
   Object.assign(globalThis, {
@@ -19,24 +17,43 @@ afterAll(() => {
   for (const name of ['location', 'localStorage', 'sessionStorage']) Reflect.deleteProperty(globalThis, name);
 });
 
-/** Patches version 3 as it was written at `first`. */
-function patch(writtenAt: string): Promise<number> | undefined {
-  methods = [];
-  const outline = { subkeys: {}, metadata: { version: 3, created_time: writtenAt } };
-  jest.spyOn(globalThis, 'fetch').mockImplementation((_, { method } = {}) => {
-    methods.push(method);
-    return Promise.resolve(Response.json({ data: method === 'GET' ? outline : { version: 4 } }));
+/** Responds to a read with 404, and to a write with a new version. @returns the writes, as they are sent */
+function recordWrites(): readonly unknown[] {
+  const writes: unknown[] = [];
+  jest.spyOn(globalThis, 'fetch').mockImplementation((_, { method, body, headers } = {}) => {
+    const missing = Response.json({ errors: [] }, { status: 404, headers: { 'x-coffer-etag': 'of the read' } });
+    if (method === 'GET') return Promise.resolve(missing);
+    const { options } = JSON.parse(body as string) as { options?: object };
+    writes.push({ method, options, etag: new Headers(headers).get('x-coffer-if-match') });
+    return Promise.resolve(Response.json({ data: { version: 4 } }));
   });
-  return storeOf(PLACE, PATCHER).patch?.({ A: '1' }, { exists: true, version: 3, writtenAt: 'first' });
+  return writes;
 }
 
-describe('a patch without an ETag', () => {
-  it('is sent to an unchanged secret', async () => {
-    expect(await patch('first')).toBe(4);
+describe('a write without a read of the values', () => {
+  it('names the time of the version that it patches', async () => {
+    const writes = recordWrites();
+    await storeOf(PLACE, PATCHER).patch?.({ A: '1' }, { exists: true, version: 3, writtenAt: 'first' });
+    expect(writes).toEqual([{ method: 'PATCH', options: { cas: 3, cas_created_time: 'first' }, etag: null }]);
   });
 
-  it('is not sent to a secret that was recreated up to the same version', async () => {
-    await expect(patch('second')).rejects.toMatchObject({ status: 409 });
-    expect(methods).toEqual(['GET']);
+  it('says that the version which it follows is deleted', async () => {
+    const writes = recordWrites();
+    await storeOf(PLACE, PATCHER).write('{}', { exists: false, version: 3 });
+    expect(writes).toEqual([{ method: 'POST', options: { cas: 3, cas_created_time: 'deleted' }, etag: null }]);
+  });
+
+  it('does not carry the ETag of the metadata', async () => {
+    recordWrites();
+    const store = storeOf(PLACE, { ...PATCHER, headSource: 'metadata' });
+    expect(await store.readHead?.()).toMatchObject({ exists: false, etag: undefined });
+  });
+
+  it('is not sent to KV version 1', async () => {
+    const writes = recordWrites();
+    const place = { ...PLACE, mount: { ...PLACE.mount, options: { version: '1' } } };
+    const write = storeOf(place, PATCHER).write('{}', { exists: true, version: 0 });
+    await expect(write).rejects.toThrow('cannot make this write conditional');
+    expect(writes).toEqual([]);
   });
 });

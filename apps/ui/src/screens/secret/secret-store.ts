@@ -1,8 +1,7 @@
 import { ApiError } from '../../api/api-error.ts';
 import { keepsVersions } from '../../api/mounts.ts';
-import { checkedWrite } from '../../api/preconditions.ts';
 import type { SecretStore } from '../../secrets/save-draft.ts';
-import { absent, isSameState } from '../../secrets/secret-draft.ts';
+import { absent } from '../../secrets/secret-draft.ts';
 import type { Snapshot } from '../../secrets/secret-draft.ts';
 import {
   FOR_DISPLAY,
@@ -46,32 +45,20 @@ export const readSnapshot = (place: Place, version = 0): Promise<Snapshot> =>
 function headReader(place: Place, { headSource }: Known): SecretStore['readHead'] {
   if (headSource === 'subkeys') return () => orAbsent(readOutline(place).then((found) => ({ ...found, exists: true })));
   if (headSource === 'data') return () => readSnapshot(place);
-  return headSource && (() => orAbsent(readMetadata(place).then(headOf)));
-}
-
-/** Without an ETag, the state is checked again after each dialog: `cas` does not notice a recreated secret. */
-function patcher(place: Place, readHead: SecretStore['readHead']): SecretStore['patch'] {
-  return (patch, patched) => {
-    const send = (): Promise<number> => sendPatch(place, patch, patched.version, patched.etag);
-    if (patched.etag !== undefined || !readHead) return send();
-    return checkedWrite(async () => {
-      if (!isSameState(patched, await readHead())) throw new ApiError(409, 'Somebody else changed this secret');
-    }, send);
-  };
+  // The ETag of missing metadata is for writes of the metadata, not of the data.
+  return headSource && (async () => ({ ...(await orAbsent(readMetadata(place).then(headOf))), etag: undefined }));
 }
 
 /** A secret as the user's policies let them read and write it. */
 export function storeOf(place: Place, secret: Known): SecretStore {
   const isVersioned = keepsVersions(place.mount);
-  const readHead = headReader(place, secret);
   return {
-    readHead,
+    readHead: headReader(place, secret),
     read: secret.mayRead ? (version) => readSnapshot(place, version) : undefined,
-    patch: isVersioned && secret.mayPatch ? patcher(place, readHead) : undefined,
-    write: async (json, { version, values, etag }) => {
-      const replaced = secret.mayRead && values ? { values, etag } : undefined;
-      if (isVersioned) return writeSecret(place, json, version, replaced);
-      await overwriteSecret(place, json, replaced);
+    patch: isVersioned && secret.mayPatch ? (patch, patched) => sendPatch(place, patch, patched) : undefined,
+    write: async (json, replaced) => {
+      if (isVersioned) return writeSecret(place, json, replaced);
+      await overwriteSecret(place, json, replaced.etag);
       return 0;
     },
   };

@@ -1,24 +1,14 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
 import { useQuery } from '@tanstack/react-query';
-import { ApiError } from '../../api/api-error.ts';
 import { askData } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
-import { checkedWrite } from '../../api/preconditions.ts';
 import { Dependents } from '../../parts/dependents.tsx';
 import { Question } from '../../parts/question.tsx';
 import { droppedVersionsText } from '../../secrets/dropped-versions.ts';
-import {
-  dataPath,
-  deleteNewest,
-  destroyPath,
-  destroyVersion,
-  isGone,
-  readMetadata,
-  readValues,
-  writeSecret,
-} from '../../secrets/store.ts';
+import { dataPath, deleteNewest, destroyPath, destroyVersion, readValues, writeSecret } from '../../secrets/store.ts';
 import type { Metadata, Place } from '../../secrets/store.ts';
+import { headOf } from './secret-store.ts';
 
 /** What somebody wants to do with a version. */
 export interface Asked {
@@ -48,24 +38,19 @@ function useMountLimit({ mount }: Place, isNeeded: boolean): number | undefined 
 
 /** Says what becomes of a version before it is done. */
 export function VersionQuestion({ place, metadata, asked, close }: VersionQuestionProps): ReactElement {
-  const [newest] = useState(metadata.current_version);
+  const [head] = useState(() => headOf(metadata));
+  const newest = head.version;
   const { does, version } = asked;
   const loss = droppedVersionsText(metadata, useMountLimit(place, does === 'Restore'));
   const name = `version ${String(version)}`;
-  const check = async (): Promise<void> => {
-    const { current_version: current, versions } = await readMetadata(place);
-    if (current !== newest) throw new ApiError(409, `Somebody else wrote version ${String(current)} in the meantime`);
-    const info = versions[version];
-    if (!info || isGone(info)) throw new ApiError(409, `Somebody else deleted ${name} in the meantime`);
-  };
   const acts = {
     Restore: async () => {
       const json = JSON.stringify(await readValues(place, version));
-      const written = await checkedWrite(check, () => writeSecret(place, json, newest));
+      const written = await writeSecret(place, json, head);
       return `Restored ${name} as version ${String(written)}.`;
     },
     Delete: async () => {
-      await checkedWrite(check, () => deleteNewest(place));
+      await deleteNewest(place, head);
       return `Deleted ${name}.`;
     },
     Destroy: async () => {

@@ -112,7 +112,7 @@ function consequenceOf({ place, seen, version }: Side): string {
   if (!keepsVersions(place.mount))
     return `Writes ${path}, which keeps its other keys. This mount has no versions: replaced values are lost.`;
   if (version === undefined)
-    return `Patches ${path}, which keeps its other keys. You may not read its version, so there is no check-and-set.`;
+    return `Patches ${path}, which keeps its other keys. You may not read it, so the promoted keys are replaced unseen.`;
   const others =
     seen === 'absent'
       ? 'That version is deleted, so its keys are not carried over.'

@@ -1,7 +1,7 @@
 import { useState } from 'react';
 import { useQueryClient } from '@tanstack/react-query';
 import { isGranted } from '../../../api/capabilities.ts';
-import { checkedWrite } from '../../../api/preconditions.ts';
+import { checkedWrite, confirmBlindWrite } from '../../../api/preconditions.ts';
 import { useFormDraft } from '../../../editor/use-form-draft.ts';
 import type { FormField } from '../../../engines/api-document.ts';
 import { changesOf, textsOf, writeOf } from '../../../engines/draft.ts';
@@ -11,6 +11,7 @@ import type { ObjectKind, Values } from '../../../engines/layouts/object-kind.ts
 import { KEEP_SECRETS, groupsOf } from '../../../engines/setting.ts';
 import type { SettingGroup } from '../../../engines/setting.ts';
 import { readStored, send } from '../../../engines/stored-object.ts';
+import type { Reply } from '../../../engines/stored-object.ts';
 import { locateError } from '../../../parts/field-error.ts';
 
 interface Editing {
@@ -56,19 +57,19 @@ export function useDraft(
   const canKeepSecrets = fields.some(({ name }) => name === KEEP_SECRETS);
   const body = (): Values => writeOf(draft, settings, kind, canKeepSecrets);
   const check = async (path: string): Promise<void> => {
-    if (!stored && !(await isGranted(queries, 'read', path))) return;
     const { values: current } = await readStored(path, kind);
     if (!stored && !current) return;
     if (!isNew) setStored(current);
     form.check(current && textsOf(current, settings, kind));
   };
-  const save = async (path: string): Promise<readonly string[]> => {
-    const { warnings } = await checkedWrite(
-      () => check(path),
-      () => send('POST', path, body()),
-    );
-    return warnings ?? [];
+  const write = async (path: string): Promise<Reply> => {
+    const post = (): Promise<Reply> => send('POST', path, body());
+    if (stored || (await isGranted(queries, 'read', path))) return checkedWrite(() => check(path), post);
+    const names = Object.keys(body()).filter((name) => name !== KEEP_SECRETS);
+    await confirmBlindWrite(path, names.map(labelOf));
+    return post();
   };
+  const save = async (path: string): Promise<readonly string[]> => (await write(path)).warnings ?? [];
   const inputs = settings.map(({ name, label }) => ({ name, label, value: draft.texts.get(name) ?? '' }));
   return {
     groups,
