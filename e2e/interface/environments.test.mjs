@@ -268,13 +268,17 @@ describe('keys by environment', () => {
     ]);
   });
 
-  for (const [project, promise] of Object.entries({ patch: 'if 1 is still the latest', blind: 'no check-and-set' }))
+  for (const [project, promise] of Object.entries({ patch: 'if 1 is still the latest', blind: 'replaced unseen' }))
     it(`patches a target that it may not read: ${promise}`, async () => {
       await compareProject(project);
       await preview('NEW');
       await see(promise);
       const sent = page.waitForRequest((request) => request.method() === 'PATCH');
       await press('Promote');
+      if (project === 'blind') {
+        await see('this replaces NEW, including any change by somebody else');
+        await press('Replace unseen');
+      }
       assert.equal((await sent).postDataJSON().options?.cas, project === 'patch' ? 1 : undefined);
       await see('Promoted 1 key to Production as version 2.');
       await preview('OBJECT');
@@ -415,19 +419,16 @@ describe('keys by environment', () => {
       assert.deepEqual(denied.splice(0), ['GET', 'POST']);
     });
 
-    it('reads again after each dialog if the server returns no ETag', async () => {
+    it('requests no write in KV version 1 if the server returns no ETag', async () => {
       await page.route('**/control-group/run', async (route) => {
         const response = await route.fetch();
         await route.fulfill({ response, headers: { ...response.headers(), 'x-coffer-etag': '' } });
       });
       await startInVersion1('both-older');
-      await approveRead();
-      await requestAfter(() => api('POST', 'old/kv/prod/both-older', { PASSWORD: 'rotated' }));
-      await approveRead();
-      await see('Somebody else changed PASSWORD');
+      await see('The server cannot make this write conditional');
       await page.unrouteAll();
       assert.doesNotMatch(await pending(), /both/);
-      assert.deepEqual(denied.splice(0), ['GET', 'GET', 'POST', 'GET']);
+      assert.deepEqual(denied.splice(0), ['GET']);
     });
   });
 

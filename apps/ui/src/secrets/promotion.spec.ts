@@ -132,6 +132,7 @@ describe('the write', () => {
     ['the target was recreated', WRITER, 'changed', RECREATED, 'A', 'prod has changed'],
     ['the target of a patch was recreated', READER, 'changed', RECREATED, 'A', 'prod has changed'],
     ['the preview showed another effect', WRITER, 'added', {}, 'A', 'has changed'],
+    ['the target was undeleted', side('prod', 'absent', 'read update', 3), 'added', {}, 'B', 'prod has changed'],
     ['a patch would remove the key', PATCHER, 'added', {}, 'N', 'A patch cannot copy'],
   ] as const)('is not sent if %s', async (_, to, effect, now, key, message) => {
     await expect(run(to, effect, now, key)).rejects.toThrow(message);

@@ -124,7 +124,8 @@ export async function promotedValues(plan: Promotion): Promise<Promoted> {
     const values = patchOf(plan, selected);
     return { values, replaced: to.seen === 'values' ? await readAgain(to, FOR_DISPLAY) : undefined };
   }
-  const isRead = to.seen === 'values' || !isVersioned;
+  // A deleted target is read too, if possible: the server checks an ETag before it holds a write for approval.
+  const isRead = to.seen === 'values' || !isVersioned || (to.version !== 0 && to.access.may('read'));
   const replaced = isRead ? await readAgain(to, FOR_DISPLAY) : undefined;
   const { data, changes } = mergeKeys(replaced?.values ?? {}, selected);
   // KV version 1 has nothing else to compare.
