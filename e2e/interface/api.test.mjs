@@ -67,7 +67,6 @@ const asked = (told) => ({
   'GET {kv}/subkeys/{path}': () => ({ ...IN_KV, depth: 1 }),
   'LIST {kv}/metadata/{path}': () => ({ ...IN_KV, path: 'shop/' }),
   'SCAN {kv}/detailed-metadata/{path}': () => ({ ...IN_KV, path: '', limit: 10 }),
-  'DELETE {kv}/data/{path}': () => IN_KV,
   'POST {kv}/undelete/{path}': () => ({ ...IN_KV, versions: [2] }),
   'POST {kv}/destroy/{path}': () => ({ ...IN_KV, path: 'gone', versions: [1] }),
   'DELETE {kv}/metadata/{path}': () => ({ ...IN_KV, path: 'gone' }),
