@@ -25,7 +25,6 @@ export interface Requests {
   'DELETE sys/storage/raft/restore-leftovers/{id}': { id: string };
   'DELETE sys/storage/raft/snapshot-auto/config/{name}': { name: string };
   'DELETE {kv1}/{path}': { kv1: string; path: string };
-  'DELETE {kv}/data/{path}': { kv: string; path: string };
   'DELETE {kv}/metadata/{path}': { kv: string; path: string };
   'DELETE {totp}/keys/{name}': { totp: string; name: string };
   'GET auth/token/lookup-self': Record<string, never>;
@@ -337,7 +336,13 @@ export interface Requests {
     scim_client_id?: string;
     create_only?: boolean;
   };
-  'POST identity/group-alias': { id?: string; name?: string; mount_accessor?: string; canonical_id?: string };
+  'POST identity/group-alias': {
+    id?: string;
+    name?: string;
+    mount_accessor?: string;
+    canonical_id?: string;
+    create_only?: boolean;
+  };
   'POST identity/group-alias/id/{id}': { id: string; name?: string; mount_accessor?: string; canonical_id?: string };
   'POST identity/group/id/{id}': {
     id: string;
@@ -560,6 +565,7 @@ export interface Requests {
     oci_image?: string;
     runtime?: string;
     download?: boolean;
+    create_only?: boolean;
     force?: boolean;
   };
   'POST sys/plugins/pins/{type}/{name}': { type: string; name: string; version?: string; force?: boolean };

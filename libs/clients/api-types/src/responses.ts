@@ -25,7 +25,6 @@ export interface Responses {
   'DELETE sys/storage/raft/restore-leftovers/{id}': EmptyResult | undefined;
   'DELETE sys/storage/raft/snapshot-auto/config/{name}': EmptyResult | undefined;
   'DELETE {kv1}/{path}': EmptyResult | undefined;
-  'DELETE {kv}/data/{path}': EmptyResult | undefined;
   'DELETE {kv}/metadata/{path}': EmptyResult | undefined;
   'DELETE {totp}/keys/{name}': EmptyResult | undefined;
   'GET auth/token/lookup-self': AuthTokenReadLookupResult;
