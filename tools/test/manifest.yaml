@@ -815,6 +815,7 @@ tasks:
   platforms/wine: { tier: rotating, seconds: 190, needs: [netns, openssl, wine] }
 
   plugins/cluster: { tier: rotating, seconds: 39, needs: [go-plugins] }
+  plugins/conditional-writes: { tier: rotating, seconds: 10 }
   plugins/deleted-roles: { tier: rotating, seconds: 15 }
   plugins/faults: { tier: rotating, seconds: 62, needs: [go-plugins] }
   plugins/features: { tier: rotating, seconds: 25, needs: [go-plugins, oathtool, openssl] }
