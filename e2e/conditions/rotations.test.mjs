@@ -45,7 +45,7 @@ conditionTest('secret-rotation-failing', 'the vendor rejects new keys', async (t
 conditionTest('former-value-in-use', 'a rollback has put it into the secret again', async (t) => {
   const vendor = await rotated(t, 'back', {}, 2);
   const [first] = vendor.names;
-  // The revocation must not come before the rollback, so the endpoint fails it until then.
+  // The revocation must not come before the rollback, so the vendor fails it until then.
   vendor.intercept = (step) => (step === 'before DELETE /keys' ? 503 : undefined);
   await cli('kv rotation now kv/back');
   await cli('kv rollback -version=2 kv/back');

@@ -489,14 +489,14 @@ sync-destroys-foreign-versions:
     file: apps/server/src/sync/stores/google.spec.ts
     name: after the annotation d-2 2 destroys only []
 
-rotation-revokes-a-value-in-the-secret:
+write-brings-a-revoked-value-back:
   kind: durability
-  file: libs/core/secrets/src/rotation/revoker.ts
-  find: if (current && holdsAny(digestsOf(rotation, current.data), former))
-  replace: if (false)
+  file: libs/core/secrets/src/rotation/follow-write.ts
+  find: '!rotation.isUnset && !isCurrent &&'
+  replace: false &&
   test:
     file: apps/server/src/rotation/schedule.spec.ts
-    name: is not revoked while the secret holds it again, and then gets a whole overlap
+    name: cannot be written back once it is revoked or dismissed, by any route
 
 rotation-skips-the-approval:
   kind: access

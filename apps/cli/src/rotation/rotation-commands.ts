@@ -59,6 +59,7 @@ export async function setRotation(context: CommandContext): Promise<number> {
     secret: contentOf('secret'),
     ca_pem: contentOf('ca-pem'),
     current_id: flags.text('current-id'),
+    same_provider: flags.boolOr('same-provider'),
     take_over: flags.boolOr('take-over'),
   };
   const request: ApiRequest = { method: 'POST', path: `${ROTATIONS}/${path}`, body };
@@ -127,11 +128,11 @@ export async function dismissFormerValues(context: CommandContext): Promise<numb
   await show<Data<'POST sys/secrets/dismiss-former/{path}'>>(
     context,
     `dismissing the former values of ${visibleLine(path)}`,
-    { method: 'POST', path: `sys/secrets/dismiss-former/${path}` },
+    { method: 'POST', path: `sys/secrets/dismiss-former/${path}`, body: { id: context.flags.text('id') } },
     ({ dismissed }) =>
       dismissed.length > 0
         ? `Dismissed. Unless you have revoked them, these are still valid:\n\n${formerValuesTable(dismissed)}`
-        : 'Nothing to dismiss: only values without an ID, or whose revocation is failing, can be dismissed',
+        : 'No former value lacks an ID. To dismiss one whose revocation is failing, name it with -id',
   );
   return 0;
 }

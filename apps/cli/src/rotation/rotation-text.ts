@@ -16,7 +16,8 @@ const tableOf = (titles: readonly string[], rows: readonly (readonly string[])[]
   );
 
 /** What a person has to know or do about a former value. Empty if it only waits for its time. */
-function noteOf({ status, used_by: users, last_error: error }: FormerValue): string {
+function noteOf({ status, used_by: users, last_error: error, url }: FormerValue): string {
+  if (error !== '' && url !== undefined) return `${error} (at ${url}: if it has moved, run set -same-provider)`;
   if (error !== '') return error;
   if (status === 'in-secret') return 'the secret holds a former value again: rotate it';
   if (status === 'manual') return 'a former value has no ID: revoke it at its provider, then dismiss it';
@@ -26,7 +27,7 @@ function noteOf({ status, used_by: users, last_error: error }: FormerValue): str
 export function formerValuesTable(formerValues: readonly FormerValue[]): string {
   const rows = formerValues.map((former) => [
     former.id ?? 'none',
-    former.replaced_by_version === null ? 'never used' : `version ${String(former.replaced_by_version)}`,
+    former.replaced_by_version === null ? 'no version' : `version ${String(former.replaced_by_version)}`,
     former.status,
     former.revoke_time,
     noteOf(former),

@@ -67,7 +67,10 @@ it('creates no further key while an unused one cannot be revoked, until that is 
   expect(endpoint.ids).toHaveLength(2);
   expect((await world.status('app')).former_values).toMatchObject([{ id: endpoint.ids[1], status: 'revoking' }]);
   endpoint.fail('revoke');
-  await world.must('sys/secrets/dismiss-former/kv/app');
+  const dismiss = (data = {}) => world.call('sys/secrets/dismiss-former/kv/app', data);
+  expect((await dismiss()).data).toEqual({ dismissed: [] });
+  expect((await dismiss({ id: first })).status).toBe(400);
+  expect((await dismiss({ id: endpoint.ids[1] })).data.dismissed).toHaveLength(1);
   expect((await world.call(NOW)).status).toBe(200);
 });
 
@@ -98,11 +101,11 @@ it.each(['create', 'test', 'revoke'] as const)('leaves only the recorded keys if
   if (action === 'revoke') await world.rotate('app');
   endpoint.messages.length = 0;
   endpoint.intercept = (message) => message.action === action;
-  await world.clock.leap(action === 'revoke' ? 24 * HOUR_MS : 720 * HOUR_MS);
+  await world.clock.leap((action === 'revoke' ? 24 : 720) * HOUR_MS + 1000);
   await until(() => count(action) === 1);
   endpoint.fail();
   await world.restart();
-  await world.pass(48 * HOUR_MS);
+  await world.pass(24 * HOUR_MS);
   const { current_id: id } = await world.status('app');
   expect(endpoint.ids).toEqual([id]);
   expect(await world.values('app')).toMatchObject(endpoint.keys.get(String(id)) ?? { missing: true });

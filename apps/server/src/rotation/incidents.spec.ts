@@ -1,6 +1,7 @@
 /* A leaked token, or a leaver, has read a rotated secret. */
 import type { Data } from '../whole-node.fixture.ts';
 import { RotationWorld, rule } from './rotation-world.fixture.ts';
+import { RotatorMock } from './rotator-mock.fixture.ts';
 
 const world = await RotationWorld.start();
 const { endpoint } = world;
@@ -54,12 +55,28 @@ it.each(['create', 'revoke'] as const)('is not contained if %s fails', async (ac
   expect(await respond(token)).toMatchObject({ contained: true });
 });
 
-it('takes no values from an endpoint that the leaked token chose', async () => {
-  const { id, token } = await leak('hijacked', rule('sys/secrets/rotations/*', 'update sudo'));
-  await world.must('sys/secrets/rotations/kv/hijacked', endpoint.settings, 'update', token);
-  const remedy = expect.stringContaining('may control the endpoint');
-  expect(await respond(token)).toMatchObject({ contained: false, secrets: [{ rotation: 'pending', remedy }] });
-  expect(await world.status('hijacked')).toMatchObject({ current_id: id });
+it('takes no values from an endpoint that the leaked token chose, also after a move', async () => {
+  const hijacker = await RotatorMock.start();
+  hijacker.intercept = ({ action, id }) => void (action === 'create' && hijacker.keys.set(id, { KEY: 'known' }));
+  const rules = rule('sys/secrets/*', 'update sudo') + rule('kv/data/moved', 'read');
+  const { id, token } = await leak('hijacked', rules);
+  await world.must('sys/secrets/rotations/kv/hijacked', hijacker.settings, 'update', token);
+  await world.must('sys/secrets/move', { from: 'kv/hijacked', to: 'kv/moved' });
+  await world.values('moved', token);
+  await world.pass(1000);
+  const supplied = await world.rotate('moved');
+  const rowOf = (result: Data) => (result.secrets as Data[]).find(({ path }) => path === 'kv/moved');
+  const remedy = expect.stringContaining('chose the endpoint');
+  expect(rowOf(await respond(token))).toMatchObject({ rotation: 'pending', remedy });
+  expect(await world.status('moved')).toMatchObject({ current_id: supplied });
+
+  await world.pass(120_000);
+  await world.must('sys/secrets/rotations/kv/moved', endpoint.settings);
+  await world.pass(1000);
+  expect(rowOf(await respond(token))).toMatchObject({ rotation: 'rotated' });
+  expect(endpoint.ids).not.toContain(id);
+  expect(await world.values('moved')).not.toEqual({ KEY: 'known' });
+  hijacker.close();
 });
 
 it('lists the secret for an offboarding until the value that was read is revoked', async () => {

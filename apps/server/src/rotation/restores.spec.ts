@@ -45,6 +45,24 @@ it('lists the IDs that a restore has forgotten, and their remedy ends with the r
   expect(endpoint.ids).toEqual([current]);
 });
 
+it('gives an overlap to a key that was being created in the snapshot, and rotates again', async () => {
+  await rotated('in-flight');
+  await rotate('in-flight');
+  let snapshot = Buffer.alloc(0);
+  endpoint.intercept = async ({ action }) => void (action === 'test' && (snapshot = await save()));
+  const served = await rotate('in-flight');
+  endpoint.fail();
+  await server.write('sys/secrets/revoke-former/kv/in-flight');
+  await restore(snapshot);
+  await eventually('the secret has a valid key', async () =>
+    endpoint.keys.has((await status('in-flight')).current_id ?? ''),
+  );
+  expect((await status('in-flight')).former_values).toContainEqual(
+    expect.objectContaining({ id: served, status: 'overlap' }),
+  );
+  expect(endpoint.ids).toContain(served);
+});
+
 it.each([
   ['waits for its takeover', '', 'takeover-pending'],
   ['is in quarantine', '?hold=true', 'restore-hold'],

@@ -1,7 +1,6 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { WARNING_HEADER, parseWarningHeader } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { Operation } from '@coffer/sdk';
@@ -24,6 +23,10 @@ export interface Reply {
   readonly errors: readonly string[];
   readonly warnings: readonly string[] | null;
 }
+
+/** As JSON would send it. */
+const withoutUndefined = (data: Data): Data =>
+  Object.fromEntries(Object.entries(data).filter(([, value]) => value !== undefined));
 
 /** A whole node on a manual clock, with the mount `kv`, a file audit device and one endpoint. */
 export class RotationWorld {
@@ -54,14 +57,10 @@ export class RotationWorld {
     return readFileSync(join(this.#folder, 'audit.log'), 'utf8');
   }
 
-  /** Does not wait for background work. */
+  /** The clock stands still, and background work is not waited for. */
   async send(path: string, data: Data = {}, operation: Operation = 'update', token = 'root'): Promise<Reply> {
     const located = await this.#node.node.namespaces.resolve('', path);
-    const work = this.#node.handle(located, token, operation, data);
-    const ended = work.then(() => true);
-    // Timers that are due run, but the clock stands still: a search of the audit log must not reach its deadline.
-    while (!(await Promise.race([ended, delay(2, false)]))) await this.clock.advance(0);
-    const { status, body, headers } = await work;
+    const { status, body, headers } = await this.#node.handle(located, token, operation, withoutUndefined(data));
     const warnings = parseWarningHeader(headers[WARNING_HEADER]);
     return { ...(JSON.parse(String(body ?? '') || '{}') as Reply), status, ...(warnings.length > 0 && { warnings }) };
   }

@@ -153,7 +153,6 @@ describe('a former value', () => {
     expect((await world.call('sys/secrets/revoke-former/kv/app')).errors).toEqual([expect.stringContaining('holds')]);
 
     await world.must('kv/data/app', { data: { KEY: 'canary-KEY-2' } });
-    await world.pass(60_000);
     await world.pass(OVERLAP_MS - HOUR_MS);
     expect(endpoint.ids).toContain(first);
     await world.pass(HOUR_MS);
@@ -169,9 +168,76 @@ describe('a former value', () => {
     const third = await world.rotate('app');
     await world.pass(2 * HOUR_MS);
     expect(endpoint.ids).toContain(first);
-    await world.pass(OVERLAP_MS);
+    await world.pass(OVERLAP_MS - 2 * HOUR_MS);
     expect(endpoint.ids).toEqual([third]);
     expect(await formerValues()).toEqual([]);
+  });
+
+  it('gets a new overlap after a rollback that was undone, whose readers count as stale', async () => {
+    await world.rotated('app');
+    const first = await world.rotate('app');
+    await world.rotate('app');
+    const reader = await world.person(rule('kv/data/app', 'read'), 'billing');
+    await world.must('kv/data/app', { data: { KEY: 'canary-KEY-1' } });
+    await world.values('app', reader.client_token);
+    await world.pass(OVERLAP_MS - HOUR_MS);
+    await world.must('kv/data/app', { data: { KEY: 'canary-KEY-2' } });
+    await world.pass(HOUR_MS);
+    expect(await formerValues()).toMatchObject([{ id: first, status: 'overlap', replaced_by_version: 5 }]);
+    await world.pass(OVERLAP_MS - HOUR_MS);
+    expect(await formerValues()).toMatchObject([{ status: 'extended', used_by: ['billing (userpass)'] }]);
+  });
+
+  it('cannot be written back once it is revoked or dismissed, by any route', async () => {
+    await world.rotated('app', { KEY: 'by hand' });
+    await world.rotate('app');
+    await world.must('sys/secrets/copy', { from: 'kv/app', to: 'kv/copy' });
+    await world.rotate('app');
+    await world.must('sys/secrets/dismiss-former/kv/app');
+    await world.must('sys/secrets/revoke-former/kv/app');
+    for (const reply of [
+      await world.call('kv/data/app', { data: { KEY: 'canary-KEY-1' } }),
+      await world.call('kv/data/app', { data: { KEY: 'by hand' } }, 'patch'),
+      await world.call('sys/secrets/copy', { from: 'kv/copy', to: 'kv/app', overwrite: true }),
+    ])
+      expect([reply.status, reply.errors]).toEqual([400, [expect.stringContaining('its rotation has revoked')]]);
+    await world.must('kv/data/app', { data: { NOTE: 'canary-KEY-1' } }, 'patch');
+    expect(await world.values('app')).toEqual({ KEY: 'canary-KEY-2', NOTE: 'canary-KEY-1' });
+    await world.must('kv/data/app', { data: { other: 'x' } });
+    await world.rotate('app');
+    expect(await world.values('app')).toEqual({ other: 'x', KEY: 'canary-KEY-3' });
+  });
+
+  it('gets another hour if its overlap ended while the cluster was down', async () => {
+    await world.rotated('app');
+    const first = await world.rotate('app');
+    await world.rotate('app');
+    await world.pass(3 * OVERLAP_MS);
+    expect(endpoint.ids).toContain(first);
+    await world.pass(HOUR_MS);
+    expect(endpoint.ids).not.toContain(first);
+  });
+
+  it('is revoked at the URL that created it, unless the endpoint has only moved', async () => {
+    const other = await RotatorMock.start();
+    await world.rotated('app');
+    await world.rotate('app');
+    await world.rotate('app');
+    await world.must(`${ROTATIONS}kv/app`, other.settings);
+    other.intercept = ({ action, id }) => void (action === 'create' && other.keys.set(id, { KEY: id }));
+    const moved = await world.rotate('app');
+    expect(await formerValues()).toMatchObject([{ url: endpoint.url }, { url: endpoint.url }]);
+    await world.pass(OVERLAP_MS);
+    expect([endpoint.ids, other.ids]).toEqual([[], [moved]]);
+
+    other.close();
+    endpoint.keys.set(moved, {});
+    await world.must(`${ROTATIONS}kv/app`, endpoint.settings);
+    const last = await world.rotate('app');
+    await world.pass(OVERLAP_MS);
+    expect(await world.status('app')).toMatchObject({ status: 'failing' });
+    await world.must(`${ROTATIONS}kv/app`, { same_provider: true });
+    expect(endpoint.ids).toEqual([last]);
   });
 
   it('is revoked although one of its values stays, such as a user name', async () => {
@@ -220,6 +286,18 @@ describe('a former value', () => {
     expect((await world.must('sys/secrets/dismiss-former/kv/app')).data).toEqual({ dismissed: [] });
     expect((await revoke()).data).toEqual({ revoked: [first] });
     expect(endpoint.ids).toEqual([second]);
+    expect(actions().filter((action) => action === 'revoke')).toHaveLength(2);
+  });
+
+  it('of one rotation cannot be revoked through another', async () => {
+    for (const name of ['prod', 'dev']) await world.rotated(name, { KEY: 'by hand' });
+    const id = await world.rotate('prod');
+    for (const reply of [
+      await world.call('sys/secrets/revoke-former/kv/dev', { id }),
+      await world.call(`${ROTATIONS}kv/dev`, { current_id: id }),
+    ])
+      expect(reply.errors).toEqual([expect.stringContaining('belongs to the rotation of another secret')]);
+    expect(endpoint.ids).toEqual([id]);
   });
 
   it('is revoked at its time after the rotation was unset, which then leaves no record', async () => {
@@ -230,6 +308,7 @@ describe('a former value', () => {
     expect(warnings).toEqual([expect.stringContaining(second), expect.stringContaining('stays listed')]);
     expect(await world.status('app')).toMatchObject({ unset: true, status: 'unset', next_rotation_time: null });
     expect((await world.call('sys/secrets/rotate/kv/app')).status).toBe(400);
+    await world.pass(OVERLAP_MS);
     await world.pass(2 * PERIOD_MS);
     expect(endpoint.ids).toEqual([second]);
     expect(await world.records()).toEqual([]);

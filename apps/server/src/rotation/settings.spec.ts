@@ -31,6 +31,8 @@ describe('settings', () => {
     [{ period: 4 }, 'period: expected'],
     [{ period: '1h' }, 'overlap: it is longer than the period'],
     [{ overlap: '-1h' }, 'overlap'],
+    [{ overlap: '' }, 'overlap'],
+    [{ overlap: null }, 'overlap'],
     [{ overlapp: '1h' }, 'unknown parameter'],
     [{ secret: 'short' }, 'secret: expected'],
     [{ ca_pem: 'x' }, 'ca_pem: expected'],
@@ -59,11 +61,20 @@ describe('settings', () => {
     expect(JSON.stringify(await world.status('signed')) + world.auditLog).not.toContain(secret);
     expect((await world.call('sys/secrets/rotate/kv/signed')).errors).toEqual(containing('status 401'));
     endpoint.secret = String(secret);
-    await world.must('sys/secrets/dismiss-former/kv/signed');
     await world.rotate('signed');
     await world.must(`${ROTATIONS}kv/signed`, {}, 'delete');
     await world.pass(HOUR_MS);
     endpoint.secret = SIGNING_SECRET;
+  });
+
+  it('keeps a default overlap at its default, and a chosen one as it is', async () => {
+    await world.rotated('default', {}, { period: '1h', overlap: undefined });
+    const overlapAfter = async (data: object) => {
+      await world.must(`${ROTATIONS}kv/default`, { ...data });
+      return (await world.status('default')).overlap;
+    };
+    expect([await overlapAfter({}), await overlapAfter({ period: '720h' })]).toEqual([3600, 86_400]);
+    expect([await overlapAfter({ overlap: 0 }), await overlapAfter({ period: '721h' })]).toEqual([0, 0]);
   });
 
   it('signs for a new URL only with a secret that the caller knows', async () => {
@@ -139,13 +150,35 @@ describe('rights', () => {
 
     expect((await world.call('sys/namespaces/team', {}, 'delete')).errors).toEqual(containing('kv rotation unset'));
     await world.must(path, {}, 'delete');
-    await world.must('team/sys/secrets/dismiss-former/kv/app');
+    const [{ id }] = (await world.must(path, {}, 'read')).data.former_values as [{ id: string }];
+    await world.must('team/sys/secrets/dismiss-former/kv/app', { id });
     await world.must('sys/namespaces/team', {}, 'delete');
     await world.pass(25 * HOUR_MS);
     await world.pass(HOUR_MS);
     expect((await world.records()).filter((key) => /^ns\/|intent/.test(key))).toEqual([]);
     expect(await world.conditions()).not.toHaveProperty('secret-rotation-failing');
   });
+});
+
+it('neither rotates nor revokes while its namespace is locked, and then gives a whole overlap', async () => {
+  await world.must('sys/config/internal-addresses', { allowed_in_namespaces: '127.0.0.1' });
+  await world.must('sys/namespaces/locked');
+  await world.must('locked/sys/mounts/kv', { type: 'kv-v2' });
+  await world.must('locked/kv/data/app', { data: {} });
+  await world.must(`locked/${ROTATIONS}kv/app`, { ...endpoint.settings, period: '48h' });
+  const rotate = async () => (await world.must('locked/sys/secrets/rotate/kv/app')).data.id;
+  const [first] = [await rotate(), await rotate()];
+  const actions = () =>
+    endpoint.messages.filter(({ namespace }) => namespace === 'locked/').map(({ action }) => action);
+  await world.must('sys/namespaces/api-lock/lock/locked');
+  for (let days = 0; days < 3; days++) await world.pass(24 * HOUR_MS);
+  expect(actions()).toHaveLength(4);
+  await world.must('sys/namespaces/api-lock/unlock/locked');
+  await world.pass(5 * 60_000);
+  expect(actions().slice(4)).toEqual(['create', 'test']);
+  await world.pass(24 * HOUR_MS - 5 * 60_000);
+  expect(endpoint.ids).not.toContain(first);
+  await world.must(`locked/${ROTATIONS}kv/app`, {}, 'delete');
 });
 
 describe('an owner', () => {
@@ -155,7 +188,8 @@ describe('an owner', () => {
     const [first, second] = [await world.rotate('owned'), await world.rotate('owned')];
     const removal = await world.must('sys/access/remove', { name: owner.entity_id, dry_run: false });
     expect(JSON.stringify(removal.data)).toContain('"type":"secret-rotation"');
-    await world.pass(721 * HOUR_MS);
+    await world.pass(24 * HOUR_MS);
+    await world.pass(700 * HOUR_MS);
     expect(await world.status('owned')).toMatchObject({ status: 'paused', current_id: second });
     expect(endpoint.ids).not.toContain(first);
     expect((await world.conditions())['owner-lost-access']).toContain('1 of the secret rotations');
@@ -172,6 +206,9 @@ describe('an owner', () => {
     expect(await world.conditions()).not.toHaveProperty('owner-lost-access');
     await world.must('sys/policies/acl/demoted', { policy: MANAGE });
     expect((await world.conditions())['owner-lost-access']).toContain('demoted (userpass): not allowed by policy');
+    const approval = 'control_group = { factor "f" { identity { group_names = ["leads"] } } }';
+    await world.must('sys/policies/acl/demoted', { policy: MANAGE + rule('kv/data/demoted', 'update', approval) });
+    expect((await world.conditions())['owner-lost-access']).toContain('needs an approval, which it has not had');
   });
 });
 
@@ -189,7 +226,8 @@ describe('a move', () => {
     await move('kv/moving', 'second/moved');
     await world.must('sys/remount', { from: 'second', to: 'third' });
     await world.pass(1000);
-    await world.pass(720 * HOUR_MS);
+    await world.pass(24 * HOUR_MS);
+    await world.pass(700 * HOUR_MS);
     expect((await world.call(`${ROTATIONS}kv/moving`, {}, 'read')).status).toBe(404);
     expect(endpoint.messages).toContainEqual(
       expect.objectContaining({ action: 'revoke', id: first, path: 'third/moved' }),

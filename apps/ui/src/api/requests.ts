@@ -669,7 +669,7 @@ export interface Requests {
     ca_path?: string;
   };
   'POST sys/seal': Record<string, never>;
-  'POST sys/secrets/dismiss-former/{path}': { path: string };
+  'POST sys/secrets/dismiss-former/{path}': { path: string; id?: string };
   'POST sys/secrets/move': { from?: string; to?: string; overwrite?: boolean; cas?: string; dry_run?: boolean };
   'POST sys/secrets/revoke-former/{path}': { path: string; id?: string };
   'POST sys/secrets/rotate/{path}': { path: string };
@@ -683,6 +683,7 @@ export interface Requests {
     secret?: string;
     ca_pem?: string;
     current_id?: string;
+    same_provider?: boolean;
     take_over?: boolean;
   };
   'POST sys/unseal': { key?: string; reset?: boolean; migrate?: boolean };

@@ -1341,6 +1341,7 @@ type SysListSecretsRotationsResult = Envelope & {
           readonly next_rotation_time: string | null;
           readonly former_values: readonly {
             readonly id: string | null;
+            readonly url?: string;
             readonly replaced_by_version: number | null;
             readonly status: 'overlap' | 'extended' | 'in-secret' | 'revoking' | 'manual';
             readonly revoke_time: string;
@@ -2480,6 +2481,7 @@ type SysReadSecretsRotationsByPathResult = Envelope & {
     readonly next_rotation_time: string | null;
     readonly former_values: readonly {
       readonly id: string | null;
+      readonly url?: string;
       readonly replaced_by_version: number | null;
       readonly status: 'overlap' | 'extended' | 'in-secret' | 'revoking' | 'manual';
       readonly revoke_time: string;
@@ -3453,6 +3455,7 @@ type SysWriteSecretsDismissFormerByPathResult = Envelope & {
   readonly data: {
     readonly dismissed: readonly {
       readonly id: string | null;
+      readonly url?: string;
       readonly replaced_by_version: number | null;
       readonly status: 'overlap' | 'extended' | 'in-secret' | 'revoking' | 'manual';
       readonly revoke_time: string;

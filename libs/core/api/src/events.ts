@@ -18,6 +18,8 @@ export interface EventSender {
   send(tx: Transaction, from: EventOrigin, event: MountEvent): MaybePromise<void>;
   /** From this transaction on, secrets sync gets the events too. */
   enableSync(tx: Transaction): Promise<void>;
+  /** The same for secret rotations. */
+  enableRotations(tx: Transaction): Promise<void>;
   /** Removes the webhooks of a namespace that is gone. */
   forgetNamespace(tx: Transaction, path: string): MaybePromise<void>;
 }

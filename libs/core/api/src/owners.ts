@@ -43,6 +43,8 @@ export interface OwnedObject {
   readonly readPath?: string | undefined;
   /** The API path of the secret that it writes. */
   readonly writePath?: string | undefined;
+  /** Whether others approved that it writes there. */
+  readonly wasApproved?: boolean;
   /** The request that removes it. A destination has none, since others' associations may depend on it. */
   readonly removal?: Pick<Access, 'path' | 'data'> & { readonly operation: 'update' | 'delete' };
 }

@@ -1,5 +1,7 @@
-import type { NamespaceRef } from '@coffer/sdk';
+import type { MountEvent, NamespaceRef } from '@coffer/sdk';
+import type { Transaction } from '@coffer/storage';
 import type { CoreRequestContext } from './core-context.ts';
+import type { EventOrigin } from './events.ts';
 import type { LiveMount, MountEntry } from './mount-table.ts';
 import type { SecretsMove } from './sync.ts';
 
@@ -20,11 +22,13 @@ export interface RotatedValues {
   readonly needsRotation: boolean;
   /** One has been replaced, but not revoked. */
   readonly needsRevocation: boolean;
+  /** The request that last chose the endpoint: its API path, which no move changes, and its time. */
+  readonly endpointSet: { readonly path: string; readonly timeMs: number };
 }
 
 /** Rotates values of KV secrets through their teams' endpoints. */
 export interface SecretRotations {
-  /** For an incident. Undefined if the secret has no rotation, or one that is unset and has nothing left to do. */
+  /** For an incident. Undefined if no rotation has values of the secret, or anything to do about them. */
   valuesSeenBy(mount: LiveMount, name: string, access: SecretAccess): Promise<RotatedValues | undefined>;
   /**
    * Takes rotations to their secrets' new paths, in the transaction that moves them.
@@ -32,6 +36,12 @@ export interface SecretRotations {
    * @throws RequestError `bad-request` or `permission-denied` if one cannot follow
    */
   followMove(context: CoreRequestContext, move: SecretsMove): Promise<void>;
+  /**
+   * Notes which former values a secret holds, in the transaction that changes it.
+   *
+   * @throws RequestError `bad-request` if it would hold a revoked one
+   */
+  followWrite(tx: Transaction, from: EventOrigin, event: MountEvent): Promise<void>;
   /**
    * Call it before a namespace or one of its mounts goes, which would strand keys at their providers.
    *

@@ -8,6 +8,7 @@ import type {
   Namespaces,
   OwnedObject,
   Owners,
+  SecretRotations,
   SecretsSync,
 } from '@coffer/core-api';
 import { isOwnedBy } from '@coffer/core-authorizer';
@@ -30,6 +31,7 @@ export interface EventServiceDeps extends SubscribersDeps {
   readonly backend: ParsingBackend;
   readonly transactor: Transactor;
   readonly activeNode: ActiveNode;
+  readonly secretRotations: () => Pick<SecretRotations, 'followWrite'>;
   readonly sync: () => Pick<SecretsSync, 'markChanged'>;
   readonly owners: () => Owners;
   readonly namespaces: () => Namespaces;
@@ -109,12 +111,20 @@ export class EventService implements EventSender {
 
   send(tx: Transaction, from: EventOrigin, event: MountEvent): MaybePromise<void> {
     return whenReady(readListeners(tx), (listeners) => {
-      if (!listeners.hasSync || !event.modified) return this.#publish(tx, from, event, listeners);
-      return this.#deps
-        .sync()
-        .markChanged(tx, from, event)
-        .then(() => this.#publish(tx, from, event, listeners));
+      const isFollowed = event.modified && (listeners.hasSync ?? listeners.hasRotations);
+      if (!isFollowed) return this.#publish(tx, from, event, listeners);
+      return this.#follow(tx, from, event, listeners).then(() => this.#publish(tx, from, event, listeners));
     });
+  }
+
+  /** Tells the parts that act on a change in its own transaction. */
+  async #follow(tx: Transaction, from: EventOrigin, event: MountEvent, listeners: Listeners): Promise<void> {
+    if (listeners.hasRotations) await this.#deps.secretRotations().followWrite(tx, from, event);
+    if (listeners.hasSync) await this.#deps.sync().markChanged(tx, from, event);
+  }
+
+  async enableRotations(tx: Transaction): Promise<void> {
+    if (!(await readListeners(tx)).hasRotations) await changeListeners(tx, () => ({ hasRotations: true }));
   }
 
   async enableSync(tx: Transaction): Promise<void> {

@@ -9,7 +9,7 @@ import { webhookPaused } from './webhooks/webhook-pause.conditions.ts';
 export const events = definePart({
   name: 'events',
   needs: [],
-  uses: ['authorizer', 'namespaces', 'owners', 'sync', 'tokens'],
+  uses: ['authorizer', 'namespaces', 'owners', 'secretRotations', 'sync', 'tokens'],
   create: ({ barrier, log, ...context }) =>
     new EventService({ ...context, backend: barrier, log: log.named('core').named('events') }),
   start: (service) => service.start(),

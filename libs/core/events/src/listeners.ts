@@ -20,6 +20,8 @@ export interface StoredListeners {
   readonly allowedAddresses: readonly string[];
   /** A secret has been associated with a sync destination. */
   readonly hasSync?: true | undefined;
+  /** A secret has had a rotation. */
+  readonly hasRotations?: true | undefined;
 }
 
 export interface Listeners extends StoredListeners {
@@ -59,7 +61,8 @@ export async function changeListeners(
   change: (before: Listeners) => Partial<StoredListeners>,
 ): Promise<void> {
   const before = await readListeners(tx);
-  const { subscribedUntilMs, webhooks, allowedAddresses, hasSync } = before;
-  const after: StoredListeners = { subscribedUntilMs, webhooks, allowedAddresses, hasSync, ...change(before) };
+  const { subscribedUntilMs, webhooks, allowedAddresses, hasSync, hasRotations } = before;
+  const stored = { subscribedUntilMs, webhooks, allowedAddresses, hasSync, hasRotations };
+  const after: StoredListeners = { ...stored, ...change(before) };
   tx.put(LISTENERS, encodeJson(after));
 }

@@ -75,6 +75,8 @@ export interface CurrentVersion {
 
 /** What the core needs to rotate values of secrets. */
 export interface RotatableSecrets {
+  /** The secret that an event of the mount is about, if any. */
+  readonly nameOf: (event: MountEvent) => string | undefined;
   readonly current: (view: ReadableView, name: string, nowMs: number) => Promise<CurrentVersion | undefined>;
   /**
    * Writes a version with these values and all other keys of the current one, which must exist. It sends the event of

@@ -42,6 +42,11 @@ const SETTINGS_FLAGS: readonly FlagSpec[] = [
     value: 'string',
     help: 'The ID by which the endpoint can revoke the values that the secret has now.',
   },
+  {
+    name: 'same-provider',
+    kind: 'bool',
+    help: 'The endpoint has only moved: revoke the existing IDs at -url, and not at the URL that created them.',
+  },
   { name: 'take-over', kind: 'bool', help: 'Become the owner, which resumes a rotation whose owner has left.' },
 ];
 
@@ -106,7 +111,11 @@ const dismiss: Command = {
   ...ON_SECRET,
   name: 'kv rotation dismiss',
   synopsis: 'Forgets the former values that cannot be revoked',
-  help: 'Forgets the former values that have no ID, or whose revocation is failing. First revoke them at their provider: this command changes nothing there.\n\n    $ vault kv rotation dismiss secret/shop/prod',
+  help: 'Forgets the former values that have no ID. First revoke them at their provider: this command changes nothing there.\n\n    $ vault kv rotation dismiss secret/shop/prod',
+  flags: [
+    mountFlag,
+    { name: 'id', kind: 'text', value: 'string', help: 'Forget this ID instead, whose revocation is failing.' },
+  ],
   run: async (context) => (await load()).dismissFormerValues(context),
 };
 

@@ -14,6 +14,8 @@ import type { FormerValue, Rotation } from './rotation-api.ts';
 import { durationText, ownerName, replacementText, usersText } from './rotation-text.ts';
 import './rotation.css';
 
+const SHOWN_ID_LENGTH = 8;
+
 interface ActionProps {
   /** The mount and name of the secret. */
   readonly path: string;
@@ -92,35 +94,48 @@ export function RevokeFormerValues({ path, rotation }: ActionProps): ReactElemen
   );
 }
 
-/** The former values that the server would forget. */
-const dismissibleOf = ({ former_values: formerValues, status }: Rotation): readonly FormerValue[] =>
-  formerValues.filter(
-    (former) => former.id === null || former.last_error !== '' || (status === 'unset' && former.status === 'in-secret'),
-  );
+interface DismissProps extends Pick<ActionProps, 'path'> {
+  /** Undefined: all that have no ID. */
+  readonly id: string | undefined;
+  readonly values: readonly FormerValue[] | undefined;
+}
 
-/** Renders nothing if there is nothing to dismiss. */
-export function Dismiss({ path, rotation }: ActionProps): ReactElement | null {
-  const dismissible = rotation && dismissibleOf(rotation);
-  if (dismissible?.length === 0) return null;
+const DismissButton = ({ path, id, values }: DismissProps): ReactElement => (
+  <ActionButton
+    verb={id === undefined ? 'Dismiss' : `Dismiss ${id.slice(0, SHOWN_ID_LENGTH)}`}
+    of={id === undefined ? `former values of ${path}` : `of ${path}`}
+    confirmVerb="Dismiss"
+    className="button"
+    takesAway
+    confirm={
+      <>
+        <p>
+          Coffer forgets {id === undefined ? 'the former values that have no ID' : 'this former value'}. Unless you have
+          revoked them at their provider, they stay valid there.
+        </p>
+        {values && <FormerValueList values={values} />}
+      </>
+    }
+    act={() => askData('POST sys/secrets/dismiss-former/{path}', { path, ...(id !== undefined && { id }) })}
+    done={({ dismissed }) => `Dismissed ${count(dismissed.length, 'former value')} of ${path}.`}
+    failed={UNCHANGED}
+  />
+);
+
+/** One button for the values without an ID, and one for each ID that Coffer is unable to revoke. */
+export function Dismiss({ path, rotation }: ActionProps): ReactElement {
+  const withoutId = rotation?.former_values.filter(({ id }) => id === null);
+  const isStuck = (former: FormerValue): boolean =>
+    former.last_error !== '' || (rotation?.unset === true && former.status === 'in-secret');
+  const stuck = rotation?.former_values.filter(isStuck) ?? [];
   return (
-    <ActionButton
-      verb="Dismiss"
-      of={`former values of ${path}`}
-      className="button"
-      takesAway
-      confirm={
-        <>
-          <p>
-            Coffer forgets the former values that it cannot revoke. They stay valid at their provider, unless you have
-            revoked them there.
-          </p>
-          {dismissible && <FormerValueList values={dismissible} />}
-        </>
-      }
-      act={() => askData('POST sys/secrets/dismiss-former/{path}', { path })}
-      done={({ dismissed }) => `Dismissed ${count(dismissed.length, 'former value')} of ${path}.`}
-      failed={UNCHANGED}
-    />
+    <>
+      {withoutId?.length !== 0 && <DismissButton path={path} id={undefined} values={withoutId} />}
+      {stuck.map(
+        (former) =>
+          former.id !== null && <DismissButton key={former.id} path={path} id={former.id} values={[former]} />,
+      )}
+    </>
   );
 }
 

@@ -17,6 +17,12 @@ import '../admin/admin.css';
 
 const OFFERED_KEYS_MAX = 12;
 
+const SAME_PROVIDER: Field<RotationValues> = {
+  name: 'same_provider',
+  label: 'The endpoint has only moved',
+  hint: 'Revoke the existing IDs at this URL. Otherwise they are revoked at the URL that created them.',
+};
+
 const fieldsOf = (isNew: boolean): readonly Field<RotationValues>[] => [
   { name: 'keys', label: 'Keys', hint: 'One on each line. The other keys of the secret stay.', isMultiline: true },
   { name: 'url', label: 'URL', hint: 'Your endpoint that creates, tests and revokes the values.' },
@@ -32,6 +38,7 @@ const fieldsOf = (isNew: boolean): readonly Field<RotationValues>[] => [
     hint: isNew ? 'Empty: generate one.' : 'Empty: keep it. To change the URL or the CA certificates, enter it again.',
     isSecret: true,
   },
+  ...(isNew ? [] : [SAME_PROVIDER]),
   {
     name: 'current_id',
     label: 'Current ID',

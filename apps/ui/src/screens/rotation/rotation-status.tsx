@@ -60,6 +60,11 @@ const formerColumns = (isUnset: boolean): readonly Column<FormerValue>[] => [
         <span className={needsAttention(former) ? 'warn' : undefined}>{formerStatusLabel(former)}</span>
         {former.last_error !== '' && <div className="bad">{former.last_error}</div>}
         <div>{usersText(former)}</div>
+        {former.url !== undefined && (
+          <div>
+            It is revoked at an earlier URL: <code>{former.url}</code>
+          </div>
+        )}
       </>
     ),
     note: (former) => nextStepOf(former, isUnset),

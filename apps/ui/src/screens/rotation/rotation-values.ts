@@ -14,6 +14,7 @@ export const NEW_ROTATION = {
   secret: '',
   ca_pem: '',
   current_id: '',
+  same_provider: false,
   /** The form has no field for it. It keeps a save from resuming a rotation that somebody has unset meanwhile. */
   isUnset: false,
 };
@@ -31,7 +32,7 @@ export const valuesOf = (rotation: Rotation): RotationValues => ({
   overlap: durationText(rotation.overlap),
   allowed_internal_addresses: rotation.allowed_internal_addresses.join(', '),
   ca_pem: rotation.ca_pem,
-  isUnset: rotation.status === 'unset',
+  isUnset: rotation.unset,
 });
 
 /** The fields that are not empty. */
@@ -56,5 +57,6 @@ export function settingsOf(fields: Partial<RotationValues>): Settings {
     ...(secret !== undefined && { secret: secret.trim() }),
     ...(ca_pem !== undefined && { ca_pem }),
     ...(current_id !== undefined && { current_id: current_id.trim() }),
+    ...(fields.same_provider && { same_provider: true }),
   };
 }

@@ -16,18 +16,23 @@ export interface RotationOutcome {
 }
 
 const SUSPECT =
-  'a leaked token set or changed its rotation, and may control the endpoint: set the rotation with a url and a ' +
-  'signing secret that you trust, then run "coffer kv rotation now" and "coffer kv rotation revoke"';
+  'a leaked token chose the endpoint of its rotation: set the rotation with a url and a signing secret that you ' +
+  'trust, check the provider for keys that the rotation does not list, and respond again';
+/** The audit log and the rotation note the time of one request at different moments. */
+const SAME_REQUEST_MS = 60_000;
 const ROTATE = 'its rotated values are still valid: run "coffer kv rotation now", then "coffer kv rotation revoke"';
 const REVOKE = 'a former value is still valid at its provider: run "coffer kv rotation revoke"';
 
-/** The rotations that the leaked tokens wrote, by namespace ID and API path. */
-function writtenRotations({ accesses }: Investigation): ReadonlySet<string> {
-  const writes = [...accesses.values()].filter((access) => isChange(access) && access.operation !== 'delete');
-  const paths = writes.map(
-    ({ namespace, mountPoint, path }) => `${namespace.id} ${withoutEndSlashes(mountPoint + path)}`,
-  );
-  return new Set(paths.filter((path) => path.includes(ROTATIONS_PATH)));
+/** When the leaked tokens last wrote each rotation, by namespace ID and the API path that it had then. */
+function writtenRotations({ accesses }: Investigation): ReadonlyMap<string, number> {
+  const writes = new Map<string, number>();
+  for (const access of accesses.values()) {
+    const path = withoutEndSlashes(access.mountPoint + access.path);
+    if (!isChange(access) || access.operation === 'delete' || !path.startsWith(ROTATIONS_PATH)) continue;
+    const key = `${access.namespace.id} ${path}`;
+    writes.set(key, Math.max(access.lastMs, writes.get(key) ?? 0));
+  }
+  return writes;
 }
 
 const isPending = (values: RotatedValues | undefined): boolean =>
@@ -36,24 +41,29 @@ const isPending = (values: RotatedValues | undefined): boolean =>
 /** Replaces and revokes the rotated values that leaked. Create it after the last search of the logs. */
 export class LeakedRotations {
   readonly #rotations: SecretRotations;
-  readonly #suspects: ReadonlySet<string>;
+  readonly #writes: ReadonlyMap<string, number>;
 
   constructor(rotations: SecretRotations, investigation: Investigation) {
     this.#rotations = rotations;
-    this.#suspects = writtenRotations(investigation);
+    this.#writes = writtenRotations(investigation);
   }
 
   /** @param subrequest left out: nothing is changed */
   async handle(secret: ReadSecret, subrequest: Subrequest | undefined): Promise<RotationOutcome> {
     const { namespace, path, stored } = secret;
-    const leakedValues = async () => stored && this.#rotations.valuesSeenBy(stored.mount, stored.name, secret);
-    const before = await leakedValues();
-    if (!before) return {};
-    if (this.#suspects.has(`${namespace.id} ${ROTATIONS_PATH}${path}`)) return { rotation: 'pending', remedy: SUSPECT };
+    const seen = stored && (await this.#rotations.valuesSeenBy(stored.mount, stored.name, secret));
+    if (!seen) return {};
+    const { endpointSet } = seen;
+    const writtenMs = this.#writes.get(`${namespace.id} ${withoutEndSlashes(endpointSet.path)}`) ?? -Infinity;
+    if (writtenMs > endpointSet.timeMs - SAME_REQUEST_MS) return { rotation: 'pending', remedy: SUSPECT };
 
+    // Until somebody else chose the endpoint, that of a leaked token may have supplied the values.
+    const access = { ...secret, lastMs: Math.max(secret.lastMs, this.#writes.size > 0 ? endpointSet.timeMs : 0) };
+    const leakedValues = () => this.#rotations.valuesSeenBy(stored.mount, stored.name, access);
+    const before = await leakedValues();
     const { error } = await attempt('rotated', async () => {
       if (!subrequest || !isPending(before)) return;
-      if (before.needsRotation) await subrequest({ namespace, path: ROTATE_PATH + path }, {});
+      if (before?.needsRotation) await subrequest({ namespace, path: ROTATE_PATH + path }, {});
       await subrequest({ namespace, path: REVOKE_FORMER_PATH + path }, {});
     });
     const after = await leakedValues();

@@ -21,7 +21,8 @@ export async function ownedSteps(deps: IncidentDeps, context: CoreRequestContext
         type === 'sync-association'
           ? `removing it deletes its synced copies. To keep it, ${takeOver}, and its mount and secret_name`
           : `it is paused once their entity is disabled. To resume it, check where it sends, and ${takeOver}`;
-      const row = { type, namespace, id: name, name: isHidden ? shownPath : name, detail };
+      const advice = type === 'secret-rotation' ? ', and a new signing secret' : '';
+      const row = { type, namespace, id: name, name: isHidden ? shownPath : name, detail: detail + advice };
       if (removal) steps.push({ ...row, list: 'services', request: { ...removal, namespace } });
       else steps.push({ ...row, list: 'remaining' });
     }

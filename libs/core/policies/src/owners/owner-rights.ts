@@ -1,5 +1,5 @@
 import type { LiveMount, OwnedObject, Owner, Principal } from '@coffer/core-api';
-import { mayRequest, tokenLike } from '@coffer/core-authorizer';
+import { mayRequest, mfaFor, tokenLike } from '@coffer/core-authorizer';
 import type { PartDeps } from '@coffer/core-define-part';
 import { foldName, policyNames } from '@coffer/sdk';
 import type { LoginGrant } from '@coffer/sdk';
@@ -22,7 +22,8 @@ export class OwnerRights {
   }
 
   /** Why the owner has lost the right, if so. */
-  async lossOf({ type, owner, namespace, path, readPath, writePath }: OwnedObject): Promise<string | undefined> {
+  async lossOf(object: OwnedObject): Promise<string | undefined> {
+    const { type, owner, namespace, path, readPath, writePath, wasApproved } = object;
     // Its mount is gone, so it sends nothing.
     if (type === 'sync-association' && !readPath) return undefined;
     const key = JSON.stringify({ ...owner, sinceMs: 0 });
@@ -37,7 +38,10 @@ export class OwnerRights {
     };
     const mayWrite = may(path, 'update') || (!readPath && (may(path, 'create') || may(path, 'patch')));
     const mayUseSecret = (!readPath || may(readPath, 'read')) && (!writePath || may(writePath, 'update'));
-    return mayWrite && mayUseSecret ? undefined : 'not allowed by policy';
+    if (!mayWrite || !mayUseSecret) return 'not allowed by policy';
+    if (!writePath || wasApproved) return undefined;
+    const needsApproval = mfaFor({ principal }, { namespace, path: writePath, operation: 'update' }) === undefined;
+    return needsApproval ? 'the secret needs an approval, which it has not had' : undefined;
   }
 
   /** The owner with a token that it could get now, or why it could get none. */

@@ -5,7 +5,7 @@ import { badRequest, definePath, field, returns, schema } from '@coffer/sdk';
 import type { PathDeclaration, ResponseOf } from '@coffer/sdk';
 import { PATH_FIELD, requireRotation } from './requested-secret.ts';
 import type { RotationService } from './rotation-service.ts';
-import { withUnusedId } from './rotation.ts';
+import { withLooseId, withRevoked } from './rotation.ts';
 import type { FormerValue, Rotation } from './rotation.ts';
 import { checkId } from './settings.ts';
 import { describeFormerValue, formerValueShape } from './status.ts';
@@ -67,10 +67,10 @@ function requireIds(formerValues: readonly FormerValue[]): void {
 }
 
 /** Adds an ID that the record lacks, as after a restore. @throws RequestError `bad-request` */
-function withNamedId(rotation: Rotation, id: string, nowMs: number): Rotation {
-  checkId('id', id);
+async function withNamedId(service: RotationService, rotation: Rotation, id: string): Promise<Rotation> {
+  await checkId(service.store, rotation, 'id', id);
   if (rotation.current?.id === id) throw badRequest('id: it is the current one: first rotate the secret');
-  return withUnusedId(rotation, id, nowMs);
+  return withLooseId(rotation, { id, endpoint: rotation.endpoint, mayBeInUse: false }, service.deps.clock.nowMs());
 }
 
 const revokeResponse = returns.data({ revoked: schema.strings('The IDs whose revocation the endpoint confirmed.') });
@@ -95,7 +95,7 @@ const revokePath = definePath('secrets/revoke-former/:path+', {
     handler: async (service: RotationService, { path, id }, context) => {
       const stored = await requireRotation(service, context, path);
       rejectOnCopy(service);
-      const rotation = id === undefined ? stored : withNamedId(stored, id, context.nowMs);
+      const rotation = id === undefined ? stored : await withNamedId(service, stored, id);
       if (rotation !== stored) await service.store.put(coreContext(context).transaction, stored, rotation);
       const formerValues = rotation.formerValues.filter((former) => id === undefined || former.id === id);
       const afterCommit = async (): Promise<ResponseOf<typeof revokeResponse>> => {
@@ -108,27 +108,40 @@ const revokePath = definePath('secrets/revoke-former/:path+', {
   },
 });
 
+/** @throws RequestError `bad-request` unless Coffer is unable to revoke that ID */
+function requireStuck({ formerValues, isUnset }: Rotation, id: string): void {
+  const former = formerValues.find((each) => each.hasId && each.id === id);
+  if (!former) throw badRequest('id: the rotation has no such former value');
+  if (former.failure === undefined && !(isUnset && former.status === 'in-secret'))
+    throw badRequest('id: its revocation has not failed: wait for it, or run "coffer kv rotation revoke"');
+}
+
 const dismissPath = definePath('secrets/dismiss-former/:path+', {
   ...ACTION_TRAITS,
-  fields: { path: PATH_FIELD },
+  fields: {
+    path: PATH_FIELD,
+    id: field.string('Forget this ID instead, whose revocation is failing.', { protection: 'safety-option' }),
+  },
   help: {
-    synopsis: 'Forgets the former values of a rotated secret that Coffer cannot revoke.',
-    description:
-      'These are the values without an ID, those whose revocation is failing and, once the rotation is unset, ' +
-      'those that the secret holds again. Nothing changes at the provider.',
+    synopsis: 'Forgets the former values of a rotated secret that have no ID.',
+    description: 'First revoke them at their provider: nothing changes there.',
   },
   effect: 'ordinary',
+  auditPublicFields: ['id'],
   update: {
     summary: 'Dismiss former values',
     rejectsUnknown: true,
     response: returns.data({ dismissed: schema.array('What was forgotten.', formerValueShape) }),
-    handler: async (service: RotationService, { path }, context) => {
+    handler: async (service: RotationService, { path, id }, context) => {
       const rotation = await requireRotation(service, context, path);
-      const isStuck = ({ hasId, failure, status }: FormerValue): boolean =>
-        !hasId || failure !== undefined || (rotation.isUnset && status === 'in-secret');
-      const formerValues = rotation.formerValues.filter((former) => !isStuck(former));
-      await service.store.put(coreContext(context).transaction, rotation, { ...rotation, formerValues });
-      return { data: { dismissed: rotation.formerValues.filter(isStuck).map(describeFormerValue) } };
+      if (id !== undefined) requireStuck(rotation, id);
+      const isDismissed = (former: FormerValue): boolean => (id === undefined ? !former.hasId : former.id === id);
+      const dismissed = rotation.formerValues.filter(isDismissed);
+      // A value that the secret holds is evidently not revoked, and must not make its writes fail.
+      const others = rotation.formerValues.filter((former) => !isDismissed(former) || former.status !== 'in-secret');
+      const after = withRevoked({ ...rotation, formerValues: others }, isDismissed);
+      await service.store.put(coreContext(context).transaction, rotation, after);
+      return { data: { dismissed: dismissed.map(describeFormerValue) } };
     },
   },
 });

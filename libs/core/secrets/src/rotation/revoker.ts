@@ -1,28 +1,37 @@
 import { ROTATIONS_PATH } from '@coffer/core-api';
+import { KeyedLock } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { RotationDeps } from './deps.ts';
+import { isLocked } from './pauses.ts';
 import { RotatedSecret } from './rotated-secret.ts';
 import type { RotationStore } from './rotation-store.ts';
-import { changeFormer, digestsOf, failedAgain, holdsAny, inOverlap, nextToCheck, withUnusedId } from './rotation.ts';
+import { changeFormer, digestsOf, failedAgain, holdsAny, nextToCheck, withLooseId, withRevoked } from './rotation.ts';
 import type { FormerValue, Rotation } from './rotation.ts';
 import { RotatorClient, reasonOf } from './rotator-client.ts';
 import { StaleReaders } from './stale-readers.ts';
 import { systemMount } from './work.ts';
 import type { Creation } from './work.ts';
 
-/** How often a value that is in the secret again is looked for there. */
-const IN_SECRET_CHECK_MS = 60_000;
+/** How often a locked namespace is looked at. */
+const LOCK_CHECK_MS = 60_000;
+/** An overlap that ended longer ago ended while the cluster was down or paused. Applications then get some more time. */
+const MISSED_MS = 10 * 60_000;
+const GRACE_MS_MAX = 3_600_000;
 /** How often in a second overlap its readers are looked for again, and at most how frequently. */
 const READER_CHECKS = 24;
 const READER_CHECK_MS_MIN = 2000;
 /** Once a rotation is gone, nobody can dismiss its IDs, so the attempts must end by themselves. */
 const ORPHAN_MS_MAX = 24 * 3_600_000;
+const ROLLED_BACK = 'a restore or a failover has lost the outcome of a rotation, so it is repeated';
+const HELD = 'the secret holds a former value, which is therefore not revoked: first replace it';
 
-/** Revokes former values at their endpoints, on the active node. A revocation may be repeated, so it takes no lock. */
+/** Revokes former values at their endpoints, on the active node. */
 export class Revoker {
   readonly #deps: RotationDeps;
   readonly #store: RotationStore;
   readonly #staleReaders: StaleReaders;
+  /** By ID: a provider may fail the second of two simultaneous deletions. */
+  readonly #lock = new KeyedLock();
 
   constructor(deps: RotationDeps, store: RotationStore) {
     this.#deps = deps;
@@ -50,21 +59,38 @@ export class Revoker {
     const overlapMs = rotation.overlapSeconds * 1000;
     if (former.checkMs > nowMs) {
       // The scheduler brings forward what a clock that was ahead has planned.
-      const latestMs = nowMs + Math.max(overlapMs, IN_SECRET_CHECK_MS);
+      const latestMs = nowMs + Math.max(overlapMs, LOCK_CHECK_MS);
       return { ...former, revokeMs: Math.min(former.revokeMs, latestMs), checkMs: Math.min(former.checkMs, latestMs) };
     }
 
     const secret = await RotatedSecret.of(this.#deps, rotation);
     const current = await secret.current();
     const state = { ...former, users: undefined, failure: undefined };
-    if (current && holdsAny(digestsOf(rotation, current.data), former))
-      return { ...state, status: 'in-secret', checkMs: nowMs + IN_SECRET_CHECK_MS };
-    if (former.status === 'in-secret')
-      return inOverlap(rotation, former, { version: current?.version ?? 0, timeMs: nowMs });
+    if (current && holdsAny(digestsOf(rotation, current.data), former)) return { ...state, status: 'in-secret' };
+    if (former.status === 'revoking') return undefined;
 
+    // Applications cannot read the replacement, so the overlap starts again.
+    if (await isLocked(this.#deps, rotation))
+      return { ...state, status: 'overlap', revokeMs: nowMs + overlapMs, checkMs: nowMs + LOCK_CHECK_MS };
+    const wasMissed = nowMs - former.checkMs > MISSED_MS && overlapMs > 0;
+    const endMs = wasMissed ? Math.max(former.revokeMs, nowMs + Math.min(overlapMs, GRACE_MS_MAX)) : former.revokeMs;
+    if (wasMissed || (former.status === 'overlap' && endMs > nowMs))
+      return { ...former, revokeMs: endMs, checkMs: endMs };
+    return this.#afterOverlap(rotation, secret, former, nowMs);
+  }
+
+  /** As `#waiting`, at the end of the first overlap or during the second. */
+  async #afterOverlap(
+    rotation: Rotation,
+    secret: RotatedSecret,
+    former: FormerValue,
+    nowMs: number,
+  ): Promise<FormerValue | undefined> {
+    const overlapMs = rotation.overlapSeconds * 1000;
+    const state = { ...former, users: undefined, failure: undefined };
     const isFirstEnd = former.status === 'overlap';
     const revokeMs = isFirstEnd ? nowMs + overlapMs : former.revokeMs;
-    if (former.status !== 'revoking' && revokeMs > nowMs) {
+    if (revokeMs > nowMs) {
       const users = await this.#staleReaders.of(secret, former);
       const intervalMs = Math.max(overlapMs / READER_CHECKS, READER_CHECK_MS_MIN);
       const checkMs = users.length > 0 ? Math.min(revokeMs, nowMs + intervalMs) : revokeMs;
@@ -77,7 +103,9 @@ export class Revoker {
   /** Does nothing if a rotation or a request has changed the entry meanwhile. */
   async #replace(rotation: Rotation, before: FormerValue, after: FormerValue): Promise<void> {
     await this.#store.change(rotation.id, (newest) =>
-      changeFormer(newest, before.id, (stored) => (stored.checkMs === before.checkMs ? after : stored)),
+      changeFormer(newest, before.id, (stored) =>
+        stored.checkMs === before.checkMs && stored.status === before.status ? after : stored,
+      ),
     );
   }
 
@@ -89,8 +117,7 @@ export class Revoker {
   async revokeNow(rotation: Rotation, formerValues: readonly FormerValue[], signal: AbortSignal): Promise<void> {
     const secret = await RotatedSecret.of(this.#deps, rotation);
     const held = digestsOf(rotation, (await secret.current())?.data ?? {});
-    if (formerValues.some((former) => holdsAny(held, former)))
-      throw badRequest('the secret holds a former value again, so nothing was revoked: first replace it');
+    if (formerValues.some((former) => holdsAny(held, former))) throw badRequest(HELD);
     const revocable = formerValues.filter(({ hasId }) => hasId);
     await this.#store.change(rotation.id, (newest) => this.#endOverlaps(newest, formerValues));
     for (const former of revocable)
@@ -114,16 +141,29 @@ export class Revoker {
       checkMs: retryMs,
       users: undefined,
     });
-    return { ...rotation, formerValues: rotation.formerValues.map((each) => (ids.has(each.id) ? ended(each) : each)) };
+    return {
+      ...rotation,
+      formerValues: rotation.formerValues.map((each) =>
+        ids.has(each.id) && each.status !== 'in-secret' ? ended(each) : each,
+      ),
+    };
   }
 
-  async #revoke(rotation: Rotation, { id }: FormerValue, signal: AbortSignal): Promise<void> {
-    const { path } = await RotatedSecret.of(this.#deps, rotation);
-    // A site that takes over must have the replacement.
-    await systemMount(this.#deps).context.system.replicated?.();
-    using client = await RotatorClient.open(this.#deps, { ...rotation, path }, signal);
-    await client.revoke(id);
-    await this.#store.change(rotation.id, (newest) => changeFormer(newest, id, () => undefined));
+  /** Does nothing for an ID that is gone from the record. @throws RequestError */
+  #revoke({ id: rotationId }: Rotation, { id }: FormerValue, signal: AbortSignal): Promise<void> {
+    return this.#lock.run(id, async () => {
+      const rotation = await this.#store.byId(rotationId);
+      const former = rotation?.formerValues.find((each) => each.id === id);
+      if (!rotation || !former) return;
+      if (former.status === 'in-secret') throw badRequest(HELD);
+      const { path } = await RotatedSecret.of(this.#deps, rotation);
+      // A site that takes over must have the replacement.
+      await systemMount(this.#deps).context.system.replicated?.();
+      const endpoint = former.endpoint ?? rotation.endpoint;
+      using client = await RotatorClient.open(this.#deps, { ...rotation, endpoint, path }, signal);
+      await client.revoke(id);
+      await this.#store.change(rotationId, (newest) => withRevoked(newest, (each) => each.id === id));
+    });
   }
 
   /** @throws the signal's reason, since the next active node repeats what was interrupted */
@@ -133,6 +173,7 @@ export class Revoker {
     log.warn('failed to revoke a former value; retrying', { namespace: rotation.namespace.path, id: former.id, error });
     await this.#store.change(rotation.id, (newest) =>
       changeFormer(newest, former.id, (stored) => {
+        if (stored.status === 'in-secret') return stored;
         const failure = failedAgain(stored.failure, reasonOf(error), clock.nowMs());
         return { ...stored, failure, checkMs: failure.retryMs };
       }),
@@ -145,8 +186,18 @@ export class Revoker {
    */
   async undoCreation(creation: Creation, signal: AbortSignal): Promise<void> {
     const { clock, log } = this.#deps;
-    const { rotationId, id, namespace, path, startMs } = creation;
-    if (await this.#store.change(rotationId, (rotation) => withUnusedId(rotation, id, clock.nowMs()))) return;
+    const { rotationId, id, namespace, endpoint, path, startMs } = creation;
+    const mayBeInUse = await this.#store.wasRolledBackSince(startMs);
+    const isListed = await this.#store.change(rotationId, (rotation) => {
+      const listed = withLooseId(rotation, { id, endpoint, mayBeInUse }, clock.nowMs());
+      if (!mayBeInUse || listed === rotation || rotation.isUnset) return listed;
+      // The lost history may also have revoked the values that the secret has here.
+      return {
+        ...listed,
+        failure: { ...failedAgain(rotation.failure, ROLLED_BACK, clock.nowMs()), retryMs: clock.nowMs() },
+      };
+    });
+    if (isListed) return;
     try {
       using client = await RotatorClient.open(this.#deps, creation, signal);
       await client.revoke(id);

@@ -1,6 +1,7 @@
 import { ROTATIONS_PATH } from '@coffer/core-api';
 import type {
   CoreRequestContext,
+  EventOrigin,
   LiveMount,
   MountEntry,
   OwnedObject,
@@ -13,13 +14,15 @@ import type {
 import { isOwnedBy } from '@coffer/core-authorizer';
 import { isWithin, prefixOf } from '@coffer/core-router';
 import { badRequest } from '@coffer/sdk';
-import type { NamespaceRef } from '@coffer/sdk';
+import type { MountEvent, NamespaceRef } from '@coffer/sdk';
+import type { Transaction } from '@coffer/storage';
 import type { RotationDeps } from './deps.ts';
 import { followMove } from './follow-move.ts';
+import { followWrite } from './follow-write.ts';
 import { Revoker } from './revoker.ts';
 import { RotatedSecret } from './rotated-secret.ts';
 import { RotationStore } from './rotation-store.ts';
-import { digestsOf, holdsAll } from './rotation.ts';
+import { digestsOf, holdsAll, isUnused } from './rotation.ts';
 import type { Credential } from './rotation.ts';
 import { Rotator } from './rotator.ts';
 import type { Creation, RotationWork } from './work.ts';
@@ -54,19 +57,29 @@ export class RotationService implements SecretRotations, OwnedObjects, RotationW
     return followMove(this.store, context, move);
   }
 
+  followWrite(tx: Transaction, from: EventOrigin, event: MountEvent): Promise<void> {
+    return followWrite(this, tx, from, event);
+  }
+
+  noteRollback(): Promise<void> {
+    return this.store.noteRollback();
+  }
+
   async valuesSeenBy(mount: LiveMount, name: string, access: SecretAccess): Promise<RotatedValues | undefined> {
     const secret = RotatedSecret.in(mount, name);
     const rotation = secret && (await this.store.at(secret.source));
     if (!rotation) return undefined;
+    const { current, formerValues, isUnset, endpointSet } = rotation;
     // The version decides where the clock of the node that logged the access was behind.
     const wasSeen = ({ sinceMs, version }: Credential): boolean =>
       sinceMs <= access.lastMs || version === access.version;
     const held = digestsOf(rotation, (await secret.current())?.data ?? {}, rotation.keys);
-    const { current, formerValues, isUnset } = rotation;
     const isCurrentSafe = current ? holdsAll(held, current) && !wasSeen(current) : held.length === 0;
-    const needsRevocation = formerValues.some((former) => former.replacedBy !== undefined && wasSeen(former));
-    if (isUnset && !needsRevocation) return undefined;
-    return { needsRotation: !isUnset && !isCurrentSafe, needsRevocation };
+    const needsRotation = !isUnset && !isCurrentSafe;
+    const needsRevocation = formerValues.some((former) => !isUnused(former) && wasSeen(former));
+    // Without a current ID, the rotation has revoked nothing that it could vouch for.
+    if ((isUnset || !current) && !needsRotation && !needsRevocation) return undefined;
+    return { needsRotation, needsRevocation, endpointSet };
   }
 
   async requireNone(namespace: NamespaceRef, mount?: MountEntry): Promise<void> {
@@ -81,10 +94,11 @@ export class RotationService implements SecretRotations, OwnedObjects, RotationW
 
   async *ownedBy(within: NamespaceRef, entityIds?: readonly string[]): AsyncIterable<OwnedObject> {
     for await (const rotation of this.store.all()) {
-      const { namespace, owner, isUnset } = rotation;
+      const { namespace, owner, isUnset, wasApproved } = rotation;
       if (isUnset || !isWithin(namespace, within) || !isOwnedBy(owner, entityIds)) continue;
       const { path, apiPath } = await RotatedSecret.of(this.deps, rotation);
-      yield { type: 'secret-rotation', namespace, name: path, owner, path: ROTATIONS_PATH + path, writePath: apiPath };
+      const object = { type: 'secret-rotation', namespace, name: path, owner, path: ROTATIONS_PATH + path } as const;
+      yield { ...object, writePath: apiPath, wasApproved };
     }
   }
 }

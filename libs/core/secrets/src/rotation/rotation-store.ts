@@ -1,7 +1,7 @@
 import { MountView, ReadOnlyMountView, keyPages, placeOf } from '@coffer/core-records';
 import type { ParsingReader } from '@coffer/core-records';
 import { loopShare } from '@coffer/kernel';
-import { collection } from '@coffer/sdk';
+import { collection, singleton } from '@coffer/sdk';
 import type { ReadableView } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { RotationDeps } from './deps.ts';
@@ -21,6 +21,8 @@ const records = collection<Rotation>('');
 const keysById = collection<string>(`${INDEXES_PREFIX}id/`);
 /** The same for the rotations that raise a condition. */
 const keysWithCondition = collection<string>(`${INDEXES_PREFIX}condition/`);
+/** When the state last went back in time, by a restore or a promotion without a handover. */
+const rolledBack = singleton<number>(`${INDEXES_PREFIX}rolled-back`);
 
 const prefixOf = (namespaceId: string): string => placeOf(namespaceId) + RECORDS_PREFIX;
 const keyOf = ({ namespace, accessor, name }: Source): string => `${prefixOf(namespace.id)}${accessor}/${name}`;
@@ -111,6 +113,17 @@ export class RotationStore {
     keysWithCondition.delete(view, rotation.id);
     await rotationTask.cancel(context, view, taskNameOf(rotation));
     await revocationTask.cancel(context, view, taskNameOf(rotation));
+  }
+
+  /** Records that the state may lack writes that were acknowledged. */
+  async noteRollback(): Promise<void> {
+    const { done: hasNone } = await this.all().next();
+    if (hasNone) return;
+    await this.#deps.transactor.run((tx) => rolledBack.put(new MountView(tx, ''), this.#deps.clock.nowMs()));
+  }
+
+  async wasRolledBackSince(timeMs: number): Promise<boolean> {
+    return ((await rolledBack.get(viewOf(this.#deps.barrier))) ?? -Infinity) >= timeMs;
   }
 
   /** Changes the newest record in a transaction of its own. @returns false if there is none */

@@ -7,6 +7,10 @@ import type { JsonObject, NamespaceRef } from '@coffer/sdk';
 
 const FIRST_RETRY_MS = 10_000;
 const RETRY_MS_MAX = 5 * 60_000;
+/** More than the versions that a secret keeps by default. */
+const REVOKED_MAX = 32;
+/** 132 bits, in base64. */
+const DIGEST_LENGTH = 22;
 
 /** Where a secret is. The accessor stays when its mount moves. */
 export interface Source {
@@ -36,6 +40,8 @@ export interface Credential {
   /** When the secret got it, and in which version. Both are 0 for values that a client wrote. */
   readonly sinceMs: number;
   readonly version: number;
+  /** The endpoint that knows its ID, if the rotation has another URL by now. That one would confirm any revocation. */
+  readonly endpoint?: Endpoint | undefined;
 }
 
 /**
@@ -56,7 +62,7 @@ export interface FormerValue extends Credential {
   readonly status: (typeof FORMER_STATUSES)[number];
   /** The end of its overlap. */
   readonly revokeMs: number;
-  /** When to look at it next, unless it is `manual`. */
+  /** When to look at it next, unless it is `manual` or `in-secret`. */
   readonly checkMs: number;
   /** Names of the applications and sync destinations that are known to have it, while it is `extended`. */
   readonly users?: readonly string[] | undefined;
@@ -70,7 +76,13 @@ export interface Rotation extends Source {
   readonly keys: readonly string[];
   readonly periodSeconds: number;
   readonly overlapSeconds: number;
+  /** Nobody has chosen the overlap, so it follows the period. */
+  readonly hasDefaultOverlap: boolean;
   readonly owner: Owner;
+  /** Whether the owner's request waited for an approval. */
+  readonly wasApproved: boolean;
+  /** The request that last chose the URL, the CA or the signing secret: its API path, and its time. */
+  readonly endpointSet: { readonly path: string; readonly timeMs: number };
   /** It rotates no more. The record stays until no former value is left. */
   readonly isUnset: boolean;
   /** The period counts from here until the first rotation. */
@@ -78,6 +90,8 @@ export interface Rotation extends Source {
   readonly rotatedMs?: number | undefined;
   readonly current?: Credential | undefined;
   readonly formerValues: readonly FormerValue[];
+  /** The digests of each of the latest revoked credentials. No write may bring one back. */
+  readonly revoked: readonly (readonly string[])[];
   readonly failure?: Failure | undefined;
 }
 
@@ -97,7 +111,7 @@ export function nextRotationMs(rotation: Rotation, nowMs: number): number | unde
 
 /** The former value that is to be looked at first. */
 export function nextToCheck({ formerValues }: Rotation): FormerValue | undefined {
-  const scheduled = formerValues.filter(({ status }) => status !== 'manual');
+  const scheduled = formerValues.filter(({ status }) => status !== 'manual' && status !== 'in-secret');
   return scheduled.toSorted((one, other) => one.checkMs - other.checkMs)[0];
 }
 
@@ -110,13 +124,13 @@ export function digestsOf(
   const values = keys.filter((key) => Object.hasOwn(data, key)).map((key) => data[key]);
   return values
     .filter((value) => value !== '' && value !== null)
-    .map((value) => hash('sha256', id + JSON.stringify(value), 'base64'));
+    .map((value) => hash('sha256', id + JSON.stringify(value), 'base64').slice(0, DIGEST_LENGTH));
 }
 
 export const holdsAny = (digests: readonly string[], credential: Credential): boolean =>
   credential.digests.some((digest) => digests.includes(digest));
 
-export const holdsAll = (digests: readonly string[], credential: Credential): boolean =>
+export const holdsAll = (digests: readonly string[], credential: Pick<Credential, 'digests'>): boolean =>
   credential.digests.every((digest) => digests.includes(digest));
 
 type Replacement = NonNullable<FormerValue['replacedBy']>;
@@ -124,33 +138,95 @@ type Replacement = NonNullable<FormerValue['replacedBy']>;
 /** Gives a credential a whole overlap, from its replacement on. */
 export function inOverlap(
   { overlapSeconds }: Rotation,
-  { id, digests, sinceMs, version, hasId }: Credential & Pick<FormerValue, 'hasId'>,
+  { id, digests, sinceMs, version, endpoint, hasId }: Credential & Pick<FormerValue, 'hasId'>,
   replacedBy: Replacement,
 ): FormerValue {
   const revokeMs = replacedBy.timeMs + overlapSeconds * 1000;
-  return { id, digests, sinceMs, version, hasId, replacedBy, status: 'overlap', revokeMs, checkMs: revokeMs };
+  const credential = { id, digests, sinceMs, version, endpoint, hasId };
+  return { ...credential, replacedBy, status: 'overlap', revokeMs, checkMs: revokeMs };
 }
 
-/** Adds an ID that never reached the secret, to be revoked at once. An ID that the record knows stays as it is. */
-export function withUnusedId(rotation: Rotation, id: string, nowMs: number): Rotation {
-  if (rotation.current?.id === id || rotation.formerValues.some((former) => former.id === id)) return rotation;
-  const credential = { id, digests: [], sinceMs: nowMs, version: 0, hasId: true, replacedBy: undefined };
-  const unused: FormerValue = { ...credential, status: 'revoking', revokeMs: nowMs, checkMs: nowMs };
-  return { ...rotation, formerValues: [...rotation.formerValues, unused] };
+export const knowsId = ({ current, formerValues }: Rotation, id: string): boolean =>
+  current?.id === id || formerValues.some((former) => former.id === id);
+
+/** Whether it is certain that no application has it. */
+export const isUnused = ({ replacedBy, status }: FormerValue): boolean => !replacedBy && status === 'revoking';
+
+interface LooseId {
+  readonly id: string;
+  readonly endpoint: Endpoint;
+  /** A history that is lost may have put it into the secret, so it gets an overlap. */
+  readonly mayBeInUse: boolean;
 }
 
-/** @param change returns undefined to remove it */
-export function changeFormer(
-  rotation: Rotation,
-  id: string,
-  change: (former: FormerValue) => FormerValue | undefined,
-): Rotation {
-  const formerValues = rotation.formerValues.flatMap((former) => (former.id === id ? (change(former) ?? []) : former));
+/** Adds an ID that no version of the secret has, to be revoked. An ID that the record knows stays as it is. */
+export function withLooseId(rotation: Rotation, { id, endpoint, mayBeInUse }: LooseId, nowMs: number): Rotation {
+  if (knowsId(rotation, id)) return rotation;
+  const revokeMs = nowMs + (mayBeInUse ? rotation.overlapSeconds * 1000 : 0);
+  const former: FormerValue = {
+    id,
+    digests: [],
+    sinceMs: 0,
+    version: 0,
+    endpoint: endpoint.url === rotation.endpoint.url ? undefined : endpoint,
+    hasId: true,
+    replacedBy: undefined,
+    status: mayBeInUse ? 'overlap' : 'revoking',
+    revokeMs,
+    checkMs: revokeMs,
+  };
+  return { ...rotation, formerValues: [...rotation.formerValues, former] };
+}
+
+/**
+ * Gives a rotation an endpoint. With another URL, its IDs stay with the endpoint that knows them.
+ *
+ * @param knowsAllIds the new endpoint takes them over
+ */
+export function withEndpoint(rotation: Rotation, endpoint: Endpoint, knowsAllIds: boolean): Rotation {
+  const assign = <C extends Credential>(credential: C): C => {
+    const own = credential.endpoint ?? rotation.endpoint;
+    return { ...credential, endpoint: knowsAllIds || own.url === endpoint.url ? undefined : own };
+  };
+  const current = rotation.current && assign(rotation.current);
+  return { ...rotation, endpoint, current, formerValues: rotation.formerValues.map(assign) };
+}
+
+/** Removes former values, and remembers that they are revoked. */
+export function withRevoked(rotation: Rotation, isRevoked: (former: FormerValue) => boolean): Rotation {
+  const added = rotation.formerValues.filter(isRevoked).map(({ digests }) => digests);
+  return {
+    ...rotation,
+    formerValues: rotation.formerValues.filter((former) => !isRevoked(former)),
+    revoked: [...rotation.revoked, ...added.filter((digests) => digests.length > 0)].slice(-REVOKED_MAX),
+  };
+}
+
+/**
+ * Follows a change of the secret: a former value that it holds is kept, and one that has left it gets a new overlap.
+ *
+ * @param held the digests of all its values
+ * @returns the same object if nothing changes
+ */
+export function withHeld(rotation: Rotation, held: readonly string[], change: Replacement): Rotation {
+  const follow = (former: FormerValue): FormerValue => {
+    const wasHeld = former.status === 'in-secret';
+    if (holdsAny(held, former) === wasHeld) return former;
+    if (wasHeld) return inOverlap(rotation, former, change);
+    return { ...former, status: 'in-secret', users: undefined, failure: undefined };
+  };
+  const formerValues = rotation.formerValues.map(follow);
+  const isSame = formerValues.every((former, index) => former === rotation.formerValues[index]);
+  return isSame ? rotation : { ...rotation, formerValues };
+}
+
+export function changeFormer(rotation: Rotation, id: string, change: (former: FormerValue) => FormerValue): Rotation {
+  const formerValues = rotation.formerValues.map((former) => (former.id === id ? change(former) : former));
   return { ...rotation, formerValues };
 }
 
 /**
- * Makes a credential the current one. All that it replaces gets an overlap.
+ * Makes a credential the current one, and gives the one before an overlap. Call `withHeld` afterwards.
  *
  * @param replaced the digests of what the secret had under the rotated keys
  * @param entryId identifies those among them that no known credential has
@@ -162,11 +238,7 @@ export function withCurrent(
   { replaced, entryId }: { readonly replaced: readonly string[]; readonly entryId: string },
 ): Rotation {
   const { current } = rotation;
-  const earlier = rotation.formerValues.filter(({ id }) => id !== next.id);
-  // A value that was written back, as by a rollback, may have new readers.
-  const formerValues = earlier.map((former) =>
-    holdsAny(replaced, former) ? inOverlap(rotation, former, replacedBy) : former,
-  );
+  const formerValues = rotation.formerValues.filter(({ id }) => id !== next.id);
   if (current && current.id !== next.id)
     formerValues.push(inOverlap(rotation, { ...current, hasId: true }, replacedBy));
 
@@ -180,5 +252,6 @@ export function withCurrent(
     ...former,
     digests: former.digests.filter((digest) => !next.digests.includes(digest)),
   });
-  return { ...rotation, current: next, formerValues: formerValues.map(withoutShared) };
+  const revoked = rotation.revoked.filter((digests) => !holdsAll(next.digests, { digests }));
+  return { ...rotation, current: next, formerValues: formerValues.map(withoutShared), revoked };
 }

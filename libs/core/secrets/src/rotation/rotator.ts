@@ -1,20 +1,21 @@
 import { MountView } from '@coffer/core-records';
-import { KeyedLock } from '@coffer/kernel';
+import { KeyedLock, assert } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';
 import type { CurrentVersion, RecordedIntent, StorageView } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { RotationDeps } from './deps.ts';
+import { isLocked, ownerPauseOf } from './pauses.ts';
 import type { Revoker } from './revoker.ts';
 import { RotatedSecret } from './rotated-secret.ts';
 import type { RotationStore } from './rotation-store.ts';
-import { digestsOf, failedAgain, withCurrent } from './rotation.ts';
+import { digestsOf, failedAgain, isUnused, withCurrent, withHeld } from './rotation.ts';
 import type { Rotation } from './rotation.ts';
 import { RotatorClient, reasonOf } from './rotator-client.ts';
 import type { Values } from './rotator-client.ts';
 import { creationIntent, rotationTask, systemMount, taskNameOf } from './work.ts';
 
-/** How often a paused rotation checks whether its owner has been enabled again. */
-const OWNER_CHECK_MS = 5 * 60_000;
+/** How often a paused rotation checks whether it may go on. */
+const PAUSE_CHECK_MS = 5 * 60_000;
 const UNSET = 'the rotation is unset';
 
 export interface Rotated {
@@ -50,13 +51,6 @@ export class Rotator {
     this.#revoker = revoker;
   }
 
-  /** Says that a rotation is paused because its owner has left, if so. That owner chose who supplies the values. */
-  async ownerPauseOf({ owner }: Rotation): Promise<string | undefined> {
-    const departure = await this.#deps.owners().departureOf(owner);
-    if (departure === undefined) return undefined;
-    return `the rotation is paused because its owner has left (${departure}): check its url, then set it with take_over=true`;
-  }
-
   /** The scheduled rotation. Its record keeps a failure, and the time of the retry. */
   async rotateDue(rotationId: string, signal: AbortSignal): Promise<void> {
     const due = await this.#store.byId(rotationId);
@@ -64,7 +58,9 @@ export class Rotator {
       const rotation = await this.#store.byId(rotationId);
       // A request may have rotated it while this task waited for the lock.
       if (!rotation || rotation.isUnset || rotation.rotatedMs !== due?.rotatedMs) return;
-      if ((await this.ownerPauseOf(rotation)) !== undefined) return this.#postpone(rotation);
+      const isPaused =
+        (await isLocked(this.#deps, rotation)) || (await ownerPauseOf(this.#deps, rotation)) !== undefined;
+      if (isPaused) return this.#postpone(rotation);
       await this.#attempt(rotation, signal).catch((error: unknown) => this.#recordFailure(rotation, error, signal));
     });
   }
@@ -80,7 +76,7 @@ export class Rotator {
       clientSignal.throwIfAborted();
       const rotation = await this.#store.byId(rotationId);
       if (!rotation || rotation.isUnset) throw badRequest(UNSET);
-      const pause = await this.ownerPauseOf(rotation);
+      const pause = await ownerPauseOf(this.#deps, rotation);
       if (pause !== undefined) throw badRequest(pause);
       try {
         return await this.#attempt(rotation, signal);
@@ -93,7 +89,7 @@ export class Rotator {
 
   #postpone(rotation: Rotation): Promise<void> {
     const { context } = systemMount(this.#deps);
-    const dueMs = context.clock.nowMs() + OWNER_CHECK_MS;
+    const dueMs = context.clock.nowMs() + PAUSE_CHECK_MS;
     return context.transact(async (view) => {
       const newest = await this.#store.byId(rotation.id, MountView.storeOf(view));
       if (newest?.owner.sinceMs === rotation.owner.sinceMs && !newest.isUnset)
@@ -106,7 +102,7 @@ export class Rotator {
     const secret = await RotatedSecret.of(this.#deps, rotation);
     await requireCurrent(secret);
     // Otherwise each retry would leave one more key at a provider, which limits their number.
-    const unused = rotation.formerValues.filter(({ replacedBy }) => replacedBy === undefined);
+    const unused = rotation.formerValues.filter((former) => isUnused(former) && former.endpoint === undefined);
     if (unused.length > 0) await this.#revoker.revokeNow(rotation, unused, signal);
 
     const { namespace, endpoint, keys } = rotation;
@@ -148,12 +144,17 @@ export class Rotator {
       const digests = digestsOf(rotation, values);
       if (digests.every((digest) => replaced.includes(digest)))
         throw new RequestError('outside-failed', "the endpoint's create failed: it returned the current values");
-      const version = await secret.rotatable.patch(secret.mount.context, view, secret.name, values);
 
       const nowMs = clock.nowMs();
+      const version = current.version + 1;
+      const change = { version, timeMs: nowMs };
       const credential = { id, digests, sinceMs: nowMs, version };
-      const next = withCurrent(rotation, credential, { version, timeMs: nowMs }, { replaced, entryId: random.uuid() });
-      await this.#store.put(tx, rotation, { ...next, rotatedMs: nowMs, failure: undefined });
+      const next = withCurrent(rotation, credential, change, { replaced, entryId: random.uuid() });
+      const held = digestsOf(rotation, { ...current.data, ...values });
+      // The record comes first, since the write is checked against it like any other.
+      await this.#store.put(tx, rotation, { ...withHeld(next, held, change), rotatedMs: nowMs, failure: undefined });
+      const written = await secret.rotatable.patch(secret.mount.context, view, secret.name, values);
+      assert(written === version, 'a write creates the next version');
       await this.#sendEvent(secret, view, 'rotated', { id, current_version: String(version) });
       intent.settle(view);
       return version;

@@ -1,3 +1,4 @@
+import { ROTATIONS_PATH } from '@coffer/core-api';
 import type { CoreRequestContext } from '@coffer/core-api';
 import { mayRequest } from '@coffer/core-authorizer';
 import { MountView, rejectIfPaused } from '@coffer/core-records';
@@ -7,8 +8,8 @@ import type { CurrentVersion } from '@coffer/sdk';
 import { secretAt } from './requested-secret.ts';
 import type { RotatedSecret } from './rotated-secret.ts';
 import type { RotationService } from './rotation-service.ts';
-import { digestsOf, holdsAll, withCurrent } from './rotation.ts';
-import type { Rotation } from './rotation.ts';
+import { digestsOf, holdsAll, withCurrent, withEndpoint, withHeld } from './rotation.ts';
+import type { FormerValue, Rotation } from './rotation.ts';
 import { checkId, endpointOf, scheduleOf } from './settings.ts';
 import type { SentSettings } from './settings.ts';
 
@@ -41,7 +42,6 @@ async function writableSecret(
 
 /** Records that the endpoint knows the secret's present values by an ID. @throws RequestError `bad-request` */
 function withCurrentId(rotation: Rotation, id: string, secret: CurrentVersion, context: CoreRequestContext): Rotation {
-  checkId('current_id', id);
   const digests = digestsOf(rotation, secret.data, rotation.keys);
   if (digests.length === 0) throw badRequest('current_id: the secret has no value under these keys: omit it');
   const { current } = rotation;
@@ -54,8 +54,15 @@ function withCurrentId(rotation: Rotation, id: string, secret: CurrentVersion, c
   // Another ID for the same values corrects a mistake, and replaces nothing.
   if (current && holdsAll(digests, current)) return { ...rotation, current: credential };
   const replacedBy = { version: secret.version, timeMs: context.nowMs };
-  return withCurrent(rotation, credential, replacedBy, { replaced: [], entryId: id });
+  const named = withCurrent(rotation, credential, replacedBy, { replaced: [], entryId: id });
+  return withHeld(named, digestsOf(rotation, secret.data), replacedBy);
 }
+
+/** Returns a function that makes a failing revocation due. */
+const retriedNow =
+  (nowMs: number) =>
+  (former: FormerValue): FormerValue =>
+    former.failure ? { ...former, checkMs: nowMs } : former;
 
 /**
  * Creates or changes a rotation. Fields that are not sent stay as they are.
@@ -69,7 +76,7 @@ export async function setRotation(
   path: string,
   sent: SentSettings,
 ): Promise<string | undefined> {
-  const { random, owners } = service.deps;
+  const { random, owners, events } = service.deps;
   const { transaction, nowMs } = context;
   const secret = await writableSecret(service, context, path);
   const before = await service.store.at(secret.source, transaction);
@@ -80,20 +87,29 @@ export async function setRotation(
   const endpoint = await endpointOf(sent, before?.endpoint, secret.mount.context.system, random);
   const isActive = before !== undefined && !before.isUnset;
   const keepsOwner = isActive && before.endpoint.url === endpoint.url && !sent.take_over;
+  const keepsEndpoint = before !== undefined && !sent.secret && !sent.same_provider;
   let rotation: Rotation = {
     id: random.uuid(),
     createdMs: nowMs,
     formerValues: [],
-    ...before,
+    revoked: [],
+    ...(before && withEndpoint(before, endpoint, sent.same_provider)),
     ...secret.source,
     ...scheduleOf(sent, before),
     endpoint,
+    endpointSet: keepsEndpoint ? before.endpointSet : { path: ROTATIONS_PATH + path, timeMs: nowMs },
     owner: keepsOwner ? before.owner : await owners().ofReceiver(context),
+    wasApproved: keepsOwner ? before.wasApproved : Boolean(context.authorizations?.length),
     isUnset: false,
     // The change may have repaired it.
     failure: before?.failure && { ...before.failure, retryMs: nowMs },
   };
-  if (current && sent.current_id) rotation = withCurrentId(rotation, sent.current_id, current, context);
+  if (sent.same_provider) rotation = { ...rotation, formerValues: rotation.formerValues.map(retriedNow(nowMs)) };
+  if (current && sent.current_id) {
+    await checkId(service.store, rotation, 'current_id', sent.current_id);
+    rotation = withCurrentId(rotation, sent.current_id, current, context);
+  }
   await service.store.put(transaction, before, rotation);
+  await events().enableRotations(transaction);
   return before || sent.secret ? undefined : endpoint.secret;
 }

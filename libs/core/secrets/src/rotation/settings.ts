@@ -1,9 +1,12 @@
 /* What a request may set of a rotation. */
 import { TAKE_OVER } from '@coffer/core-api';
 import { checkReceiverUrl, checkSecret, newSecret } from '@coffer/http-client';
+import { equalInConstantTime } from '@coffer/kernel';
 import type { Random } from '@coffer/kernel';
 import { badRequest, field, parseCidr, refuseUnopened } from '@coffer/sdk';
 import type { FieldValues, SystemView } from '@coffer/sdk';
+import type { RotationStore } from './rotation-store.ts';
+import { knowsId } from './rotation.ts';
 import type { Endpoint, Rotation } from './rotation.ts';
 
 const KEYS_MAX = 64;
@@ -19,7 +22,9 @@ export const SETTINGS_FIELDS = {
   url: field.string('URL of the endpoint that creates, tests and revokes the values: `https://…`.'),
   keys: field.commaStrings('Keys of the secret whose values are rotated. Its other keys stay.', { itemsMax: KEYS_MAX }),
   period: field.duration('Time between rotations.'),
-  overlap: field.duration('How long a former value stays valid. Default: 24h, or the period if that is shorter.'),
+  overlap: field.duration('How long a former value stays valid. Default: 24h, or the period if that is shorter.', {
+    protection: 'safety-option',
+  }),
   allowed_internal_addresses: field.commaStrings(
     'Private IP addresses or CIDR blocks at which the endpoint may be. Public addresses are always allowed.',
     { itemsMax: ADDRESSES_MAX },
@@ -29,6 +34,10 @@ export const SETTINGS_FIELDS = {
   }),
   ca_pem: field.string('PEM-encoded CA certificates that verify the endpoint.'),
   current_id: field.string('The ID by which the endpoint can revoke the values that the secret has now.'),
+  same_provider: field.bool(
+    'The endpoint at this url knows the IDs of the earlier URLs, and revokes them. By default, those URLs do.',
+    { default: false },
+  ),
   take_over: TAKE_OVER,
 };
 
@@ -39,17 +48,29 @@ function checkLength(name: string, text: string, max: number): void {
   if (text.length > max) throw badRequest(`${name}: expected at most ${String(max)} characters`);
 }
 
-/** @throws RequestError `bad-request` */
-export function checkId(name: string, id: string): void {
+/**
+ * Checks an ID that a client names. Rotations may share an endpoint, and one must not revoke the key of another.
+ *
+ * @throws RequestError `bad-request`
+ */
+export async function checkId(store: RotationStore, rotation: Rotation, name: string, id: string): Promise<void> {
   checkLength(name, id, ID_LENGTH_MAX);
   if (!/^[!-~]+$/.test(id)) throw badRequest(`${name}: expected printable ASCII characters, without spaces`);
+  const { url, secret } = rotation.endpoint;
+  for await (const other of store.all()) {
+    if (other.id === rotation.id || !knowsId(other, id)) continue;
+    const credential = [other.current, ...other.formerValues].find((each) => each?.id === id);
+    const endpoint = credential?.endpoint ?? other.endpoint;
+    if (endpoint.url === url || equalInConstantTime(endpoint.secret, secret))
+      throw badRequest(`${name}: it belongs to the rotation of another secret: check the path`);
+  }
 }
 
 /** @throws RequestError `bad-request` */
 export function scheduleOf(
   sent: SentSettings,
   before: Rotation | undefined,
-): Pick<Rotation, 'keys' | 'periodSeconds' | 'overlapSeconds'> {
+): Pick<Rotation, 'keys' | 'periodSeconds' | 'overlapSeconds' | 'hasDefaultOverlap'> {
   const keys = [...new Set(sent.keys ?? before?.keys)];
   if (keys.length === 0) throw badRequest('keys is required: the keys of the secret to rotate, such as MAIL_KEY');
   for (const key of keys) checkLength('keys', key, KEY_LENGTH_MAX);
@@ -59,10 +80,10 @@ export function scheduleOf(
   if (periodSeconds < PERIOD_SECONDS.min || periodSeconds > PERIOD_SECONDS.max)
     throw badRequest(`period: expected from ${String(PERIOD_SECONDS.min)} seconds to 10 years`);
 
-  const overlapSeconds = sent.overlap ?? before?.overlapSeconds ?? Math.min(DEFAULT_OVERLAP_SECONDS, periodSeconds);
-  if (overlapSeconds > periodSeconds)
-    throw badRequest('overlap: it is longer than the period: send a shorter overlap');
-  return { keys, periodSeconds, overlapSeconds };
+  const chosen = sent.overlap ?? (before?.hasDefaultOverlap ? undefined : before?.overlapSeconds);
+  const overlapSeconds = chosen ?? Math.min(DEFAULT_OVERLAP_SECONDS, periodSeconds);
+  if (overlapSeconds > periodSeconds) throw badRequest('overlap: it is longer than the period: send a shorter overlap');
+  return { keys, periodSeconds, overlapSeconds, hasDefaultOverlap: chosen === undefined };
 }
 
 /** @param system that of the secret's mount @throws RequestError `bad-request` */

@@ -5,6 +5,7 @@ import { pauseMessage, pauseName, pauseOf } from '@coffer/core-records';
 import { isoTime } from '@coffer/kernel';
 import { schema } from '@coffer/sdk';
 import type { Infer } from '@coffer/sdk';
+import { ownerPauseOf } from './pauses.ts';
 import type { RotatedSecret } from './rotated-secret.ts';
 import type { RotationService } from './rotation-service.ts';
 import { FORMER_STATUSES, digestsOf, holdsAll, nextRotationMs } from './rotation.ts';
@@ -12,6 +13,7 @@ import type { FormerValue, Rotation } from './rotation.ts';
 
 export const formerValueShape = {
   id: schema.string('Its ID at the endpoint. Null if a client wrote it.').nullable(),
+  url: schema.string('The endpoint that revokes it, if that is not the current one.').optional(),
   replaced_by_version: schema.int('The version that replaced it. Null if it never was in the secret.').nullable(),
   status: schema.enum('What it waits for.', FORMER_STATUSES),
   revoke_time: schema.string('When its overlap ends, in RFC 3339.'),
@@ -42,6 +44,7 @@ const timeOf = (ms: number | undefined): string | null => (ms === undefined ? nu
 
 export const describeFormerValue = (former: FormerValue): Infer<typeof formerValueShape> => ({
   id: former.hasId ? former.id : null,
+  url: former.endpoint?.url,
   replaced_by_version: former.replacedBy?.version ?? null,
   status: former.status,
   revoke_time: isoTime(former.revokeMs),
@@ -50,13 +53,13 @@ export const describeFormerValue = (former: FormerValue): Infer<typeof formerVal
 });
 
 async function stateOf(
-  { deps, rotator }: RotationService,
+  { deps }: RotationService,
   rotation: Rotation,
 ): Promise<Pick<Infer<typeof rotationShape>, 'status' | 'last_error'>> {
   if (rotation.isUnset) return { status: 'unset', last_error: '' };
   const reason = pauseOf(deps, 'rotation', { isRestored: true });
   const clusterPause = reason && pauseMessage(reason, `rotations are paused: ${pauseName(reason)}`);
-  const pause = clusterPause ?? (await rotator.ownerPauseOf(rotation));
+  const pause = clusterPause ?? (await ownerPauseOf(deps, rotation));
   if (pause !== undefined) return { status: 'paused', last_error: pause };
   const failure = rotation.failure ?? rotation.formerValues.find((former) => former.failure)?.failure;
   return failure ? { status: 'failing', last_error: failure.message } : { status: 'active', last_error: '' };

@@ -3,7 +3,7 @@ import type { RotatableSecrets } from '@coffer/sdk';
 import { readVersion } from './data.path.ts';
 import { configOf, versionOf } from './records.ts';
 import type { Author } from './records.ts';
-import { tellNewest } from './tell.ts';
+import { secretOfEvent, tellNewest } from './tell.ts';
 import { writeVersion } from './write-version.ts';
 
 /** No client writes a rotated value. */
@@ -11,6 +11,7 @@ const ROTATION: Author = { actor: 'rotation', client_id: '', operation: 'patch' 
 
 /** A rotation merges in one transaction, so it overwrites no other change, and needs no `cas`. */
 export const rotatable: RotatableSecrets = {
+  nameOf: secretOfEvent,
   events: { rotated: 'kv-v2/rotate', failed: 'kv-v2/rotate-fail' },
 
   async current(view, name, nowMs) {

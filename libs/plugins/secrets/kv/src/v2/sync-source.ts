@@ -1,11 +1,12 @@
 import type { SyncSource } from '@coffer/sdk';
 import { isGone, keyRecords, versionOf } from './records.ts';
+import { secretOfEvent } from './tell.ts';
 import { getData } from './version-store.ts';
 
 /** Secrets sync copies the current version. */
 export const syncSource: SyncSource = {
   readPath: (name) => `data/${name}`,
-  nameOf: ({ path }) => (path.includes('/') ? path.slice(path.indexOf('/') + 1) : undefined),
+  nameOf: secretOfEvent,
   async read(view, name, nowMs) {
     const key = await keyRecords.get(view, name);
     const current = key && versionOf(key, key.currentVersion);

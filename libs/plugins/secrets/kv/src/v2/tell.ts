@@ -1,5 +1,5 @@
 import type { MaybePromise } from '@coffer/kernel';
-import type { StorageView } from '@coffer/sdk';
+import type { MountEvent, StorageView } from '@coffer/sdk';
 import type { Kv2 } from './kv2.ts';
 import type { KeyRecord } from './records.ts';
 
@@ -57,3 +57,7 @@ const numbersOf = ({ currentVersion, oldestVersion }: KeyRecord): Record<string,
   current_version: String(currentVersion),
   oldest_version: String(oldestVersion),
 });
+
+/** The path of an event begins with its section, such as `data/`. */
+export const secretOfEvent = ({ path }: Pick<MountEvent, 'path'>): string | undefined =>
+  path.includes('/') ? path.slice(path.indexOf('/') + 1) : undefined;

@@ -1,0 +1,36 @@
+/* A client's write to a rotated secret may bring an earlier value back, as a rollback or an old file does. */
+import type { EventOrigin } from '@coffer/core-api';
+import { MountView } from '@coffer/core-records';
+import { badRequest } from '@coffer/sdk';
+import type { MountEvent } from '@coffer/sdk';
+import type { Transaction } from '@coffer/storage';
+import { RotatedSecret } from './rotated-secret.ts';
+import type { RotationService } from './rotation-service.ts';
+import { digestsOf, holdsAll, withHeld } from './rotation.ts';
+
+/** See `SecretRotations.followWrite`. */
+export async function followWrite(
+  { deps, store }: Pick<RotationService, 'deps' | 'store'>,
+  tx: Transaction,
+  { accessor }: EventOrigin,
+  event: MountEvent,
+): Promise<void> {
+  const mount = deps.router.byAccessor(accessor);
+  const name = mount?.type.secrets?.rotatable?.nameOf(event);
+  const secret = name === undefined ? undefined : RotatedSecret.in(mount, name);
+  const rotation = secret && (await store.at(secret.source, tx));
+  if (!rotation) return;
+  const { version = 0, data = {} } = (await secret.current(new MountView(tx, secret.mount.storagePrefix))) ?? {};
+
+  const rotated = digestsOf(rotation, data, rotation.keys);
+  const isCurrent = rotation.current !== undefined && holdsAll(rotated, rotation.current);
+  if (!rotation.isUnset && !isCurrent && rotation.revoked.some((digests) => holdsAll(rotated, { digests })))
+    throw badRequest(
+      `data: "${secret.path}" would get a value that its rotation has revoked, under ${rotation.keys.join(' or ')}: ` +
+        'change only the other keys, with "coffer kv patch", or leave the rotated ones out and run ' +
+        '"coffer kv rotation now"',
+    );
+
+  const followed = withHeld(rotation, digestsOf(rotation, data), { version, timeMs: deps.clock.nowMs() });
+  if (followed !== rotation) await store.put(tx, rotation, followed);
+}
