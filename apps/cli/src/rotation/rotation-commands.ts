@@ -59,7 +59,7 @@ export async function setRotation(context: CommandContext): Promise<number> {
     secret: contentOf('secret'),
     ca_pem: contentOf('ca-pem'),
     current_id: flags.text('current-id'),
-    same_provider: flags.boolOr('same-provider'),
+    moved_from: flags.text('moved-from'),
     take_over: flags.boolOr('take-over'),
   };
   const request: ApiRequest = { method: 'POST', path: `${ROTATIONS}/${path}`, body };

@@ -17,7 +17,7 @@ const tableOf = (titles: readonly string[], rows: readonly (readonly string[])[]
 
 /** What a person has to know or do about a former value. Empty if it only waits for its time. */
 function noteOf({ status, used_by: users, last_error: error, url }: FormerValue): string {
-  if (error !== '' && url !== undefined) return `${error} (at ${url}: if it has moved, run set -same-provider)`;
+  if (error !== '' && url !== undefined) return `${error} (at ${url}: if it has moved, run set with -moved-from)`;
   if (error !== '') return error;
   if (status === 'in-secret') return 'the secret holds a former value again: rotate it';
   if (status === 'manual') return 'a former value has no ID: revoke it at its provider, then dismiss it';

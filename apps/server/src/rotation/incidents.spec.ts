@@ -71,12 +71,25 @@ it('takes no values from an endpoint that the leaked token chose, also after a m
   expect(await world.status('moved')).toMatchObject({ current_id: supplied });
 
   await world.pass(120_000);
+  await world.must('sys/secrets/rotations/kv/moved', { secret: hijacker.settings.secret });
+  expect(rowOf(await respond(token))).toMatchObject({ rotation: 'pending', remedy });
   await world.must('sys/secrets/rotations/kv/moved', endpoint.settings);
   await world.pass(1000);
-  expect(rowOf(await respond(token))).toMatchObject({ rotation: 'rotated' });
+  expect(rowOf(await respond(token))).toMatchObject({ rotation: 'unknown' });
   expect(endpoint.ids).not.toContain(id);
   expect(await world.values('moved')).not.toEqual({ KEY: 'known' });
   hijacker.close();
+});
+
+it('does not vouch for a rotation from which the leaked token dismissed a value', async () => {
+  await world.rotated('dismissed', { KEY: 'by hand' });
+  const thief = await world.person(rule('kv/data/dismissed', 'read') + rule('sys/secrets/*', 'update sudo'));
+  await world.values('dismissed', thief.client_token);
+  await world.pass(1000);
+  await world.rotate('dismissed');
+  await world.must('sys/secrets/dismiss-former/kv/dismissed', {}, 'update', thief.client_token);
+  const secrets = [{ rotation: 'unknown', remedy: expect.stringContaining('check that the provider') }];
+  expect(await respond(thief.client_token)).toMatchObject({ contained: false, secrets });
 });
 
 it('lists the secret for an offboarding until the value that was read is revoked', async () => {

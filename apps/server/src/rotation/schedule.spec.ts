@@ -230,14 +230,90 @@ describe('a former value', () => {
     await world.pass(OVERLAP_MS);
     expect([endpoint.ids, other.ids]).toEqual([[], [moved]]);
 
+    const { url: formerUrl } = other;
     other.close();
     endpoint.keys.set(moved, {});
     await world.must(`${ROTATIONS}kv/app`, endpoint.settings);
     const last = await world.rotate('app');
     await world.pass(OVERLAP_MS);
     expect(await world.status('app')).toMatchObject({ status: 'failing' });
-    await world.must(`${ROTATIONS}kv/app`, { same_provider: true });
+    await world.must(`${ROTATIONS}kv/app`, { moved_from: formerUrl });
     expect(endpoint.ids).toEqual([last]);
+  });
+
+  it("stays with an earlier vendor's URL when the next vendor's endpoint moves", async () => {
+    const next = await RotatorMock.start();
+    next.intercept = ({ action, id }) => void (action === 'create' && next.keys.set(id, { KEY: id }));
+    await world.rotated('app');
+    await world.rotate('app');
+    await world.must(`${ROTATIONS}kv/app`, next.settings);
+    await world.rotate('app');
+    await world.must(`${ROTATIONS}kv/app`, { ...next.settings, url: `${next.url}?new`, moved_from: next.url });
+    const last = await world.rotate('app');
+    expect((await formerValues()) as object[]).toEqual([
+      expect.objectContaining({ url: endpoint.url }),
+      expect.not.objectContaining({ url: expect.anything() }),
+    ]);
+    await world.must('sys/secrets/revoke-former/kv/app');
+    expect([endpoint.ids, next.ids]).toEqual([[], [last]]);
+    next.close();
+  });
+
+  it.each([
+    ['a request', () => world.call('sys/secrets/revoke-former/kv/app')],
+    ['the schedule', () => world.pass(OVERLAP_MS)],
+  ])('cannot be written back once %s has begun to revoke it, whatever the endpoint said', async (_, revoke) => {
+    await world.rotated('app');
+    await world.rotate('app');
+    await world.rotate('app');
+    endpoint.fail('revoke');
+    await revoke();
+    const { errors } = await world.call('kv/data/app', { data: { KEY: 'canary-KEY-1' } });
+    expect(errors).toEqual([expect.stringContaining('its rotation has revoked')]);
+    await world.must('kv/data/app', { data: { NOTE: 'canary-KEY-1' } }, 'patch');
+    expect(await formerValues()).toMatchObject([{ status: 'revoking' }]);
+  });
+
+  it('cannot be written back in part', async () => {
+    await world.rotated('app', {}, { keys: 'ID,KEY' });
+    await world.rotate('app');
+    const { KEY } = await world.values('app');
+    await world.rotate('app');
+    await world.must('sys/secrets/revoke-former/kv/app');
+    const { errors } = await world.call('kv/data/app', { data: { KEY } }, 'patch');
+    expect(errors).toEqual([expect.stringContaining('its rotation has revoked')]);
+  });
+
+  it('gets a short overlap again if the cluster was down for most of it', async () => {
+    await world.rotated('app', {}, { overlap: 60 });
+    const first = await world.rotate('app');
+    await world.rotate('app');
+    await world.pass(90_000);
+    expect(endpoint.ids).toContain(first);
+    await world.pass(60_000);
+    expect(endpoint.ids).not.toContain(first);
+  });
+
+  it.each([true, false])('that a client wrote does not get a current_id that is sent again (%s)', async (isRevoked) => {
+    await world.rotated('app', { KEY: 'by hand' }, { current_id: 'key-17' });
+    await world.rotate('app');
+    if (isRevoked) await world.must('sys/secrets/revoke-former/kv/app');
+    await world.must('kv/data/app', { data: { KEY: 'also by hand' } });
+    const { warnings } = await world.must(`${ROTATIONS}kv/app`, { current_id: 'key-17' });
+    expect(warnings).toEqual([expect.stringContaining('current_id is ignored')]);
+    await world.rotate('app');
+    expect(await formerValues()).toContainEqual(expect.objectContaining({ id: null }));
+  });
+
+  it('of one rotation cannot be brought along to its endpoint by another', async () => {
+    const elsewhere = { url: `${endpoint.url}?other`, secret: `whsec_${Buffer.alloc(32, 'other').toString('base64')}` };
+    await world.rotated('prod');
+    const id = await world.rotate('prod');
+    await world.rotated('dev', { KEY: 'by hand' }, { ...elsewhere, current_id: id });
+    for (const settings of [{ ...endpoint.settings, moved_from: elsewhere.url }, { secret: endpoint.settings.secret }])
+      expect((await world.call(`${ROTATIONS}kv/dev`, settings)).errors).toEqual([
+        expect.stringContaining('belongs to the rotation of another secret'),
+      ]);
   });
 
   it('is revoked although one of its values stays, such as a user name', async () => {

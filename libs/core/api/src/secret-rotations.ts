@@ -9,6 +9,7 @@ import type { SecretsMove } from './sync.ts';
 export const ROTATIONS_PATH = 'sys/secrets/rotations/';
 export const ROTATE_PATH = 'sys/secrets/rotate/';
 export const REVOKE_FORMER_PATH = 'sys/secrets/revoke-former/';
+export const DISMISS_FORMER_PATH = 'sys/secrets/dismiss-former/';
 
 /** The last time that somebody read or wrote a secret, in milliseconds since 1970, with the version if it is known. */
 export interface SecretAccess {

@@ -43,9 +43,10 @@ const SETTINGS_FLAGS: readonly FlagSpec[] = [
     help: 'The ID by which the endpoint can revoke the values that the secret has now.',
   },
   {
-    name: 'same-provider',
-    kind: 'bool',
-    help: 'The endpoint has only moved: revoke the existing IDs at -url, and not at the URL that created them.',
+    name: 'moved-from',
+    kind: 'text',
+    value: 'string',
+    help: 'A former URL whose IDs the endpoint knows and now revokes. By default, each is revoked where it was created.',
   },
   { name: 'take-over', kind: 'bool', help: 'Become the owner, which resumes a rotation whose owner has left.' },
 ];

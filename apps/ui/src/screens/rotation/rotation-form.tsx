@@ -17,10 +17,10 @@ import '../admin/admin.css';
 
 const OFFERED_KEYS_MAX = 12;
 
-const SAME_PROVIDER: Field<RotationValues> = {
-  name: 'same_provider',
-  label: 'The endpoint has only moved',
-  hint: 'Revoke the existing IDs at this URL. Otherwise they are revoked at the URL that created them.',
+const MOVED_FROM: Field<RotationValues> = {
+  name: 'moved_from',
+  label: 'Moved from',
+  hint: 'Optional: a former URL whose IDs this endpoint now revokes. Otherwise each is revoked where it was created.',
 };
 
 const fieldsOf = (isNew: boolean): readonly Field<RotationValues>[] => [
@@ -38,7 +38,7 @@ const fieldsOf = (isNew: boolean): readonly Field<RotationValues>[] => [
     hint: isNew ? 'Empty: generate one.' : 'Empty: keep it. To change the URL or the CA certificates, enter it again.',
     isSecret: true,
   },
-  ...(isNew ? [] : [SAME_PROVIDER]),
+  ...(isNew ? [] : [MOVED_FROM]),
   {
     name: 'current_id',
     label: 'Current ID',

@@ -14,7 +14,7 @@ export const NEW_ROTATION = {
   secret: '',
   ca_pem: '',
   current_id: '',
-  same_provider: false,
+  moved_from: '',
   /** The form has no field for it. It keeps a save from resuming a rotation that somebody has unset meanwhile. */
   isUnset: false,
 };
@@ -57,6 +57,6 @@ export function settingsOf(fields: Partial<RotationValues>): Settings {
     ...(secret !== undefined && { secret: secret.trim() }),
     ...(ca_pem !== undefined && { ca_pem }),
     ...(current_id !== undefined && { current_id: current_id.trim() }),
-    ...(fields.same_provider && { same_provider: true }),
+    ...(fields.moved_from !== undefined && { moved_from: fields.moved_from.trim() }),
   };
 }

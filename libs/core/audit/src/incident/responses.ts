@@ -87,6 +87,7 @@ export const reportResponse = returns.data(
         .enum('For a secret with a rotation: whether the values that leaked are replaced and revoked.', [
           'pending',
           'rotated',
+          'unknown',
         ])
         .optional(),
     }),

@@ -1,5 +1,5 @@
 /* What an incident does about a leaked KV secret that has a rotation. */
-import { REVOKE_FORMER_PATH, ROTATE_PATH, ROTATIONS_PATH } from '@coffer/core-api';
+import { DISMISS_FORMER_PATH, REVOKE_FORMER_PATH, ROTATE_PATH, ROTATIONS_PATH } from '@coffer/core-api';
 import type { RotatedValues, SecretRotations, Subrequest } from '@coffer/core-api';
 import { withoutEndSlashes } from '@coffer/kernel';
 import { attempt } from './attempt.ts';
@@ -9,15 +9,18 @@ import { isChange } from './path-accesses.ts';
 
 /** What a rotation adds to the row of its secret. */
 export interface RotationOutcome {
-  /** `rotated`: none of the rotated values that leaked is current or valid. */
-  readonly rotation?: 'pending' | 'rotated';
+  /** `rotated`: none of the rotated values that leaked is current or valid. `unknown`: none of those that it lists. */
+  readonly rotation?: 'pending' | 'rotated' | 'unknown';
   readonly remedy?: string;
   readonly error?: string;
 }
 
 const SUSPECT =
-  'a leaked token chose the endpoint of its rotation: set the rotation with a url and a signing secret that you ' +
-  'trust, check the provider for keys that the rotation does not list, and respond again';
+  'a leaked token chose the endpoint of its rotation: set the rotation with a url, a ca_pem and a signing secret ' +
+  'that you trust, and respond again';
+const TAMPERED =
+  'a leaked token changed a rotation of this namespace, so a valid key may be unrecorded: check that the provider ' +
+  'has only the keys that "coffer kv rotation status" lists';
 /** The audit log and the rotation note the time of one request at different moments. */
 const SAME_REQUEST_MS = 60_000;
 const ROTATE = 'its rotated values are still valid: run "coffer kv rotation now", then "coffer kv rotation revoke"';
@@ -35,6 +38,17 @@ function writtenRotations({ accesses }: Investigation): ReadonlyMap<string, numb
   return writes;
 }
 
+/** The IDs of the namespaces in which leaked tokens may have made a rotation forget a key. Its path may have changed. */
+function tamperedNamespaces({ accesses }: Investigation): ReadonlySet<string> {
+  const ids = new Set<string>();
+  for (const access of accesses.values()) {
+    const path = access.mountPoint + access.path;
+    if (isChange(access) && (path.startsWith(ROTATIONS_PATH) || path.startsWith(DISMISS_FORMER_PATH)))
+      ids.add(access.namespace.id);
+  }
+  return ids;
+}
+
 const isPending = (values: RotatedValues | undefined): boolean =>
   values !== undefined && (values.needsRotation || values.needsRevocation);
 
@@ -42,10 +56,12 @@ const isPending = (values: RotatedValues | undefined): boolean =>
 export class LeakedRotations {
   readonly #rotations: SecretRotations;
   readonly #writes: ReadonlyMap<string, number>;
+  readonly #tampered: ReadonlySet<string>;
 
   constructor(rotations: SecretRotations, investigation: Investigation) {
     this.#rotations = rotations;
     this.#writes = writtenRotations(investigation);
+    this.#tampered = tamperedNamespaces(investigation);
   }
 
   /** @param subrequest left out: nothing is changed */
@@ -54,7 +70,9 @@ export class LeakedRotations {
     const seen = stored && (await this.#rotations.valuesSeenBy(stored.mount, stored.name, secret));
     if (!seen) return {};
     const { endpointSet } = seen;
-    const writtenMs = this.#writes.get(`${namespace.id} ${withoutEndSlashes(endpointSet.path)}`) ?? -Infinity;
+    const lastWriteAt = (apiPath: string): number =>
+      this.#writes.get(`${namespace.id} ${withoutEndSlashes(apiPath)}`) ?? -Infinity;
+    const writtenMs = Math.max(lastWriteAt(endpointSet.path), lastWriteAt(ROTATIONS_PATH + path));
     if (writtenMs > endpointSet.timeMs - SAME_REQUEST_MS) return { rotation: 'pending', remedy: SUSPECT };
 
     // Until somebody else chose the endpoint, that of a leaked token may have supplied the values.
@@ -68,7 +86,8 @@ export class LeakedRotations {
     });
     const after = await leakedValues();
     if (!after) return {};
-    if (!isPending(after)) return { rotation: 'rotated' };
-    return { rotation: 'pending', remedy: after?.needsRotation ? ROTATE : REVOKE, ...(error && { error }) };
+    if (isPending(after))
+      return { rotation: 'pending', remedy: after.needsRotation ? ROTATE : REVOKE, ...(error && { error }) };
+    return this.#tampered.has(namespace.id) ? { rotation: 'unknown', remedy: TAMPERED } : { rotation: 'rotated' };
   }
 }

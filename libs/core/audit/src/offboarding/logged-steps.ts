@@ -29,7 +29,7 @@ function* secretSteps({ secrets, static_roles: roles }: Findings): Generator<Ste
   for (const [type, rows] of Object.entries({ secret: secrets, 'static-role': roles }))
     for (const row of rows) {
       const { namespace, path, status, read_time: time, remedy, synced_copies: copies = [] } = row;
-      const awaitsRotation = 'rotation' in row && row.rotation === 'pending';
+      const awaitsRotation = 'rotation' in row && (row.rotation === 'pending' || row.rotation === 'unknown');
       if (['replaced', 'dismissed', 'rotated'].includes(status) && !awaitsRotation) continue;
       const notes = [`last read ${time}`, ...copies.map(({ destination }) => `synced to ${destination}`)];
       if ('passwords' in row && remedy) notes.push('it has alternating users, so it must be rotated twice');

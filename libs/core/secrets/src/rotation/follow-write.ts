@@ -6,7 +6,7 @@ import type { MountEvent } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import { RotatedSecret } from './rotated-secret.ts';
 import type { RotationService } from './rotation-service.ts';
-import { digestsOf, holdsAll, withHeld } from './rotation.ts';
+import { digestsOf, invalidDigests, withHeld } from './rotation.ts';
 
 /** See `SecretRotations.followWrite`. */
 export async function followWrite(
@@ -23,8 +23,8 @@ export async function followWrite(
   const { version = 0, data = {} } = (await secret.current(new MountView(tx, secret.mount.storagePrefix))) ?? {};
 
   const rotated = digestsOf(rotation, data, rotation.keys);
-  const isCurrent = rotation.current !== undefined && holdsAll(rotated, rotation.current);
-  if (!rotation.isUnset && !isCurrent && rotation.revoked.some((digests) => holdsAll(rotated, { digests })))
+  const invalid = invalidDigests(rotation);
+  if (rotated.some((digest) => invalid.includes(digest)))
     throw badRequest(
       `data: "${secret.path}" would get a value that its rotation has revoked, under ${rotation.keys.join(' or ')}: ` +
         'change only the other keys, with "coffer kv patch", or leave the rotated ones out and run ' +

@@ -14,8 +14,11 @@ import type { Creation } from './work.ts';
 
 /** How often a locked namespace is looked at. */
 const LOCK_CHECK_MS = 60_000;
-/** An overlap that ended longer ago ended while the cluster was down or paused. Applications then get some more time. */
-const MISSED_MS = 10 * 60_000;
+/**
+ * An overlap that ended over a quarter of its length ago, within these bounds, ended while the cluster was down or
+ * paused. Applications then get some more time.
+ */
+const MISSED_MS = { min: 2000, max: 10 * 60_000 };
 const GRACE_MS_MAX = 3_600_000;
 /** How often in a second overlap its readers are looked for again, and at most how frequently. */
 const READER_CHECKS = 24;
@@ -46,8 +49,8 @@ export class Revoker {
     if (!rotation || !former) return;
     try {
       const waiting = await this.#waiting(rotation, former);
-      if (waiting) await this.#replace(rotation, former, waiting);
-      else await this.#revoke(rotation, former, signal);
+      const isStored = await this.#replace(rotation, former, waiting ?? this.#ended(former));
+      if (isStored && !waiting) await this.#revoke(rotation, former, signal);
     } catch (error) {
       await this.#recordFailure(rotation, former, error, signal);
     }
@@ -63,16 +66,18 @@ export class Revoker {
       return { ...former, revokeMs: Math.min(former.revokeMs, latestMs), checkMs: Math.min(former.checkMs, latestMs) };
     }
 
+    if (former.status === 'revoking') return undefined;
+
     const secret = await RotatedSecret.of(this.#deps, rotation);
     const current = await secret.current();
     const state = { ...former, users: undefined, failure: undefined };
     if (current && holdsAny(digestsOf(rotation, current.data), former)) return { ...state, status: 'in-secret' };
-    if (former.status === 'revoking') return undefined;
 
     // Applications cannot read the replacement, so the overlap starts again.
     if (await isLocked(this.#deps, rotation))
       return { ...state, status: 'overlap', revokeMs: nowMs + overlapMs, checkMs: nowMs + LOCK_CHECK_MS };
-    const wasMissed = nowMs - former.checkMs > MISSED_MS && overlapMs > 0;
+    const missedMs = Math.min(Math.max(overlapMs / 4, MISSED_MS.min), MISSED_MS.max);
+    const wasMissed = nowMs - former.checkMs > missedMs && overlapMs > 0;
     const endMs = wasMissed ? Math.max(former.revokeMs, nowMs + Math.min(overlapMs, GRACE_MS_MAX)) : former.revokeMs;
     if (wasMissed || (former.status === 'overlap' && endMs > nowMs))
       return { ...former, revokeMs: endMs, checkMs: endMs };
@@ -100,13 +105,15 @@ export class Revoker {
     return former.hasId ? undefined : { ...state, status: 'manual' };
   }
 
-  /** Does nothing if a rotation or a request has changed the entry meanwhile. */
-  async #replace(rotation: Rotation, before: FormerValue, after: FormerValue): Promise<void> {
-    await this.#store.change(rotation.id, (newest) =>
-      changeFormer(newest, before.id, (stored) =>
-        stored.checkMs === before.checkMs && stored.status === before.status ? after : stored,
-      ),
-    );
+  /** @returns false, and does nothing, if a rotation or a request has changed the entry meanwhile */
+  async #replace(rotation: Rotation, before: FormerValue, after: FormerValue): Promise<boolean> {
+    let isStored = false;
+    await this.#store.change(rotation.id, (newest) => {
+      const stored = newest.formerValues.find(({ id }) => id === before.id);
+      isStored = stored?.checkMs === before.checkMs && stored.status === before.status;
+      return isStored ? changeFormer(newest, before.id, () => after) : newest;
+    });
+    return isStored;
   }
 
   /**
@@ -117,7 +124,7 @@ export class Revoker {
   async revokeNow(rotation: Rotation, formerValues: readonly FormerValue[], signal: AbortSignal): Promise<void> {
     const secret = await RotatedSecret.of(this.#deps, rotation);
     const held = digestsOf(rotation, (await secret.current())?.data ?? {});
-    if (formerValues.some((former) => holdsAny(held, former))) throw badRequest(HELD);
+    if (formerValues.some((former) => former.status !== 'revoking' && holdsAny(held, former))) throw badRequest(HELD);
     const revocable = formerValues.filter(({ hasId }) => hasId);
     await this.#store.change(rotation.id, (newest) => this.#endOverlaps(newest, formerValues));
     for (const former of revocable)
@@ -129,23 +136,28 @@ export class Revoker {
       }
   }
 
-  /** The task takes them over if the request does not finish. It waits a little, so that it repeats no work. */
   #endOverlaps(rotation: Rotation, formerValues: readonly FormerValue[]): Rotation {
-    const nowMs = this.#deps.clock.nowMs();
-    const { retryMs } = failedAgain(undefined, '', nowMs);
     const ids = new Set(formerValues.map(({ id }) => id));
-    const ended = (former: FormerValue): FormerValue => ({
-      ...former,
-      status: former.hasId ? 'revoking' : 'manual',
-      revokeMs: Math.min(former.revokeMs, nowMs),
-      checkMs: retryMs,
-      users: undefined,
-    });
     return {
       ...rotation,
       formerValues: rotation.formerValues.map((each) =>
-        ids.has(each.id) && each.status !== 'in-secret' ? ended(each) : each,
+        ids.has(each.id) && each.status !== 'in-secret' ? this.#ended(each) : each,
       ),
+    };
+  }
+
+  /**
+   * The state that is stored before a revocation, from which on no write brings the value back. The task takes it over
+   * if the revocation does not finish. It waits a little, so that it repeats no work.
+   */
+  #ended(former: FormerValue): FormerValue {
+    const nowMs = this.#deps.clock.nowMs();
+    return {
+      ...former,
+      status: former.hasId ? 'revoking' : 'manual',
+      revokeMs: Math.min(former.revokeMs, nowMs),
+      checkMs: failedAgain(undefined, '', nowMs).retryMs,
+      users: undefined,
     };
   }
 
@@ -155,7 +167,7 @@ export class Revoker {
       const rotation = await this.#store.byId(rotationId);
       const former = rotation?.formerValues.find((each) => each.id === id);
       if (!rotation || !former) return;
-      if (former.status === 'in-secret') throw badRequest(HELD);
+      if (former.status !== 'revoking') throw badRequest(HELD);
       const { path } = await RotatedSecret.of(this.#deps, rotation);
       // A site that takes over must have the replacement.
       await systemMount(this.#deps).context.system.replicated?.();

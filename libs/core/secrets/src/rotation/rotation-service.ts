@@ -22,7 +22,7 @@ import { followWrite } from './follow-write.ts';
 import { Revoker } from './revoker.ts';
 import { RotatedSecret } from './rotated-secret.ts';
 import { RotationStore } from './rotation-store.ts';
-import { digestsOf, holdsAll, isUnused } from './rotation.ts';
+import { digestsOf, holdsAll } from './rotation.ts';
 import type { Credential } from './rotation.ts';
 import { Rotator } from './rotator.ts';
 import type { Creation, RotationWork } from './work.ts';
@@ -76,7 +76,7 @@ export class RotationService implements SecretRotations, OwnedObjects, RotationW
     const held = digestsOf(rotation, (await secret.current())?.data ?? {}, rotation.keys);
     const isCurrentSafe = current ? holdsAll(held, current) && !wasSeen(current) : held.length === 0;
     const needsRotation = !isUnset && !isCurrentSafe;
-    const needsRevocation = formerValues.some((former) => !isUnused(former) && wasSeen(former));
+    const needsRevocation = formerValues.some(wasSeen);
     // Without a current ID, the rotation has revoked nothing that it could vouch for.
     if ((isUnset || !current) && !needsRotation && !needsRevocation) return undefined;
     return { needsRotation, needsRevocation, endpointSet };

@@ -48,7 +48,7 @@ export interface Credential {
  * - `overlap`: applications have time to read its replacement.
  * - `extended`: some had not, so it has a second overlap.
  * - `in-secret`: the secret holds it again, so it is not revoked.
- * - `revoking`: the endpoint has yet to confirm its revocation.
+ * - `revoking`: the endpoint has yet to confirm its revocation. It may be invalid already, so there is no way back.
  * - `manual`: the endpoint has no ID for it, so a person must revoke it.
  */
 export const FORMER_STATUSES = ['overlap', 'extended', 'in-secret', 'revoking', 'manual'] as const;
@@ -81,7 +81,7 @@ export interface Rotation extends Source {
   readonly owner: Owner;
   /** Whether the owner's request waited for an approval. */
   readonly wasApproved: boolean;
-  /** The request that last chose the URL, the CA or the signing secret: its API path, and its time. */
+  /** The request that last sent both the URL and the signing secret: its API path, and its time. */
   readonly endpointSet: { readonly path: string; readonly timeMs: number };
   /** It rotates no more. The record stays until no former value is left. */
   readonly isUnset: boolean;
@@ -89,6 +89,8 @@ export interface Rotation extends Source {
   readonly createdMs: number;
   readonly rotatedMs?: number | undefined;
   readonly current?: Credential | undefined;
+  /** The last `current_id` that was accepted. A tool may send it again when it has long been revoked. */
+  readonly sentId?: string | undefined;
   readonly formerValues: readonly FormerValue[];
   /** The digests of each of the latest revoked credentials. No write may bring one back. */
   readonly revoked: readonly (readonly string[])[];
@@ -130,7 +132,7 @@ export function digestsOf(
 export const holdsAny = (digests: readonly string[], credential: Credential): boolean =>
   credential.digests.some((digest) => digests.includes(digest));
 
-export const holdsAll = (digests: readonly string[], credential: Pick<Credential, 'digests'>): boolean =>
+export const holdsAll = (digests: readonly string[], credential: Credential): boolean =>
   credential.digests.every((digest) => digests.includes(digest));
 
 type Replacement = NonNullable<FormerValue['replacedBy']>;
@@ -181,15 +183,24 @@ export function withLooseId(rotation: Rotation, { id, endpoint, mayBeInUse }: Lo
 /**
  * Gives a rotation an endpoint. With another URL, its IDs stay with the endpoint that knows them.
  *
- * @param knowsAllIds the new endpoint takes them over
+ * @param movedFrom a URL whose IDs the new endpoint takes over
  */
-export function withEndpoint(rotation: Rotation, endpoint: Endpoint, knowsAllIds: boolean): Rotation {
+export function withEndpoint(rotation: Rotation, endpoint: Endpoint, movedFrom: string | undefined): Rotation {
   const assign = <C extends Credential>(credential: C): C => {
     const own = credential.endpoint ?? rotation.endpoint;
-    return { ...credential, endpoint: knowsAllIds || own.url === endpoint.url ? undefined : own };
+    return { ...credential, endpoint: own.url === movedFrom || own.url === endpoint.url ? undefined : own };
   };
   const current = rotation.current && assign(rotation.current);
   return { ...rotation, endpoint, current, formerValues: rotation.formerValues.map(assign) };
+}
+
+/** The digests that no write may put under a rotated key. A value that a valid credential shares is not among them. */
+export function invalidDigests({ current, formerValues, revoked, isUnset }: Rotation): readonly string[] {
+  const revoking = formerValues.filter(({ status }) => status === 'revoking');
+  const valid = [current, ...formerValues.filter(({ status }) => status !== 'revoking')];
+  const validDigests = new Set(valid.flatMap((credential) => credential?.digests ?? []));
+  const invalid = [...(isUnset ? [] : revoked.flat()), ...revoking.flatMap(({ digests }) => digests)];
+  return invalid.filter((digest) => !validDigests.has(digest));
 }
 
 /** Removes former values, and remembers that they are revoked. */
@@ -211,7 +222,7 @@ export function withRevoked(rotation: Rotation, isRevoked: (former: FormerValue)
 export function withHeld(rotation: Rotation, held: readonly string[], change: Replacement): Rotation {
   const follow = (former: FormerValue): FormerValue => {
     const wasHeld = former.status === 'in-secret';
-    if (holdsAny(held, former) === wasHeld) return former;
+    if (former.status === 'revoking' || holdsAny(held, former) === wasHeld) return former;
     if (wasHeld) return inOverlap(rotation, former, change);
     return { ...former, status: 'in-secret', users: undefined, failure: undefined };
   };
@@ -252,6 +263,5 @@ export function withCurrent(
     ...former,
     digests: former.digests.filter((digest) => !next.digests.includes(digest)),
   });
-  const revoked = rotation.revoked.filter((digests) => !holdsAll(next.digests, { digests }));
-  return { ...rotation, current: next, formerValues: formerValues.map(withoutShared), revoked };
+  return { ...rotation, current: next, formerValues: formerValues.map(withoutShared) };
 }

@@ -10,7 +10,7 @@ import type { RotatedSecret } from './rotated-secret.ts';
 import type { RotationService } from './rotation-service.ts';
 import { digestsOf, holdsAll, withCurrent, withEndpoint, withHeld } from './rotation.ts';
 import type { FormerValue, Rotation } from './rotation.ts';
-import { checkId, endpointOf, scheduleOf } from './settings.ts';
+import { checkId, checkMovedIds, endpointOf, scheduleOf } from './settings.ts';
 import type { SentSettings } from './settings.ts';
 
 /**
@@ -40,6 +40,17 @@ async function writableSecret(
   return secret;
 }
 
+/** Whether the ID is known for values other than those with these digests. */
+function namesOtherValues(
+  { current, formerValues, sentId }: Rotation,
+  id: string,
+  digests: readonly string[],
+): boolean {
+  if (current?.id === id) return !holdsAll(digests, current);
+  const former = formerValues.find((each) => each.id === id);
+  return former ? former.status === 'revoking' || !holdsAll(digests, former) : id === sentId;
+}
+
 /** Records that the endpoint knows the secret's present values by an ID. @throws RequestError `bad-request` */
 function withCurrentId(rotation: Rotation, id: string, secret: CurrentVersion, context: CoreRequestContext): Rotation {
   const digests = digestsOf(rotation, secret.data, rotation.keys);
@@ -50,11 +61,15 @@ function withCurrentId(rotation: Rotation, id: string, secret: CurrentVersion, c
     if (current.id !== id) context.warn(`current_id is ignored: the secret has the values of the ID ${current.id}`);
     return rotation;
   }
+  if (namesOtherValues(rotation, id, digests)) {
+    context.warn(`current_id is ignored: ${id} is the ID of earlier values`);
+    return rotation;
+  }
   const credential = { id, digests, sinceMs: 0, version: 0 };
   // Another ID for the same values corrects a mistake, and replaces nothing.
-  if (current && holdsAll(digests, current)) return { ...rotation, current: credential };
+  if (current && holdsAll(digests, current)) return { ...rotation, current: credential, sentId: id };
   const replacedBy = { version: secret.version, timeMs: context.nowMs };
-  const named = withCurrent(rotation, credential, replacedBy, { replaced: [], entryId: id });
+  const named = withCurrent({ ...rotation, sentId: id }, credential, replacedBy, { replaced: [], entryId: id });
   return withHeld(named, digestsOf(rotation, secret.data), replacedBy);
 }
 
@@ -87,13 +102,13 @@ export async function setRotation(
   const endpoint = await endpointOf(sent, before?.endpoint, secret.mount.context.system, random);
   const isActive = before !== undefined && !before.isUnset;
   const keepsOwner = isActive && before.endpoint.url === endpoint.url && !sent.take_over;
-  const keepsEndpoint = before !== undefined && !sent.secret && !sent.same_provider;
+  const keepsEndpoint = before !== undefined && !(sent.url && sent.secret);
   let rotation: Rotation = {
     id: random.uuid(),
     createdMs: nowMs,
     formerValues: [],
     revoked: [],
-    ...(before && withEndpoint(before, endpoint, sent.same_provider)),
+    ...(before && withEndpoint(before, endpoint, sent.moved_from)),
     ...secret.source,
     ...scheduleOf(sent, before),
     endpoint,
@@ -104,11 +119,12 @@ export async function setRotation(
     // The change may have repaired it.
     failure: before?.failure && { ...before.failure, retryMs: nowMs },
   };
-  if (sent.same_provider) rotation = { ...rotation, formerValues: rotation.formerValues.map(retriedNow(nowMs)) };
+  if (sent.moved_from) rotation = { ...rotation, formerValues: rotation.formerValues.map(retriedNow(nowMs)) };
   if (current && sent.current_id) {
     await checkId(service.store, rotation, 'current_id', sent.current_id);
     rotation = withCurrentId(rotation, sent.current_id, current, context);
   }
+  if (before) await checkMovedIds(service.store, before, rotation);
   await service.store.put(transaction, before, rotation);
   await events().enableRotations(transaction);
   return before || sent.secret ? undefined : endpoint.secret;

@@ -34,9 +34,8 @@ export const SETTINGS_FIELDS = {
   }),
   ca_pem: field.string('PEM-encoded CA certificates that verify the endpoint.'),
   current_id: field.string('The ID by which the endpoint can revoke the values that the secret has now.'),
-  same_provider: field.bool(
-    'The endpoint at this url knows the IDs of the earlier URLs, and revokes them. By default, those URLs do.',
-    { default: false },
+  moved_from: field.string(
+    'A former url whose IDs the endpoint knows and now revokes. By default, each is revoked at the URL that created it.',
   ),
   take_over: TAKE_OVER,
 };
@@ -63,6 +62,18 @@ export async function checkId(store: RotationStore, rotation: Rotation, name: st
     const endpoint = credential?.endpoint ?? other.endpoint;
     if (endpoint.url === url || equalInConstantTime(endpoint.secret, secret))
       throw badRequest(`${name}: it belongs to the rotation of another secret: check the path`);
+  }
+}
+
+/** Checks the IDs that clients have named again, if they get another endpoint. @throws RequestError `bad-request` */
+export async function checkMovedIds(store: RotationStore, before: Rotation, after: Rotation): Promise<void> {
+  const { url, secret } = after.endpoint;
+  const earlier = [before.current, ...before.formerValues];
+  for (const credential of [after.current, ...after.formerValues]) {
+    if (!credential || credential.version > 0 || credential.endpoint) continue;
+    const endpoint = earlier.find((each) => each?.id === credential.id)?.endpoint ?? before.endpoint;
+    if (endpoint.url !== url || !equalInConstantTime(endpoint.secret, secret))
+      await checkId(store, after, `the ID ${credential.id}`, credential.id);
   }
 }
 
