@@ -232,6 +232,7 @@ describe('a leaked token on three nodes', { skip: noMounts && 'needs Linux and r
       [true, ['ldap/static-cred/ann rotated']],
     );
     await assert.rejects(bind(password), InvalidCredentialsError);
+    assert.match(data.warnings.join('\n'), /unknown whether sessions of ldap\/static-cred\/ann are still open/);
   });
 
   it('names a node that does not respond', async () => {

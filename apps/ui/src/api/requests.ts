@@ -683,7 +683,7 @@ export interface Requests {
     secret?: string;
     ca_pem?: string;
     current_id?: string;
-    same_provider?: boolean;
+    moved_from?: string;
     take_over?: boolean;
   };
   'POST sys/unseal': { key?: string; reset?: boolean; migrate?: boolean };

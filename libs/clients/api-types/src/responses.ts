@@ -3039,7 +3039,7 @@ type SysWriteIncidentsReportResult = Envelope & {
           | 'INTERNAL_VAULT_ERROR';
       }[];
       readonly remedy?: string;
-      readonly rotation?: 'pending' | 'rotated';
+      readonly rotation?: 'pending' | 'rotated' | 'unknown';
     }[];
     readonly requests: readonly {
       readonly namespace: string;

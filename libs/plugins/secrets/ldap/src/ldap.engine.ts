@@ -10,6 +10,7 @@ import { configPath } from './config.path.ts';
 import { credsPath } from './creds.path.ts';
 import { accountSecret, makingAccount, sharedAccount } from './dynamic-account.ts';
 import { Ldap } from './ldap.ts';
+import { externalSessions } from './sessions.ts';
 import { librariesPath, libraryPath } from './libraries.path.ts';
 import { importPaths } from './import.path.ts';
 import { importedAccountSecret } from './imported-account.ts';
@@ -31,6 +32,7 @@ export class LdapEngine implements EngineType<Ldap> {
       'config defines the LDAP server. role/ creates leased accounts, static-role/ rotates the passwords of existing accounts, and library/ checks accounts out to one client at a time.',
   };
   readonly externalAccounts = externalAccounts;
+  readonly externalSessions = externalSessions;
   readonly lostWrites = lostWrites;
   readonly periodicWork = 'maintenance';
   readonly paths = [
