@@ -4,13 +4,13 @@ import { after, before, describe, it } from 'node:test';
 import { codeOf } from '../harness/authenticator.mjs';
 import { openChromium, openPage } from '../harness/chromium.mjs';
 import { must, startDevServer } from '../harness/cluster.mjs';
-import { signInByToken } from './person.mjs';
+import { beforeNextWrite, signInByToken } from './person.mjs';
 
 const ALL = 'capabilities = ["create", "read", "update", "delete", "list"]';
 const QUOTA = 'sys/quotas/lease-count/leases';
 const POLICY = [
   `path "*" { ${ALL} }`,
-  ...['kv/app', 'kv/dev/api', 'secret/data/*', QUOTA].map(
+  ...['kv/app', 'kv/dev/api', 'secret/data/*', 'secret/destroy/*', QUOTA].map(
     (path) => `path "${path}" {\n${ALL}\nmfa_methods = ["phone"] }`,
   ),
 ].join('\n');
@@ -110,6 +110,18 @@ describe('a change during an MFA dialog', () => {
     await passMfa(() => write('secret/data/newer', { data: { A: '2' } }));
     await see('Somebody else changed this secret');
     assert.deepEqual((await read('secret/data/newer')).data, { A: '2' });
+  });
+
+  it('stops "Destroy" from destroying the version of a recreated secret', async () => {
+    await write('secret/data/recreated', { data: { A: '1' } });
+    await open('secret/secret/recreated');
+    for (const name of ['Destroy version 1', 'Destroy']) await press(name);
+    await passMfa(async () => {
+      await must(server, 'DELETE', 'secret/metadata/recreated');
+      await write('secret/data/recreated', { data: { A: '2' } });
+    });
+    await see('Somebody else changed this secret');
+    assert.deepEqual((await read('secret/data/recreated')).data, { A: '2' });
   });
 
   it("reaches a promotion's target, if it is of the source", async () => {
@@ -270,6 +282,112 @@ describe('a change between the last check of a form and its write', () => {
     await press('Replace unseen', limited);
     await limited.getByText(/^Saved/).waitFor();
     assert.equal((await must(server, 'GET', path)).data.max_leases, 2000);
+  });
+
+  const read = async (path) => (await must(server, 'GET', path)).data;
+  const confirm = (name) => page.getByRole('dialog').getByRole('button', { name, exact: true }).click();
+  const seeConflict = () => page.getByText('Somebody else changed').first().waitFor();
+
+  it('is kept in the members of a group', async () => {
+    const ids = [];
+    for (const name of ['bob', 'cid', 'dan']) ids.push((await write('identity/entity', { name })).id);
+    const { id } = await write('identity/group', { name: 'admins', member_entity_ids: ids });
+    const path = `identity/group/id/${id}`;
+    await open(`identity?group=${id}`);
+    await press(/^Remove.*bob/);
+    await beforeNextWrite(page, () => write(path, { member_entity_ids: [ids[0], ids[2]] }));
+    await confirm('Remove');
+    await page.getByText('Removed bob from admins').waitFor();
+    assert.deepEqual((await read(path)).member_entity_ids, [ids[2]]);
+  });
+
+  /** Each leaves an object at `path`, which `theirs` changes. */
+  const REMOVALS = {
+    'a secret in KV version 1': async () => {
+      await write('sys/mounts/old', { type: 'kv' });
+      await write('old/app', { A: '1' });
+      const buttons = ['Destroy the secret', 'Destroy'];
+      return { screen: 'secret/old/app', buttons, path: 'old/app', theirs: { A: '1', B: '2' } };
+    },
+    'a secret in KV version 2': async () => {
+      await write('secret/data/app', { data: { A: '1' } });
+      const buttons = ['Destroy the secret', 'Destroy'];
+      return { screen: 'secret/secret/app', buttons, path: 'secret/data/app', theirs: { data: { B: '2' } } };
+    },
+    'a policy': async () => {
+      const path = 'sys/policies/acl/unused';
+      await write(path, { policy: 'path "a" { capabilities = ["read"] }' });
+      const theirs = { policy: 'path "a" { capabilities = ["deny"] }' };
+      return { screen: 'policies/unused', buttons: ['Delete', 'Delete'], path, theirs };
+    },
+    'a group': async () => {
+      const { id } = await write('identity/group', { name: 'unused' });
+      const [path, theirs] = [`identity/group/id/${id}`, { policies: ['theirs'] }];
+      return { screen: `identity?group=${id}`, buttons: [/^Delete/, 'Delete group'], path, theirs };
+    },
+  };
+
+  for (const [name, prepare] of Object.entries(REMOVALS))
+    it(`stops the removal of ${name}, until the user has seen it`, async () => {
+      const { screen, buttons, path, theirs } = await prepare();
+      await open(screen);
+      await press(buttons[0]);
+      await page.waitForLoadState('networkidle');
+      let changes = 0;
+      await page.route('**/ui/v1/**', async (route) => {
+        if (route.request().method() === 'DELETE' && changes++ === 0) await write(path, theirs);
+        await route.fallback();
+      });
+      await confirm(buttons[1]);
+      await seeConflict();
+      assert.partialDeepStrictEqual(await read(path), theirs);
+      await confirm('Cancel');
+      await open(screen);
+      await press(buttons[0]);
+      await confirm(buttons[1]);
+      await page.getByText(/^(Destroyed|Deleted) /).waitFor();
+    });
+
+  it('stops the enabling of an entity', async () => {
+    const { id } = await write('identity/entity', { name: 'blocked', disabled: true });
+    const path = `identity/entity/id/${id}`;
+    await open(`identity?entity=${id}`);
+    await press(/^Enable/);
+    await beforeNextWrite(page, () => write(path, { policies: ['admin'] }));
+    await confirm('Enable entity');
+    await seeConflict();
+    assert.equal((await read(path)).disabled, true);
+  });
+
+  it('stops "Undelete" from undeleting the version of a recreated secret', async () => {
+    const createDeleted = async () => {
+      await write('secret/data/twice', { data: { A: '1' } });
+      await write('secret/delete/twice', { versions: [1] });
+    };
+    await createDeleted();
+    await open('secret/secret/twice');
+    await page.getByRole('button', { name: 'Undelete version 1' }).waitFor();
+    await must(server, 'DELETE', 'secret/metadata/twice');
+    await createDeleted();
+    await press('Undelete version 1');
+    await seeConflict();
+    assert.notEqual((await read('secret/metadata/twice')).versions[1].deletion_time, '');
+  });
+
+  it('stops "Disable older versions" from allowing disabled ones, and shows the change', async () => {
+    await write('sys/mounts/transit', { type: 'transit' });
+    await write('transit/keys/key', {});
+    for (let rotation = 0; rotation < 3; rotation++) await write('transit/keys/key/rotate', {});
+    await open('engine/transit/?name=key');
+    await press('Disable older versions, before 2');
+    await write('transit/keys/key/config', { min_decryption_version: 4 });
+    await confirm('Allow');
+    await seeConflict();
+    assert.equal((await read('transit/keys/key')).min_decryption_version, 4);
+    await confirm('Cancel');
+    await press('Allow this version and newer, 3');
+    await confirm('Allow');
+    await page.getByText('Allowed version 3 and newer.').waitFor();
   });
 
   for (const [name, prepare] of Object.entries(FORMS))

@@ -73,6 +73,23 @@ export async function checkedWrite<T>(check: Check, write: () => Promise<T>): Pr
   }
 }
 
+/**
+ * Repeats a read-modify-write for as long as somebody else's write comes between its read and its conditional write.
+ * Unlike `checkedWrite`, it lets each attempt compute a new body.
+ *
+ * @throws ApiError
+ */
+export async function retryOnConflict<T>(readAndWrite: () => Promise<T>): Promise<T> {
+  for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+    try {
+      return await readAndWrite();
+    } catch (error) {
+      if (!detailOf(error, 'cas-mismatch')) throw error;
+    }
+  }
+  throw new ApiError(409, KEEPS_CHANGING);
+}
+
 /** Runs a read, and keeps its ETag for the write of `checkedWrite`. @throws ApiError */
 export async function notingEtag(resource: string, read: () => Promise<Response>): Promise<Response> {
   const response = read();

@@ -1,5 +1,6 @@
 import type { UseQueryResult } from '@tanstack/react-query';
 import { useQuery } from '@tanstack/react-query';
+import { ApiError, detailOf } from '../api/api-error.ts';
 import { ask, askData, askNames } from '../api/ask.ts';
 import type { CallOptions } from '../api/call.ts';
 import { useMayTry } from '../api/capabilities.ts';
@@ -62,14 +63,21 @@ export function useTrial(name: string, text: string, isOn: boolean): UseQueryRes
   });
 }
 
+const conditionOf = ({ etag }: Policy): Pick<CallOptions, 'headers'> =>
+  etag === undefined ? {} : { headers: ifMatch(etag) };
+
 /** Changes only the text, as the preview assumes. @param saved has version -1 for a new policy @throws ApiError */
 export async function savePolicy(name: string, policy: string, saved: Policy): Promise<void> {
   // A policy that is deleted and created again repeats its versions, so `cas` alone would not notice that.
-  const condition = saved.etag === undefined ? {} : { headers: ifMatch(saved.etag) };
-  await ask('POST sys/policies/acl/{name}', { name, policy, cas: saved.version }, condition);
+  await ask('POST sys/policies/acl/{name}', { name, policy, cas: saved.version }, conditionOf(saved));
 }
 
 /** @throws ApiError */
-export async function deletePolicy(name: string): Promise<void> {
-  await ask('DELETE sys/policies/acl/{name}', { name });
+export async function deletePolicy(saved: Policy): Promise<void> {
+  try {
+    await ask('DELETE sys/policies/acl/{name}', { name: saved.name }, conditionOf(saved));
+  } catch (error) {
+    if (!detailOf(error, 'cas-mismatch')) throw error;
+    throw new ApiError(409, 'Somebody else changed this policy. Discard any unsaved changes to see it, and try again');
+  }
 }

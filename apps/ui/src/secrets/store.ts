@@ -9,7 +9,10 @@ import { nowMs } from '../clock.ts';
 import type { Data, Responses } from '@coffer/api-types';
 import { callText } from '../api/call.ts';
 import type { CallOptions } from '../api/call.ts';
-import { ifMatch } from '../api/preconditions.ts';
+import { changedFields } from '../api/conflict.ts';
+import { checkedWrite, ifMatch } from '../api/preconditions.ts';
+import { unseenChange, writeAfterCheck } from '../api/unseen-change.ts';
+import type { FreshRead } from '../api/unseen-change.ts';
 
 /** Where a secret is. */
 export interface Place {
@@ -61,6 +64,8 @@ export interface Outline {
   readonly version: number;
   /** When that version was written; undefined in KV version 1. */
   readonly writtenAt: string | undefined;
+  /** Of the read of the values, if the names come from one. */
+  readonly valuesEtag?: string | undefined;
 }
 
 /** The names in a secret, without its values. @throws ApiError */
@@ -77,8 +82,8 @@ type ReadOptions = Partial<typeof FOR_DISPLAY> & Pick<CallOptions, 'onEtag'> & {
 
 /** The same for who may only read the secret: its values are let go. @throws ApiError */
 export async function learnOutline(place: Place): Promise<Outline> {
-  const { values, version, writtenAt } = await readLatest(place, { isBackground: true });
-  return { names: Object.keys(values), version, writtenAt };
+  const { values, version, writtenAt, etag } = await readLatest(place, { isBackground: true });
+  return { names: Object.keys(values), version, writtenAt, valuesEtag: etag };
 }
 
 /** The version that a read of data or subkeys failed on because it is deleted or destroyed. */
@@ -94,7 +99,7 @@ export interface Stored {
 }
 
 /** Its version is 0 in KV version 1. */
-type StoredVersion = Stored & Omit<Outline, 'names'>;
+type StoredVersion = Stored & Omit<Outline, 'names' | 'valuesEtag'>;
 
 /** @param version 0 for the latest @throws ApiError */
 export async function readVersion(place: Place, version: number, how: ReadOptions = {}): Promise<StoredVersion> {
@@ -214,26 +219,55 @@ export async function deleteNewest(place: Place, expected: Expected): Promise<vo
   await unlessChanged(callText('DELETE', dataPath(place), { query, template: '{kv}/data/{path}' }));
 }
 
-/** @throws ApiError 409 if the version is destroyed, or no longer kept */
-export async function undelete(place: Place, version: number): Promise<void> {
+/** @throws ApiError 409 if the secret is gone */
+const readMetadataAgain = (place: Place, options?: FreshRead): Promise<Metadata> =>
+  askData('GET {kv}/metadata/{path}', versioned(place), options).catch((error: unknown) => {
+    throw error instanceof ApiError && error.status === 404 ? unseenChange('secret') : error;
+  });
+
+/** A secret that is destroyed and created again repeats its version numbers. @throws ApiError */
+async function assertNotRecreated(place: Place, seen: Metadata, options: FreshRead): Promise<void> {
+  if ((await readMetadataAgain(place, options)).created_time !== seen.created_time) throw unseenChange('secret');
+}
+
+/** @throws ApiError 409 if the version is destroyed or no longer kept, or if the secret was recreated */
+export async function undelete(place: Place, version: number, seen: Metadata): Promise<void> {
   // Without this header, the server reports a success for a version that does not exist.
   const headers = { 'x-coffer-confirm': 'true' };
+  const fields = { ...versioned(place), versions: [version] };
   try {
-    await ask('POST {kv}/undelete/{path}', { ...versioned(place), versions: [version] }, { headers });
+    await writeAfterCheck(
+      (options) => assertNotRecreated(place, seen, options),
+      (options) => ask('POST {kv}/undelete/{path}', fields, { ...options, headers }),
+    );
   } catch (error) {
     if (!(error instanceof ApiError) || error.status !== 400) throw error;
     throw new ApiError(409, error.message, error.details);
   }
 }
 
-/** Takes the values of a version away for good. @throws ApiError */
-export async function destroyVersion(place: Place, version: number): Promise<void> {
-  await ask('POST {kv}/destroy/{path}', { ...versioned(place), versions: [version] });
+/** Takes the values of a version away for good. @throws ApiError 409 if the secret was recreated */
+export async function destroyVersion(place: Place, version: number, seen: Metadata): Promise<void> {
+  await writeAfterCheck(
+    (options) => assertNotRecreated(place, seen, options),
+    (options) => ask('POST {kv}/destroy/{path}', { ...versioned(place), versions: [version] }, options),
+  );
 }
 
-/** Takes a secret away for good, with all its versions and notes. @throws ApiError */
-export async function destroySecret(place: Place): Promise<void> {
-  await (keepsVersions(place.mount)
-    ? ask('DELETE {kv}/metadata/{path}', versioned(place))
-    : ask('DELETE {kv1}/{path}', plain(place)));
+/** Takes a secret away for good, with all its versions and notes, unless they have changed. @throws ApiError */
+export async function destroyVersionedSecret(place: Place, seen: Metadata): Promise<void> {
+  const check = async (): Promise<void> => {
+    if (changedFields(seen, await readMetadataAgain(place)).length > 0) throw unseenChange('secret');
+  };
+  await checkedWrite(check, () => ask('DELETE {kv}/metadata/{path}', versioned(place)));
+}
+
+/**
+ * Takes a secret away for good where no versions are kept.
+ *
+ * @param seen the read whose keys the page showed; undefined if it showed none
+ * @throws ApiError
+ */
+export async function destroyPlainSecret(place: Place, seen: Pick<Expected, 'etag'> | undefined): Promise<void> {
+  await unlessChanged(ask('DELETE {kv1}/{path}', plain(place), seen && { headers: ifMatch(seen.etag) }));
 }

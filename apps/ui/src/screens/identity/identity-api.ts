@@ -49,8 +49,8 @@ export const readEntity = (id: string, options?: Pick<CallOptions, 'onEtag'>): P
   ifExists(askData('GET identity/entity/id/{id}', { id }, options));
 
 /** @throws ApiError */
-export const readGroup = (id: string): Promise<Group | undefined> =>
-  ifExists(askData('GET identity/group/id/{id}', { id }));
+export const readGroup = (id: string, options?: Pick<CallOptions, 'onEtag'>): Promise<Group | undefined> =>
+  ifExists(askData('GET identity/group/id/{id}', { id }, options));
 
 export interface Permitted<T> {
   readonly path: string;

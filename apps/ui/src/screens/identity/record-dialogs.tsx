@@ -1,8 +1,11 @@
 import { useState } from 'react';
 import type { ReactElement } from 'react';
 import { useNavigate } from '@tanstack/react-router';
+import { ApiError } from '../../api/api-error.ts';
 import { ask, askData } from '../../api/ask.ts';
+import { changedFields } from '../../api/conflict.ts';
 import { checkedWrite } from '../../api/preconditions.ts';
+import { unseenChange } from '../../api/unseen-change.ts';
 import { useFormDraft } from '../../editor/use-form-draft.ts';
 import type { FormDraft } from '../../editor/use-form-draft.ts';
 import { POLICY_REFERENCE } from '../../engines/references.ts';
@@ -113,12 +116,28 @@ export function EditRecord({ kind, record }: RecordProps): ReactElement {
   );
 }
 
+/** Logins update the aliases of a record and the members of an external group, which is no conflict. */
+const editedPartOf = (record: IdentityRecord): Readonly<Record<string, unknown>> => ({
+  ...valuesOf(record),
+  ...('aliases' in record
+    ? { disabled: record.disabled, aliases: record.aliases.map(({ id }) => id) }
+    : { subgroups: record.member_group_ids, members: record.type === 'internal' && record.member_entity_ids }),
+});
+
+/** Sends a write only if the record is still as the page showed it. @throws ApiError */
+const writeIfUnchanged = ({ kind, record }: RecordProps, write: () => Promise<unknown>): Promise<unknown> =>
+  checkedWrite(async () => {
+    const current = await (kind === 'entity' ? readEntity(record.id) : readGroup(record.id));
+    if (!current) throw new ApiError(409, `Somebody else deleted this ${kind}`);
+    if (changedFields(editedPartOf(record), editedPartOf(current)).length > 0) throw unseenChange(kind);
+  }, write);
+
 export function DeleteRecord({ kind, record }: RecordProps): ReactElement {
   const { id } = record;
   const name = entityTitle(record);
   const navigate = useNavigate();
   const remove = async (): Promise<void> => {
-    await ask(`DELETE identity/${kind}/id/{id}`, { id });
+    await writeIfUnchanged({ kind, record }, () => ask(`DELETE identity/${kind}/id/{id}`, { id }));
     await navigate({ to: '/identity', search: { list: PLURAL[kind] } });
   };
   return (
@@ -139,13 +158,16 @@ export function ToggleEntity({ entity }: { readonly entity: Entity }): ReactElem
   const { id, disabled } = entity;
   const name = entityTitle(entity);
   const verb = disabled ? 'Enable' : 'Disable';
+  const toggle = (): Promise<unknown> => ask('POST identity/entity/id/{id}', { id, disabled: !disabled });
+  // Disabling loses nothing and may be urgent, so no change stops it.
+  const act = disabled ? () => writeIfUnchanged({ kind: 'entity', record: entity }, toggle) : toggle;
   return (
     <Dialog
       title={`${verb} ${name}?`}
       action={`${verb} entity`}
       takesAway={!disabled}
       done={`${verb}d ${name}`}
-      act={() => ask('POST identity/entity/id/{id}', { id, disabled: !disabled })}
+      act={act}
     >
       <p>
         {disabled

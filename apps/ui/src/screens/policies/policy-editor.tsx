@@ -123,7 +123,7 @@ function DeletePolicy({ policy, deleted }: { readonly policy: Policy; readonly d
   const { name } = policy;
   const navigate = useNavigate();
   const remove = async (): Promise<void> => {
-    await deletePolicy(name);
+    await deletePolicy(policy);
     deleted();
     await navigate({ to: '/policies' });
   };

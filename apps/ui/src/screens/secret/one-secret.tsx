@@ -103,7 +103,7 @@ export function OneSecret({ place }: { readonly place: Place }): ReactElement {
             </p>
             <SecretReaders path={place.mount.path + place.path} />
             {(metadata ?? !keepsVersions(place.mount)) && secret.mayDestroyAll && (
-              <DestroySecret place={place} metadata={metadata} />
+              <DestroySecret place={place} secret={secret} head={head} />
             )}
           </aside>
         </div>

@@ -38,7 +38,8 @@ function useMountLimit({ mount }: Place, isNeeded: boolean): number | undefined 
 
 /** Says what becomes of a version before it is done. */
 export function VersionQuestion({ place, metadata, asked, close }: VersionQuestionProps): ReactElement {
-  const [head] = useState(() => headOf(metadata));
+  const [seen] = useState(metadata);
+  const head = headOf(seen);
   const newest = head.version;
   const { does, version } = asked;
   const loss = droppedVersionsText(metadata, useMountLimit(place, does === 'Restore'));
@@ -54,7 +55,7 @@ export function VersionQuestion({ place, metadata, asked, close }: VersionQuesti
       return `Deleted ${name}.`;
     },
     Destroy: async () => {
-      await destroyVersion(place, version);
+      await destroyVersion(place, version, seen);
       return `Destroyed ${name}.`;
     },
   };

@@ -87,7 +87,7 @@ export function Versions({ place, secret, metadata }: VersionsProps): ReactEleme
                         <ActionButton
                           verb="Undelete"
                           of={`version ${String(version)}`}
-                          act={() => undelete(place, version)}
+                          act={() => undelete(place, version, metadata)}
                           done={`Undeleted version ${String(version)}.`}
                           failed="Undelete failed."
                         />

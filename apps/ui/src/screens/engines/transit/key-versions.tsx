@@ -2,10 +2,11 @@ import { useState } from 'react';
 import type { ReactElement } from 'react';
 import { useCapabilities } from '../../../api/capabilities.ts';
 import { ask, askData } from '../../../api/ask.ts';
+import { unseenChange, writeAfterCheck } from '../../../api/unseen-change.ts';
 import { LongTable } from '../../../parts/long-table.tsx';
 import { Question } from '../../../parts/question.tsx';
 import { moment } from '../../../words/time.ts';
-import { allowedFrom, versionsOf } from './transit-key.ts';
+import { allowedFrom, allowsSameVersions, versionsOf } from './transit-key.ts';
 import type { KeyVersion, TransitKey } from './transit-key.ts';
 
 interface KeyVersionsProps {
@@ -65,22 +66,51 @@ export function KeyVersions({ mount, name, transitKey }: KeyVersionsProps): Reac
         </Question>
       )}
       {least !== undefined && (
-        <Question
-          title={`Allow version ${String(least)} and newer of ${name}?`}
-          action="Allow"
-          takesAway={least > transitKey.min_decryption_version}
-          act={() => ask('POST {transit}/keys/{name}/config', { ...key, ...allowedFrom(transitKey, least) })}
-          done={`Allowed version ${String(least)} and newer.`}
+        <AllowQuestion
+          mount={mount}
+          name={name}
+          transitKey={transitKey}
+          least={least}
           close={() => setLeast(undefined)}
-        >
-          <p>
-            {least > transitKey.min_decryption_version
-              ? 'Ciphertexts and signatures from older versions are rejected immediately. You can allow them again later.'
-              : 'Ciphertexts and signatures from these versions are accepted again.'}
-          </p>
-        </Question>
+        />
       )}
     </>
+  );
+}
+
+interface AllowQuestionProps extends KeyVersionsProps {
+  readonly least: number;
+  readonly close: () => void;
+}
+
+function AllowQuestion({ mount, name, transitKey, least, close }: AllowQuestionProps): ReactElement {
+  // A refresh behind the dialog must not turn a question about disabling into one about allowing.
+  const [seen] = useState(transitKey);
+  const key = { transit: mount, name };
+  const disables = least > seen.min_decryption_version;
+  const allow = (): Promise<unknown> =>
+    writeAfterCheck(
+      async (options) => {
+        if (!allowsSameVersions(seen, await askData('GET {transit}/keys/{name}', key, options)))
+          throw unseenChange('key');
+      },
+      (options) => ask('POST {transit}/keys/{name}/config', { ...key, ...allowedFrom(seen, least) }, options),
+    );
+  return (
+    <Question
+      title={`Allow version ${String(least)} and newer of ${name}?`}
+      action="Allow"
+      takesAway={disables}
+      act={allow}
+      done={`Allowed version ${String(least)} and newer.`}
+      close={close}
+    >
+      <p>
+        {disables
+          ? 'Ciphertexts and signatures from older versions are rejected immediately. You can allow them again later.'
+          : 'Ciphertexts and signatures from these versions are accepted again.'}
+      </p>
+    </Question>
   );
 }
 

@@ -48,6 +48,17 @@ export const allowedFrom = (
     : {}),
 });
 
+/** Whether nobody has changed the minimum versions of a key, or recreated it. A rotation does neither. */
+export function allowsSameVersions(seen: TransitKey, current: TransitKey): boolean {
+  const madeIn = (key: TransitKey): KeyVersion['made'] =>
+    versionsOf(key).find(({ number }) => number === seen.latest_version)?.made;
+  return (
+    current.min_decryption_version === seen.min_decryption_version &&
+    current.min_encryption_version === seen.min_encryption_version &&
+    madeIn(current) === madeIn(seen)
+  );
+}
+
 /** What a key does with texts. */
 export type KeyUse = 'Encrypt' | 'Decrypt' | 'Sign' | 'Verify';
 
