@@ -228,7 +228,9 @@ describe('KV rotations in the web UI', () => {
     assert.deepEqual(await actions().allInnerTexts(), ['Set rotation']);
     await ask('Set rotation');
     await field('Overlap').fill('2h');
-    await submit('Save');
+    await press('Save', dialog());
+    await see(/this replaces "Overlap",/);
+    await submit('Replace unseen');
     const { keys, overlap } = await stored();
     assert.deepEqual([keys, overlap], [[KEY], 2 * 3600]);
 

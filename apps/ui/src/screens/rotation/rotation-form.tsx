@@ -1,7 +1,7 @@
 import { Fragment } from 'react';
 import type { ReactElement } from 'react';
 import { ask } from '../../api/ask.ts';
-import { checkedWrite } from '../../api/preconditions.ts';
+import { checkedWrite, confirmBlindWrite } from '../../api/preconditions.ts';
 import { useFormDraft } from '../../editor/use-form-draft.ts';
 import type { Bound } from '../../editor/use-form-draft.ts';
 import { Question } from '../../parts/question.tsx';
@@ -102,14 +102,15 @@ export function RotationForm({ secret, rotation, mayRead, show, close }: Rotatio
   const save = async (): Promise<void> => {
     let stored: Rotation | undefined;
     const check = async (): Promise<void> => {
-      if (!mayRead) return;
       stored = await readRotation(path);
       draft.check(stored && valuesOf(stored));
     };
-    const response = await checkedWrite(check, () => {
+    const write = () => {
       const settings = settingsOf(stored ? draft.edits : filledIn(draft.values));
       return ask('POST sys/secrets/rotations/{path}', { path, ...settings });
-    });
+    };
+    if (!mayRead) await confirmBlindWrite(`the rotation of ${path}`, Object.keys(draft.edits).map(labelOf));
+    const response = await (mayRead ? checkedWrite(check, write) : write());
     if (response?.data) show({ label: 'signing secret', of: path, value: response.data.secret });
   };
   const verb = rotation && rotation.status !== 'unset' ? 'Edit' : 'Set';
