@@ -23,8 +23,6 @@ async function logIn(site, { home, login }, mount) {
   const { body, headers } = await new Client(site.leader, { session: { 'x-coffer-session': 'begin' } }).send(request);
   const [cookie] = headers['set-cookie'][0].split(';');
   const session = { 'x-coffer-session': 'idle', 'x-coffer-half': headers['x-coffer-half'], cookie };
-  // With a child, the token outlives its session.
-  await new Client(site.leader, { session }).write(`${home}auth/token/create`, { display_name: SESSION_CHILD });
   return { auth: body.auth, session };
 }
 
@@ -83,6 +81,9 @@ export async function withCaller(site, plan, work) {
   try {
     for (const id of new Set([auth.entity_id, entity]))
       await root.write(`${home}identity/entity/id/${id}`, { metadata: metadataFor(policies) });
+    // With a child, the token outlives its session. Without the metadata, a templated deny could cover this request.
+    if (session)
+      await new Client(site.leader, { session }).write(`${home}auth/token/create`, { display_name: SESSION_CHILD });
     await joinGroups(site, plan, auth.entity_id);
     for (const kind of plan.creations) caller = await createToken(site, plan, caller, kind);
     if (plan.isMerged)
