@@ -57,6 +57,7 @@ checkExceptions(report);
 try {
   await site.start(command);
   await site.startSync();
+  await site.startRotations();
   const routes = await runControls(site, report, seeds);
   for (const seed of seeds) {
     const plan = { ...drawPlan(seed, routes), report };

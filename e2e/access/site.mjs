@@ -3,9 +3,10 @@ import { join } from 'node:path';
 import { Cluster } from '../harness/cluster.mjs';
 import { startStore } from '../sync/mocks/index.mjs';
 import { registerAgent } from './agent.mjs';
-import { Client, read, remove } from './client.mjs';
+import { Client, list, read, remove } from './client.mjs';
 import { Link } from './link.mjs';
 import { ALL, METHODS, hclOf } from './policies.mjs';
+import { ROTATED, ROTATION, newValues, startRotator } from './rotator.mjs';
 import { COMMON_MOUNTS, ROUTES } from './routes.mjs';
 
 /** Callers and their objects are in these. */
@@ -85,6 +86,17 @@ export class Site {
     }
   }
 
+  /** Gives each namespace a rotation. Earlier releases have none. */
+  async startRotations() {
+    if ((await this.root.send(list('sys/secrets/rotations/'))).text.includes('unsupported path')) return;
+    this.rotator = await startRotator();
+    await this.root.write('sys/config/internal-addresses', { allowed_in_namespaces: '127.0.0.1/32' });
+    for (const namespace of NAMESPACES) {
+      await this.root.write(`${namespace}kv-v2/data/${ROTATED.name}`, { data: newValues() });
+      await this.root.write(namespace + ROTATION, this.rotator.settings);
+    }
+  }
+
   #mount(namespace, path, type = path.replace('auth/', '')) {
     return this.root.write(`${namespace}sys/${path.startsWith('auth/') ? '' : 'mounts/'}${path}`, { type });
   }
@@ -160,6 +172,7 @@ export class Site {
     this.link.resume();
     await this.cluster?.stop();
     await this.store?.close();
+    await this.rotator?.close();
     this.link.close();
   }
 }

@@ -5,6 +5,7 @@ import { importProbes } from './imports.mjs';
 import { kvProbes } from './kv.mjs';
 import { listProbes } from './lists.mjs';
 import { reportProbes } from './reports.mjs';
+import { rotationProbes } from './rotations.mjs';
 import { syncProbes } from './sync.mjs';
 import { systemProbes } from './system.mjs';
 import { transferProbes } from './transfers.mjs';
@@ -36,4 +37,5 @@ export const PROBE_SETS = [
   (traits) => [...approvalProbes(traits), ...factorProbes(traits)],
   (traits) => [...kvProbes(traits), ...importProbes(traits)],
   syncProbes,
+  rotationProbes,
 ];
