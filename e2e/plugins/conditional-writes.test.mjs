@@ -90,4 +90,10 @@ describe('a conditional write', () => {
     await register(server, directory, 'secret', 'once', 'sample', fields);
     await assert.rejects(register(server, directory, 'secret', 'once', 'sample', fields), /already registered/);
   });
+
+  it('keeps a registration with create_only at the path without a type', async () => {
+    const { data } = await must(server, 'GET', 'sys/plugins/catalog/secret/once?version=v1.0.0');
+    const body = { command: data.command, sha256: data.sha256, version: data.version, create_only: true };
+    assert.match((await send('POST', 'sys/plugins/catalog/once', { body })).text, /already registered/);
+  });
 });

@@ -151,6 +151,7 @@ const typePath = definePath('plugins/catalog/:type', {
     type: pluginFields.type,
     ...registrationFields,
     version: { ...registrationFields.version, usedBy: ['update', 'delete'] },
+    create_only: createOnlyField,
     force: forceField,
   },
   help: { synopsis: 'The plugins of one type.' },
