@@ -160,6 +160,32 @@ describe('create_only', () => {
     expect((await root.send('GET', 'sys/mfa/method/totp/phone')).data).toMatchObject({ issuer: 'first' });
   });
 
+  describe.each([
+    ['identity/mfa/method/totp', { method_name: 'kept', issuer: 'Coffer' }],
+    ['identity/entity', { name: 'kept' }],
+    ['identity/group', { name: 'kept' }],
+  ])('of %s', (path, body) => {
+    beforeAll(() => server.write(`team/${path}`, body));
+
+    it.each([
+      ['', { create_only: '' }, 'create_only: expected true or false'],
+      ['', { create_only: null }, 'create_only: expected true or false'],
+      ['', { createonly: true }, 'did you mean create_only?'],
+      ['?create_only=true', {}, 'create_only must be sent in the top level of the body'],
+    ])('is not dropped from "%s" with %j', async (query, more, error) => {
+      const { status, text } = await admin.send('POST', path + query, { ...body, ...more });
+      expect([status, text]).toEqual([400, expect.stringContaining(error)]);
+    });
+  });
+
+  it('is rejected by a route that lacks it', async () => {
+    const { text } = await admin.send('POST', 'sys/policies/acl/other', {
+      policy: rule('*', 'deny'),
+      create_only: true,
+    });
+    expect(text).toContain('create_only is not supported by this operation');
+  });
+
   it("keeps a group's alias", async () => {
     const { data: group } = await server.write('team/identity/group', { type: 'external' });
     const { accessor } = (await root.send('GET', 'sys/auth/jwt')).data as { accessor: string };
@@ -169,6 +195,20 @@ describe('create_only', () => {
     expect((await create('second')).text).toContain('an alias of this group already exists');
     expect((await create('second', { id })).text).toContain('create_only cannot be combined with id');
     expect((await root.send('GET', `identity/group-alias/id/${id}`)).data).toMatchObject({ name: 'first' });
+  });
+});
+
+describe.each(['POST', 'PATCH'])('the options of a %s in KV version 2', (method) => {
+  beforeAll(() => server.write('team/kv2/data/options', { data: { a: 'old' } }));
+
+  it('are rejected in the query string', async () => {
+    const path = `kv2/data/options?options=${encodeURIComponent('{"cas":0}')}`;
+    expect((await admin.send(method, path, { data: {} })).text).toContain('options must be sent in the top level');
+    expect((await admin.send(method, path, { data: {}, options: {} })).status).toBe(400);
+  });
+
+  it.each([{}, null])('may be %j, as clients send them', async (options) => {
+    expect((await admin.send(method, 'kv2/data/options', { data: {}, options })).status).toBe(200);
   });
 });
 

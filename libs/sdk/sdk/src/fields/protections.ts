@@ -9,6 +9,7 @@ export const SAFETY_OPTIONS: readonly string[] = [
   'check',
   'check_mode',
   'check_only',
+  'create_only',
   'dry',
   'dry_run',
   'hold',

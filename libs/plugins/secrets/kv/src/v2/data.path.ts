@@ -46,6 +46,8 @@ export const dataPath = definePath('data/:path*', {
       'Write options: `cas`, the expected current version, and `cas_created_time`, its `created_time`.',
       {
         knownOptions: writeOptions,
+        // As a safety option it could not be empty, and Vault's clients send it so.
+        protection: 'limit',
         usedBy: ['update', 'patch', 'delete'],
         sinceFormat: { format: 8, member: 'cas_created_time', storesNothing: true },
       },
