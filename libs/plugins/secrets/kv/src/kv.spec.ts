@@ -21,6 +21,27 @@ async function valueOf(engine: OpenEngine, path: string, version = 0): Promise<u
   return answer?.data?.data;
 }
 
+describe('the created_time of a version', () => {
+  it.each([1, 10])('tells apart the writes of one millisecond, with max_versions %i', async (limit) => {
+    const engine = await openV2();
+    await engine.update('config', { max_versions: limit });
+    const times = [];
+    for (const a of [1, 2, 3]) times.push((await write(engine, 'app', { a }))?.data?.created_time);
+    const writeIf = (time: unknown) => engine.update('data/app', { data: {}, options: { cas_created_time: time } });
+    for (const time of times.slice(0, -1)) await expect(writeIf(time)).rejects.toThrow('did not match');
+    expect((await writeIf(times.at(-1)))?.data?.version).toBe(4);
+  });
+
+  it('does not follow a time in the future', async () => {
+    const engine = await openV2();
+    const now = (await write(engine, 'other', {}))?.data?.created_time;
+    const future = '2999-01-01T00:00:00Z';
+    const versions = { 1: { created_time: future, data: {} } };
+    await engine.update('import/app', { created_time: future, updated_time: future, current_version: 1, versions });
+    expect((await write(engine, 'app', {}))?.data).toMatchObject({ version: 2, created_time: now });
+  });
+});
+
 describe('KV version 1', () => {
   it('replaces all fields by each write', async () => {
     const engine = await openV1();
