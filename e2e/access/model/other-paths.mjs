@@ -88,8 +88,22 @@ function ofOwnRoute(request) {
     }));
 }
 
+/** Deleting one field of an AppRole is updating the role. @param {Request} request @returns {OtherRequest[]} */
+function ofRoleField({ operation, path, wrap }) {
+  const [, role] = /^(.*auth\/approle\/role\/[^/]+)\/[^/]+$/.exec(path) ?? [];
+  if (operation !== 'delete' || !role) return [];
+  return [
+    { request: { operation: 'update', path: role, wrap }, obeys: 'narrower rules', hasOwnParameters: true, name: '' },
+  ];
+}
+
 /** @param {Request} request @returns {OtherRequest[]} */
-export const otherRequestsOf = (request) => [...ofSecret(request), ...ofSamePaths(request), ...ofOwnRoute(request)];
+export const otherRequestsOf = (request) => [
+  ...ofSecret(request),
+  ...ofRoleField(request),
+  ...ofSamePaths(request),
+  ...ofOwnRoute(request),
+];
 
 /** How much of an object's name a pattern spells out. @param {string} pattern @param {string} path @param {string} name */
 export function spelledOut(pattern, path, name) {
