@@ -561,3 +561,12 @@ describe('reports', () => {
     ]);
   });
 });
+
+it('reports the capabilities of a path that begins with a namespace under its other paths', async () => {
+  const policy = rule('pay/kv/*', 'read') + rule('pay/kv/data/hidden', 'deny');
+  await server.write('sys/policies/acl/across', { policy });
+  const { auth } = await server.write('auth/token/create', { policies: ['across'] });
+  const paths = ['pay/kv/subkeys/hidden', 'pay/kv/subkeys/open'];
+  const { data } = await server.write('sys/capabilities', { token: auth.client_token, paths });
+  expect(paths.map((path) => data[path])).toEqual([['deny'], ['read']]);
+});

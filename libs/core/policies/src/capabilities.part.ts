@@ -5,7 +5,7 @@ import type { Judges } from './capabilities.path.ts';
 /** Tells what a token may do on some paths. */
 export const capabilities = definePart({
   name: 'capabilities',
-  needs: ['tokens', 'authorizer'],
-  create: ({ tokens, authorizer }): Judges => ({ tokens, authorizer }),
+  needs: ['tokens', 'authorizer', 'namespaces'],
+  create: ({ tokens, authorizer, namespaces }): Judges => ({ tokens, authorizer, namespaces }),
   paths: capabilityPaths,
 });

@@ -36,8 +36,9 @@ function world(): PathAsker {
         ),
       ),
   };
+  const namespaces = { resolve: (_: string, path: string) => ({ namespace: ROOT_NAMESPACE, path }) };
   return askPaths(
-    servedPaths(capabilityPaths, () => ({ tokens, authorizer })),
+    servedPaths(capabilityPaths, () => ({ tokens, authorizer, namespaces })),
     new TestStore().transactor(),
   );
 }

@@ -3,7 +3,7 @@ import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
 import type { NamespaceRef, PathDeclaration, RequestContext, ResponseOf } from '@coffer/sdk';
 import { capabilitiesOf, conditionsOn, coreContext } from '@coffer/core-authorizer';
 import { isWithin } from '@coffer/core-router';
-import type { Authorizer, Principal, TokenStore } from '@coffer/core-api';
+import type { Authorizer, Namespaces, Principal, TokenStore } from '@coffer/core-api';
 import { askedPaths } from './asked-paths.ts';
 import { capabilitiesResponse } from './responses.ts';
 
@@ -11,6 +11,7 @@ import { capabilitiesResponse } from './responses.ts';
 export interface Judges {
   readonly tokens: TokenStore;
   readonly authorizer: Pick<Authorizer, 'resolve' | 'storedPathsOf'>;
+  readonly namespaces: Pick<Namespaces, 'resolve'>;
 }
 
 const pathFields = {
@@ -36,14 +37,14 @@ export const capabilityPaths: readonly PathDeclaration<Judges>[] = [
       summary: 'Check the capabilities of the calling token',
       runs: 'any',
       response: capabilitiesResponse,
-      handler: ({ authorizer }: Judges, fields, context) => {
+      handler: ({ authorizer, namespaces }: Judges, fields, context) => {
         const { principal } = coreContext(context);
         if (!principal) throw new RequestError('permission-denied');
         // Vault's Go client sends its own token.
         if (fields.token && !equalInConstantTime(fields.token, context.request.token?.reveal() ?? ''))
           context.warn('"token" has no effect: the calling token is checked. Use sys/capabilities for another one');
         const prefix = prefixOf(fields.namespace, context.request.namespace);
-        return judge(authorizer, principal, pathsOf(fields), context, prefix, fields.conditions);
+        return judge({ authorizer, namespaces }, principal, pathsOf(fields), context, prefix, fields.conditions);
       },
     },
   }),
@@ -56,12 +57,17 @@ export const capabilityPaths: readonly PathDeclaration<Judges>[] = [
       summary: 'Check the capabilities of a token',
       runs: 'any',
       response: capabilitiesResponse,
-      handler: async ({ tokens, authorizer }: Judges, fields, context) => {
+      handler: async ({ tokens, authorizer, namespaces }: Judges, fields, context) => {
         if (!fields.token) throw badRequest('no token found');
         const paths = pathsOf(fields);
         const entry = await tokens.lookup(new Secret(fields.token));
         if (!entry || !isWithin(entry.namespace, context.request.namespace)) throw badRequest('invalid token');
-        return judge(authorizer, await authorizer.resolve(entry, context.request.connection), paths, context);
+        return judge(
+          { authorizer, namespaces },
+          await authorizer.resolve(entry, context.request.connection),
+          paths,
+          context,
+        );
       },
     },
   }),
@@ -74,12 +80,17 @@ export const capabilityPaths: readonly PathDeclaration<Judges>[] = [
       summary: 'Check the capabilities of a token by accessor',
       runs: 'any',
       response: capabilitiesResponse,
-      handler: async ({ tokens, authorizer }: Judges, fields, context) => {
+      handler: async ({ tokens, authorizer, namespaces }: Judges, fields, context) => {
         if (!fields.accessor) throw badRequest('missing accessor');
         const paths = pathsOf(fields);
         const entry = await tokens.byAccessor(fields.accessor);
         if (!entry || !isWithin(entry.namespace, context.request.namespace)) throw badRequest('invalid accessor');
-        return judge(authorizer, await authorizer.resolve(entry, context.request.connection), paths, context);
+        return judge(
+          { authorizer, namespaces },
+          await authorizer.resolve(entry, context.request.connection),
+          paths,
+          context,
+        );
       },
     },
   }),
@@ -104,7 +115,7 @@ function prefixOf(sent: string | undefined, own: NamespaceRef): string {
 }
 
 async function judge(
-  authorizer: Judges['authorizer'],
+  { authorizer, namespaces }: Omit<Judges, 'tokens'>,
   principal: Principal,
   paths: readonly string[],
   context: RequestContext,
@@ -115,8 +126,12 @@ async function judge(
   const pairs: [string, readonly string[]][] = [];
   for (const path of paths) {
     const full = prefix === '' ? path : prefix + path.replace(/^\//, '');
-    const storedPaths = await authorizer.storedPathsOf({ namespace, path: full.replace(/^\//, ''), operation: 'read' });
-    const asked = { namespace, path: full, storedPaths };
+    // The path may begin with namespaces, and only the last of them has the route that declares its other paths.
+    const located = await namespaces.resolve(namespace.path, full.replace(/^\//, ''));
+    const isBelow = located.namespace.path.length > namespace.path.length && located.path !== '';
+    const place = isBelow ? { namespace: located.namespace, path: located.path } : { namespace, path: full };
+    const read = { ...place, path: place.path.replace(/^\//, ''), operation: 'read' } as const;
+    const asked = { ...place, storedPaths: await authorizer.storedPathsOf(read) };
     const conditions = withConditions ? conditionsOn(principal, asked) : [];
     pairs.push([path, [...capabilitiesOf(principal, asked), ...conditions]]);
     // Each path may have to be compared with thousands of rules.
