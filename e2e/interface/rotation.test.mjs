@@ -257,7 +257,7 @@ describe('KV rotations in the web UI', () => {
 
     await ask('Take over');
     endpoint.secret = SIGNING_SECRET;
-    await api('POST', ROTATION, { url: `${endpoint.url}/v2`, secret: SIGNING_SECRET });
+    await api('POST', ROTATION, { url: `${endpoint.url}/v2`, secret: SIGNING_SECRET, moved_from: endpoint.url });
     await press('Take over', dialog());
     await see('Somebody else changed', dialog());
     assert.notEqual((await stored()).owner.client_name, 'bob (userpass)');
