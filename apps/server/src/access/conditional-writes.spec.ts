@@ -120,6 +120,25 @@ it('creates and deletes only what was read', async () => {
   expect((await admin.writeIf(etag, 'kv1/new', undefined, 'DELETE')).status).toBe(204);
 });
 
+it.each(['destroy', 'undelete'])("makes a %s of versions conditional on the secret's metadata", async (action) => {
+  await server.write(`team/kv2/data/${action}`, { data: { a: '1' } });
+  const stale = await admin.etagOf(`kv2/metadata/${action}`);
+  await server.write(`team/kv2/data/${action}`, { data: { a: '2' } });
+  const writeIf = (etag: unknown) => admin.writeIf(etag, `kv2/${action}/${action}`, { versions: [1] });
+  expect(await writeIf(stale)).toMatchObject(CONFLICT);
+  expect((await writeIf(await admin.etagOf(`kv2/metadata/${action}`))).status).toBe(204);
+});
+
+it('makes the configuration of a Transit key conditional on the key', async () => {
+  await server.write('team/sys/mounts/transit', { type: 'transit' });
+  await server.write('team/transit/keys/key');
+  const stale = await admin.etagOf('transit/keys/key');
+  await server.write('team/transit/keys/key/rotate');
+  const writeIf = (etag: unknown) => admin.writeIf(etag, 'transit/keys/key/config', { min_decryption_version: 1 });
+  expect(await writeIf(stale)).toMatchObject(CONFLICT);
+  expect((await writeIf(await admin.etagOf('transit/keys/key'))).status).toBe(200);
+});
+
 describe('a merge of entities', () => {
   const MERGE = 'identity/entity/merge';
 

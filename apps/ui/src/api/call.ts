@@ -39,8 +39,6 @@ export interface CallOptions {
   readonly isReusable?: boolean;
   /** The caller has shown what the request affects. Its warnings appear only if one has a code, such as a site's. */
   readonly reportsWarnings?: boolean;
-  /** Runs before the request is sent again after an MFA or approval dialog, and stops it by throwing. */
-  readonly beforeResend?: () => Promise<void>;
   /** Gets the ETag of a successful read. */
   readonly onEtag?: (etag: string | undefined) => void;
 }
@@ -105,7 +103,6 @@ export async function call(method: Method, path: string, options: CallOptions): 
   const subject = `${operation} ${target && `${target}/`}${path}`;
   const isPreview = isDryRun(path, body);
   if (!isPreview) await confirmConsequence(`${method} ${template}`, subject, objectOf(path, body));
-  let attempts = 0;
   const response = sendAuthorized({
     key: JSON.stringify([method, target, url, content, options.headers]),
     resource: JSON.stringify([target, url]),
@@ -114,12 +111,10 @@ export async function call(method: Method, path: string, options: CallOptions): 
     hasBody: content !== undefined || options.headers !== undefined,
     isBackground,
     isReusable: options.isReusable ?? isBackground,
-    send: async (headers) => {
-      if (attempts++ > 0) await options.beforeResend?.();
-      return whileSignedIn(path, isBackground, () =>
+    send: (headers) =>
+      whileSignedIn(path, isBackground, () =>
         sendOnce(method, url, content, { ...options, namespace: target, headers: { ...options.headers, ...headers } }),
-      );
-    },
+      ),
     runApproved,
   }).catch((error: unknown) => {
     if (error instanceof ApiError && target === namespace()) error.request = { path, operation };

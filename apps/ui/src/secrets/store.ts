@@ -238,7 +238,7 @@ export async function undelete(place: Place, version: number, seen: Metadata): P
   try {
     await writeAfterCheck(
       (options) => assertNotRecreated(place, seen, options),
-      (options) => ask('POST {kv}/undelete/{path}', fields, { ...options, headers }),
+      (condition) => ask('POST {kv}/undelete/{path}', fields, { headers: { ...condition, ...headers } }),
     );
   } catch (error) {
     if (!(error instanceof ApiError) || error.status !== 400) throw error;
@@ -250,7 +250,7 @@ export async function undelete(place: Place, version: number, seen: Metadata): P
 export async function destroyVersion(place: Place, version: number, seen: Metadata): Promise<void> {
   await writeAfterCheck(
     (options) => assertNotRecreated(place, seen, options),
-    (options) => ask('POST {kv}/destroy/{path}', { ...versioned(place), versions: [version] }, options),
+    (headers) => ask('POST {kv}/destroy/{path}', { ...versioned(place), versions: [version] }, { headers }),
   );
 }
 

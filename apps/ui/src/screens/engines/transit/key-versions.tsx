@@ -94,7 +94,7 @@ function AllowQuestion({ mount, name, transitKey, least, close }: AllowQuestionP
         if (!allowsSameVersions(seen, await askData('GET {transit}/keys/{name}', key, options)))
           throw unseenChange('key');
       },
-      (options) => ask('POST {transit}/keys/{name}/config', { ...key, ...allowedFrom(seen, least) }, options),
+      (headers) => ask('POST {transit}/keys/{name}/config', { ...key, ...allowedFrom(seen, least) }, { headers }),
     );
   return (
     <Question

@@ -29,6 +29,8 @@ const fields = {
   versions: field.commaInts('Version numbers.'),
 };
 
+const comparedPaths = ({ path }: { readonly path: string }): readonly string[] => [`metadata/${path}`];
+
 /**
  * @param skipsMissing Vault's clients expect a success for a version that does not exist
  * @throws RequestError for a version that an undeletion cannot bring back
@@ -76,6 +78,7 @@ export const deletePath = definePath('delete/:path*', {
   preview: ({ path, versions }) => previewVersions('delete', path, versions),
   update: {
     summary: 'Delete versions',
+    comparedPaths,
     removes: (_: Kv2, { path, versions }, context) => versionsRemoval(context, path, versions),
     response: returns.empty,
     handler: (engine: Kv2, { path, versions }, context) => {
@@ -97,6 +100,7 @@ export const undeletePath = definePath('undelete/:path*', {
   preview: ({ path, versions }) => previewVersions('undelete', path, versions),
   update: {
     summary: 'Undelete versions',
+    comparedPaths,
     response: returns.empty,
     handler: async (engine: Kv2, { path, versions }, context) => {
       const { view, nowMs } = context;
@@ -119,6 +123,7 @@ export const destroyPath = definePath('destroy/:path*', {
   preview: ({ path, versions }) => previewVersions('destroy', path, versions),
   update: {
     summary: 'Destroy versions',
+    comparedPaths,
     removes: (_: Kv2, { path, versions }, context) => versionsRemoval(context, path, versions),
     response: returns.empty,
     handler: (engine: Kv2, { path, versions }, context) =>

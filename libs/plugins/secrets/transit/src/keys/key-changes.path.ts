@@ -43,6 +43,7 @@ export const keyConfigPath = definePath('keys/:name/config', {
   target: (_: Transit, { name }, { view }) => keys.has(view, name),
   update: {
     summary: 'Update the configuration of a key',
+    comparedPaths: ({ name }) => [`keys/${name}`],
     response: keyResponse,
     handler: async ({ mount }: Transit, sent, { view, nowMs }) => {
       const before = await presentKey(view, sent.name);
