@@ -492,8 +492,8 @@ sync-destroys-foreign-versions:
 write-brings-a-revoked-value-back:
   kind: durability
   file: libs/core/secrets/src/rotation/follow-write.ts
-  find: '!rotation.isUnset && !isCurrent &&'
-  replace: false &&
+  find: invalid.includes(digest)
+  replace: 'false'
   test:
     file: apps/server/src/rotation/schedule.spec.ts
     name: cannot be written back once it is revoked or dismissed, by any route
