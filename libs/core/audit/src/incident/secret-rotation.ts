@@ -38,7 +38,7 @@ function writtenRotations({ accesses }: Investigation): ReadonlyMap<string, numb
   return writes;
 }
 
-/** The IDs of the namespaces in which leaked tokens may have made a rotation forget a key. Its path may have changed. */
+/** The IDs of the namespaces in which leaked tokens may have made a rotation forget a key, at any of its paths. */
 function tamperedNamespaces({ accesses }: Investigation): ReadonlySet<string> {
   const ids = new Set<string>();
   for (const access of accesses.values()) {

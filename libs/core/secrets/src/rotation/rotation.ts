@@ -76,7 +76,7 @@ export interface Rotation extends Source {
   readonly keys: readonly string[];
   readonly periodSeconds: number;
   readonly overlapSeconds: number;
-  /** Nobody has chosen the overlap, so it follows the period. */
+  /** The overlap was never set, so it follows the period. */
   readonly hasDefaultOverlap: boolean;
   readonly owner: Owner;
   /** Whether the owner's request waited for an approval. */
