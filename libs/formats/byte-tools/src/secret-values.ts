@@ -1,0 +1,69 @@
+/* Tells the credentials in a secret from its settings, such as a port or a host name. */
+import { unescape } from 'node:querystring';
+import { isRawJson } from '@coffer/sdk';
+import { withLineFeeds } from './value-forms.ts';
+
+/** A text or a number of a secret, at any depth. */
+export interface Leaf {
+  /** The secret's own key that it is under. */
+  readonly key: string;
+  /** The nearest key: `key`, unless it is nested. */
+  readonly name: string;
+  readonly text: string;
+}
+
+const URL_PASSWORD = /:\/\/[^\s:/@]*:([^\s@]{1,256})@/g;
+/** As in a connection string, an environment file, JSON or YAML. */
+const ASSIGNED_SECRET = /(?:pass(?:word|wd)?|pwd|secret|token|key)["']? *[=:] *(?:"([^"]*)"|'([^']*)'|([^\s;&]+))/gi;
+const AUTHORIZATION = /\b(?:Bearer|Basic) +([\w+/.~=-]+)/g;
+const CREDENTIAL_NAME = /(?:pass(?:word|wd|phrase)?|pwd?|secret|token|key|credentials?)$/i;
+/** Of words, numbers, host names, addresses and paths: letters of one case with few digits, or digits alone. */
+const ORDINARY_WORD = /^(?:\d{1,4}|\d{0,4}(?:\p{Lu}?\p{Ll}{1,20}|\p{Lu}{1,20})\d{0,4}\p{Ll}?)$/u;
+const NUMBER_OF_A_SETTING = /^\d{1,12}$/;
+const BETWEEN_WORDS = /[^\p{L}\d]+/u;
+/** A path, a URL or a host name says where something is, even under a key such as `TLS_KEY`. */
+const LOCATION = /^(?:\.{0,2}\/|[a-z][a-z\d+.-]*:\/\/)/;
+
+/** The texts and numbers of a secret's data, trimmed, in no particular order. */
+export function leavesOf(data: unknown): readonly Leaf[] {
+  const leaves: Leaf[] = [];
+  // A list that grows, since clients choose how deep the data is.
+  const waiting: { key: string | undefined; name: string; value: unknown }[] = [
+    { key: undefined, name: '', value: data },
+  ];
+  for (const { key, name, value } of waiting) {
+    const add = (text: string): number => leaves.push({ key: key ?? '', name, text: text.trim() });
+    if (typeof value === 'string' || typeof value === 'number') add(String(value));
+    else if (typeof value !== 'object' || value === null) continue;
+    else if (isRawJson(value)) add(value.rawJSON);
+    else
+      for (const [member, inner] of Object.entries(value))
+        waiting.push({ key: key ?? member, name: Array.isArray(value) ? name : member, value: inner });
+  }
+  return leaves;
+}
+
+/** The credentials within a text, such as the password of a URL. They stay the same when the text around them changes. */
+export function credentialsIn(text: string): readonly string[] {
+  return [
+    ...text.matchAll(URL_PASSWORD).map(([, password = '']) => unescape(password)),
+    ...text.matchAll(ASSIGNED_SECRET).map(([, double, single, bare = '']) => double ?? single ?? bare),
+    ...text.matchAll(AUTHORIZATION).map(([, credential = '']) => credential),
+  ];
+}
+
+const isOrdinaryWord = (word: string): boolean =>
+  word === '' || ORDINARY_WORD.test(word) || NUMBER_OF_A_SETTING.test(word);
+
+/** Whether a text consists of words and numbers, as host names, addresses, paths and sentences do. */
+const isOrdinary = (text: string): boolean => text.split(BETWEEN_WORDS).every(isOrdinaryWord);
+
+/**
+ * What is worth searching for in a leaf: itself, unless it is an ordinary setting, and the credentials within it.
+ * Under a key such as `PASSWORD`, words count too. The caller leaves out what is too short for its purpose.
+ */
+export function secretValuesOf({ name, text }: Leaf): readonly string[] {
+  const isNamedCredential = CREDENTIAL_NAME.test(name) && !LOCATION.test(text);
+  const whole = isNamedCredential || !isOrdinary(text) ? [text] : [];
+  return [...new Set([...whole, ...credentialsIn(text)].map(withLineFeeds))].filter((value) => value !== '');
+}

@@ -1,0 +1,52 @@
+import { leavesOf, secretValuesOf } from './secret-values.ts';
+import { ValueFinder } from './value-forms.ts';
+
+const base64 = (text: string, encoding: BufferEncoding = 'base64') => Buffer.from(text).toString(encoding);
+
+const FORMS: Record<string, (value: string) => string> = {
+  alone: (value) => value,
+  'within a text': (value) => `Bearer x${value}y`,
+  'in a URL': (value) => `postgres://shop:${encodeURIComponent(value)}@db/shop`,
+  'in a form': (value) => new URLSearchParams({ a: '1', key: value }).toString(),
+  'encoded twice': (value) => encodeURIComponent(encodeURIComponent(value)),
+  'in JSON': (value) => JSON.stringify({ value }).replaceAll('/', '\\/').replaceAll('é', '\\u00e9'),
+  'in base64': (value) => base64(value),
+  'in base64, after one byte': (value) => `Basic ${base64(`:${value}`)}`,
+  'in base64, after two bytes': (value) => `id_${base64(`u:${value}!`, 'base64url')}`,
+  'in wrapped base64': (value) => base64(`${'-'.repeat(50)}${value}`).replace(/.{76}/g, '$&\r\n  '),
+  'in base64 within JSON within base64': (value) => base64(JSON.stringify({ auth: base64(`user:${value}`) })),
+  'with CRLF': (value) => value.replaceAll('\n', '\r\n'),
+};
+
+describe.each(['Zq81xw0Lm4Tb', 'ab/cd+e "f"?é>>>9100==', 'first line\nsecond line'])('the value %j', (value) => {
+  it.each(Object.entries(FORMS))('is found %s, unlike one that differs in one character', (_form, encode) => {
+    const others = [...value].map((_, index) => [...value].with(index, '#').join(''));
+    expect([...new ValueFinder([value, ...others]).valuesIn(encode(value))]).toEqual([value]);
+  });
+});
+
+describe('secretValuesOf', () => {
+  const valuesOf = (data: unknown) => leavesOf(data).flatMap(secretValuesOf);
+
+  it.each([
+    3000,
+    'db-01.eu-west-1.example.com:5432',
+    '10.20.30.40',
+    'https://api.example.com/v2/orders?limit=10',
+    'ann.lee@example.com',
+    '/etc/ssl/certs/ca-certificates.crt',
+    'production',
+    'Welcome to the shop!',
+  ])('leaves out the setting %j', (value) => expect(valuesOf({ SETTING: value })).toEqual([]));
+
+  it('keeps generated values, and words under the name of a credential', () => {
+    const hook = 'https://hooks.example.com/T0/x7Kq91LmZp0aB3';
+    const data = { a: 'Zq81xw0Lm4Tb', b: hook, db: { password: 'correct-horse-battery' }, TLS_KEY: '/etc/tls/key.pem' };
+    expect(valuesOf(data)).toEqual(['Zq81xw0Lm4Tb', hook, 'correct-horse-battery']);
+  });
+
+  it('keeps the credential within a text', () => {
+    expect(valuesOf({ URL: 'postgres://shop:plain%20words%20only@db/shop' })).toContain('plain words only');
+    expect(valuesOf({ HEADER: 'Bearer ab/cd9Kq1x==' })).toContain('ab/cd9Kq1x==');
+  });
+});

@@ -1,0 +1,86 @@
+/* Finds known values in a text, also where they are part of it or encoded. */
+import { unescape } from 'node:querystring';
+
+/** Shorter values can be guessed, and occur in other texts by chance. */
+export const MIN_SEARCHED_LENGTH = 12;
+
+/** Enough for a registry's credentials: base64 within JSON within base64. */
+const DECODINGS_MAX = 3;
+const LINE_BREAK = /\r?\n[ \t]*/g;
+/** Both alphabets. 16 characters encode `MIN_SEARCHED_LENGTH` bytes. */
+const BASE64_RUN = /[\w+/-]{16,}/g;
+/** What is left of decoded bytes without invalid UTF-8 and control characters. */
+const READABLE_RUN = /(?:[^\p{Cc}\uFFFD]|[\t\n\r]){12}[^\uFFFD]*/gu;
+const PERCENT_ESCAPE = /%[\da-f]{2}/i;
+const JSON_ESCAPE = /\\(?:["\\/bfnrt]|u[\da-fA-F]{4})/g;
+
+function* base64Decodings(text: string): Generator<string> {
+  for (const run of text.replace(LINE_BREAK, '').match(BASE64_RUN) ?? []) {
+    // What precedes the encoded part may look like base64 too, so each alignment is tried.
+    for (let offset = 0; offset < 4; offset++)
+      yield* Buffer.from(run.slice(offset), 'base64').toString().match(READABLE_RUN) ?? [];
+  }
+}
+
+/** The results of undoing one encoding. */
+function* decodings(text: string): Generator<string> {
+  if (PERCENT_ESCAPE.test(text)) yield unescape(text);
+  // A form encodes a space as a plus sign.
+  if (text.includes('+')) yield unescape(text.replaceAll('+', ' '));
+  if (text.includes('\\')) yield text.replace(JSON_ESCAPE, (escape) => JSON.parse(`"${escape}"`) as string);
+  yield* base64Decodings(text);
+}
+
+/** Makes a value of several lines equal on all systems. */
+export const withLineFeeds = (text: string): string => text.replaceAll('\r\n', '\n');
+
+/**
+ * A text, and what it says once percent-encoding, JSON's escapes and base64 are undone, up to three layers deep.
+ * Lines end with a line feed alone. The time is linear in the length of the text.
+ */
+export function formsOf(text: string): ReadonlySet<string> {
+  const forms = new Set([withLineFeeds(text)]);
+  let layer = [...forms];
+  for (let depth = 0; depth < DECODINGS_MAX; depth++) {
+    const known = forms.size;
+    for (const form of layer) for (const decoded of decodings(form)) forms.add(withLineFeeds(decoded));
+    layer = [...forms].slice(known);
+  }
+  return forms;
+}
+
+/** Searches texts for any number of values at once. The time does not grow with their number. */
+export class ValueFinder {
+  readonly #values = new Set<string>();
+  /** The lengths of the values that begin alike. */
+  readonly #lengthsByStart = new Map<string, Set<number>>();
+  readonly #startLength: number;
+
+  /** @param values none is empty, and their lines end as `withLineFeeds` leaves them */
+  constructor(values: Iterable<string>) {
+    for (const value of values) this.#values.add(value);
+    this.#startLength = this.#values.values().reduce((min, { length }) => Math.min(min, length), MIN_SEARCHED_LENGTH);
+    for (const value of this.#values) {
+      const start = value.slice(0, this.#startLength);
+      const lengths = this.#lengthsByStart.get(start) ?? new Set();
+      this.#lengthsByStart.set(start, lengths.add(value.length));
+    }
+  }
+
+  /** The values that a text holds in any of its forms. */
+  valuesIn(text: string): ReadonlySet<string> {
+    const found = new Set<string>();
+    if (text.length < this.#startLength) return found;
+    for (const form of formsOf(text)) {
+      for (let index = 0; index + this.#startLength <= form.length; index++) {
+        const lengths = this.#lengthsByStart.get(form.slice(index, index + this.#startLength));
+        if (!lengths) continue;
+        for (const length of lengths) {
+          const part = form.slice(index, index + length);
+          if (this.#values.has(part)) found.add(part);
+        }
+      }
+    }
+    return found;
+  }
+}
