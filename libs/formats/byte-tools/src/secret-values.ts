@@ -17,6 +17,10 @@ const URL_PASSWORD = /:\/\/[^\s:/@]*:([^\s@]{1,256})@/g;
 const ASSIGNED_SECRET = /(?:pass(?:word|wd)?|pwd|secret|token|key)["']? *[=:] *(?:"([^"]*)"|'([^']*)'|([^\s;&]+))/gi;
 const AUTHORIZATION = /\b(?:Bearer|Basic) +([\w+/.~=-]+)/g;
 const CREDENTIAL_NAME = /(?:pass(?:word|wd|phrase)?|pwd?|secret|token|key|credentials?)$/i;
+/** These identify something, and many secrets share them. A `secret_id` is not among them. */
+const IDENTIFIER_NAME =
+  /(?:account|app|application|client|key|organization|org|project|role|subscription|tenant)[_-]?id$/i;
+const PUBLIC_KEY = /^(?:-----BEGIN (?:CERTIFICATE|PUBLIC KEY)-----|ssh-(?:rsa|ed25519) |ecdsa-sha2-)/;
 /** Of words, numbers, host names, addresses and paths: letters of one case with few digits, or digits alone. */
 const ORDINARY_WORD = /^(?:\d{1,4}|\d{0,4}(?:\p{Lu}?\p{Ll}{1,20}|\p{Lu}{1,20})\d{0,4}\p{Ll}?)$/u;
 const NUMBER_OF_A_SETTING = /^\d{1,12}$/;
@@ -63,6 +67,7 @@ const isOrdinary = (text: string): boolean => text.split(BETWEEN_WORDS).every(is
  * Under a key such as `PASSWORD`, words count too. The caller leaves out what is too short for its purpose.
  */
 export function secretValuesOf({ name, text }: Leaf): readonly string[] {
+  if (IDENTIFIER_NAME.test(name) || (PUBLIC_KEY.test(text) && !text.includes('PRIVATE KEY'))) return [];
   const isNamedCredential = CREDENTIAL_NAME.test(name) && !LOCATION.test(text);
   const whole = isNamedCredential || !isOrdinary(text) ? [text] : [];
   return [...new Set([...whole, ...credentialsIn(text)].map(withLineFeeds))].filter((value) => value !== '');

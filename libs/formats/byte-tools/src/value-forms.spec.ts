@@ -39,6 +39,13 @@ describe('secretValuesOf', () => {
     'Welcome to the shop!',
   ])('leaves out the setting %j', (value) => expect(valuesOf({ SETTING: value })).toEqual([]));
 
+  it('leaves out identifiers and certificates, but no secret ID and no private key', () => {
+    const [id, certificate] = ['5f0c1e9a-77b2-4c1d-9e3f-0a6b8d2c4e71', '-----BEGIN CERTIFICATE-----\nMIIB9x7Kq'];
+    const bundle = `${certificate}\n-----BEGIN PRIVATE KEY-----`;
+    expect(valuesOf({ TENANT_ID: id, ca: certificate })).toEqual([]);
+    expect(valuesOf({ SECRET_ID: id, tls: bundle })).toEqual([id, bundle]);
+  });
+
   it('keeps generated values, and words under the name of a credential', () => {
     const hook = 'https://hooks.example.com/T0/x7Kq91LmZp0aB3';
     const data = { a: 'Zq81xw0Lm4Tb', b: hook, db: { password: 'correct-horse-battery' }, TLS_KEY: '/etc/tls/key.pem' };

@@ -6,11 +6,12 @@ export const MIN_SEARCHED_LENGTH = 12;
 
 /** Enough for a registry's credentials: base64 within JSON within base64. */
 const DECODINGS_MAX = 3;
+const HASHES = 1 << 18;
 const LINE_BREAK = /\r?\n[ \t]*/g;
 /** Both alphabets. 16 characters encode `MIN_SEARCHED_LENGTH` bytes. */
 const BASE64_RUN = /[\w+/-]{16,}/g;
-/** What is left of decoded bytes without invalid UTF-8 and control characters. */
-const READABLE_RUN = /(?:[^\p{Cc}\uFFFD]|[\t\n\r]){12}[^\uFFFD]*/gu;
+/** What is left of decoded bytes without invalid UTF-8. Random bytes seldom have such a run. */
+const READABLE_RUN = /[^\uFFFD]{12,}/g;
 const PERCENT_ESCAPE = /%[\da-f]{2}/i;
 const JSON_ESCAPE = /\\(?:["\\/bfnrt]|u[\da-fA-F]{4})/g;
 
@@ -25,8 +26,6 @@ function* base64Decodings(text: string): Generator<string> {
 /** The results of undoing one encoding. */
 function* decodings(text: string): Generator<string> {
   if (PERCENT_ESCAPE.test(text)) yield unescape(text);
-  // A form encodes a space as a plus sign.
-  if (text.includes('+')) yield unescape(text.replaceAll('+', ' '));
   if (text.includes('\\')) yield text.replace(JSON_ESCAPE, (escape) => JSON.parse(`"${escape}"`) as string);
   yield* base64Decodings(text);
 }
@@ -44,8 +43,10 @@ export function formsOf(text: string): ReadonlySet<string> {
   for (let depth = 0; depth < DECODINGS_MAX; depth++) {
     const known = forms.size;
     for (const form of layer) for (const decoded of decodings(form)) forms.add(withLineFeeds(decoded));
-    layer = [...forms].slice(known);
+    layer = forms.size === known ? [] : [...forms].slice(known);
   }
+  // An HTML form encodes a space as a plus sign.
+  for (const form of [...forms]) if (form.includes('+')) forms.add(withLineFeeds(unescape(form.replaceAll('+', ' '))));
   return forms;
 }
 
@@ -55,6 +56,8 @@ export class ValueFinder {
   /** The lengths of the values that begin alike. */
   readonly #lengthsByStart = new Map<string, Set<number>>();
   readonly #startLength: number;
+  /** By `#hashAt`: whether a value may begin there. It rules out most positions without making a string. */
+  readonly #mayStart = new Uint8Array(HASHES);
 
   /** @param values none is empty, and their lines end as `withLineFeeds` leaves them */
   constructor(values: Iterable<string>) {
@@ -64,6 +67,7 @@ export class ValueFinder {
       const start = value.slice(0, this.#startLength);
       const lengths = this.#lengthsByStart.get(start) ?? new Set();
       this.#lengthsByStart.set(start, lengths.add(value.length));
+      this.#mayStart[this.#hashAt(value, 0)] = 1;
     }
   }
 
@@ -73,6 +77,7 @@ export class ValueFinder {
     if (text.length < this.#startLength) return found;
     for (const form of formsOf(text)) {
       for (let index = 0; index + this.#startLength <= form.length; index++) {
+        if (this.#mayStart[this.#hashAt(form, index)] === 0) continue;
         const lengths = this.#lengthsByStart.get(form.slice(index, index + this.#startLength));
         if (!lengths) continue;
         for (const length of lengths) {
@@ -82,5 +87,13 @@ export class ValueFinder {
       }
     }
     return found;
+  }
+
+  /** Of the first, the middle and the last character of what may be the start of a value. */
+  #hashAt(text: string, index: number): number {
+    const first = text.charCodeAt(index);
+    const middle = text.charCodeAt(index + (this.#startLength >> 1));
+    const last = text.charCodeAt(index + this.#startLength - 1);
+    return ((first * 67 + middle) * 67 + last) % HASHES;
   }
 }
