@@ -648,6 +648,7 @@ tasks:
   engines/database: { tier: core, seconds: 40, needs: [postgresql] }
   engines/database-pooler: { tier: rotating, seconds: 10, needs: [pgbouncer, postgresql] }
   engines/database-sessions: { tier: rotating, seconds: 30, needs: [mariadb, postgresql] }
+  engines/leaked-value: { tier: rotating, seconds: 12, needs: [postgresql] }
   engines/verified-tls: { tier: rotating, seconds: 45, needs: [mariadb, netns, openssl, postgresql, releases] }
   engines/killed-makers:
     tier: rotating

@@ -386,7 +386,7 @@ describe('a mark', () => {
   });
 
   it('is dismissed for the values that are left, and for that incident alone', async () => {
-    const data = { user: 'app', password: 'leaked-1' };
+    const data = { user: 'app', password: 'leaked-only-here' };
     const [other, token] = [await leak('kv/data/known', data), await leak('kv/data/known', data)];
     await respond(token);
     await server.write('kv/data/known', { data: { ...data, password: 'new' } });

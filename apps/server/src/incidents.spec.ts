@@ -42,7 +42,8 @@ async function tokenWith(policy: string, namespace = ''): Promise<{ client_token
 const appToken = async (namespace = ''): Promise<string> => (await tokenWith(APP, namespace)).client_token;
 const child = async (token: string, body = {}, path = 'auth/token/create'): Promise<string> =>
   (await server.write(path, body, token)).auth.client_token;
-const put = (path: string, token?: string): Promise<unknown> => server.write(path, { data: { key: VALUE } }, token);
+const put = (path: string, token?: string): Promise<unknown> =>
+  server.write(path, { data: { key: `${VALUE}(${path})` } }, token);
 const read = (path: string, token: string): Promise<unknown> => server.must({ path, token });
 const isValid = async (token: string): Promise<boolean> =>
   (await server.call({ path: 'auth/token/lookup-self', token })).status === 200;
@@ -492,7 +493,7 @@ describe('a caller', () => {
   });
 
   it.each([
-    [{}, 'exactly one of token, accessor and entity_id'],
+    [{}, 'exactly one of token, accessor, entity_id and value'],
     [{ token: ' ' }, 'exactly one of'],
     [{ token: 'a', entity_id: 'b' }, 'exactly one of'],
     [{ token: { a: 1 } }, 'token'],

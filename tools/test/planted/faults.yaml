@@ -510,8 +510,17 @@ rotation-skips-the-approval:
 incident-leaves-a-former-value:
   kind: access
   file: libs/core/audit/src/incident/secret-rotation.ts
-  find: values.needsRotation || values.needsRevocation
-  replace: values.needsRotation
+  find: needsRotation || needsRevocation
+  replace: needsRotation
   test:
     file: apps/server/src/rotation/incidents.spec.ts
     name: is not contained while a leaked value that was replaced is in its overlap
+
+incident-contained-beside-a-copy:
+  kind: access
+  file: libs/core/audit/src/incident/incident-report.ts
+  find: type === 'secret' && status === 'exposed'
+  replace: type !== '' && status === 'exposed'
+  test:
+    file: apps/server/src/leaked-value.spec.ts
+    name: is not contained until the copies of what it read in kv are replaced

@@ -238,6 +238,7 @@ const upgradeOnce = (): Promise<void> => (upgrading ??= upgrade());
 // `renewsLocally` changes no response: renew.path.spec.ts probes it.
 // `externalSessions` takes a database: e2e/engines/database-sessions.test.mjs probes it.
 // So does `servedPasswords`: e2e/engines/alternating-users.test.mjs.
+// So does `staticCredentials`: e2e/engines/leaked-value.test.mjs.
 // `externalAccounts` takes several mounts: ../shared-accounts.spec.ts probes it.
 // `syncSource` takes a destination: the specs in ../sync probe it.
 // `expiringIssuers` takes a CA: production-checks.spec.ts probes it.
@@ -264,6 +265,7 @@ const TYPE_PROBES: Readonly<
       | 'syncSource'
       | 'externalSessions'
       | 'servedPasswords'
+      | 'staticCredentials'
       | 'externalAccounts'
       | 'renewsLocally'
     >,

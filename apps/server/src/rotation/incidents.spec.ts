@@ -100,3 +100,35 @@ it('lists the secret for an offboarding until the value that was read is revoked
   await world.must('sys/secrets/revoke-former/kv/leaver');
   expect(await listed()).toEqual([]);
 });
+
+describe('a leaked value', () => {
+  const respondTo = async (value: unknown) => (await world.must('sys/incidents/respond', { value })).data;
+
+  it('is rotated and revoked, once, where a rotation has it', async () => {
+    const { id } = await leak('by-value');
+    const { KEY: value } = await world.values('by-value');
+    for (let round = 0; round < 2; round++) {
+      const copies = [{ path: 'kv/by-value', status: 'replaced', rotation: 'rotated' }];
+      expect(await respondTo(value)).toMatchObject({ contained: true, copies });
+      expect((await world.must('kv/metadata/by-value', {}, 'read')).data.current_version).toBe(3);
+    }
+    expect(endpoint.ids).not.toContain(id);
+  });
+
+  it('is revoked in its overlap, without another rotation', async () => {
+    const { id } = await leak('former-value');
+    const { KEY: value } = await world.values('former-value');
+    const current = await world.rotate('former-value');
+    expect((await world.must('sys/incidents/report', { value })).data).toMatchObject({ contained: false });
+    expect(await respondTo(value)).toMatchObject({ contained: true });
+    expect(endpoint.ids).not.toContain(id);
+    expect(await world.status('former-value')).toMatchObject({ current_id: current });
+  });
+
+  it('starts no rotation of other keys', async () => {
+    await world.rotated('other-key', { OTHER: 'Zq81xw0Lm4Tb-other' });
+    const current = await world.rotate('other-key');
+    expect(await respondTo('Zq81xw0Lm4Tb-other')).toMatchObject({ contained: false, copies: [{ status: 'exposed' }] });
+    expect(await world.status('other-key')).toMatchObject({ current_id: current });
+  });
+});

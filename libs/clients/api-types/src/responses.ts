@@ -1213,7 +1213,7 @@ type SysListEventsWebhooksResult = Envelope & {
 type SysListIncidentsExposedResult = Envelope & {
   readonly data: {
     readonly keys: readonly string[];
-    readonly key_info?: Readonly<Record<string, { readonly read_time: string; readonly marked_time: string }>>;
+    readonly key_info?: Readonly<Record<string, { readonly read_time: string | null; readonly marked_time: string }>>;
   };
   readonly auth: null;
 };
@@ -1837,7 +1837,7 @@ type SysReadImportJobResult = Envelope & {
 };
 
 type SysReadIncidentsExposedByPathResult = Envelope & {
-  readonly data: { readonly exposed: boolean; readonly read_time?: string; readonly marked_time?: string };
+  readonly data: { readonly exposed: boolean; readonly read_time?: string | null; readonly marked_time?: string };
   readonly auth: null;
 };
 
@@ -3004,7 +3004,6 @@ type SysWriteIncidentsReportResult = Envelope & {
       readonly error?: string;
       readonly namespace: string;
       readonly path: string;
-      readonly read_time: string;
       readonly synced_copies?: readonly {
         readonly destination: string;
         readonly external_names: readonly string[];
@@ -3018,6 +3017,7 @@ type SysWriteIncidentsReportResult = Envelope & {
           | 'INTERNAL_VAULT_ERROR';
       }[];
       readonly remedy?: string;
+      readonly read_time: string;
       readonly passwords?: number;
     }[];
     readonly secrets: readonly {
@@ -3025,7 +3025,6 @@ type SysWriteIncidentsReportResult = Envelope & {
       readonly error?: string;
       readonly namespace: string;
       readonly path: string;
-      readonly read_time: string;
       readonly synced_copies?: readonly {
         readonly destination: string;
         readonly external_names: readonly string[];
@@ -3039,8 +3038,40 @@ type SysWriteIncidentsReportResult = Envelope & {
           | 'INTERNAL_VAULT_ERROR';
       }[];
       readonly remedy?: string;
+      readonly read_time: string;
       readonly rotation?: 'pending' | 'rotated' | 'unknown';
     }[];
+    readonly copies: readonly {
+      readonly status: string;
+      readonly error?: string;
+      readonly namespace: string;
+      readonly path: string;
+      readonly synced_copies?: readonly {
+        readonly destination: string;
+        readonly external_names: readonly string[];
+        readonly sync_status:
+          | 'PENDING'
+          | 'SYNCED'
+          | 'UNSYNCED'
+          | 'UNKNOWN'
+          | 'CLIENT_SIDE_ERROR'
+          | 'EXTERNAL_SERVICE_ERROR'
+          | 'INTERNAL_VAULT_ERROR';
+      }[];
+      readonly remedy?: string;
+      readonly type: 'secret' | 'static-role';
+      readonly keys?: readonly string[];
+      readonly versions?: readonly number[];
+      readonly rotation?: 'pending' | 'rotated' | 'unknown';
+      readonly readers?: readonly {
+        readonly client_name: string;
+        readonly entity_id: string;
+        readonly count: number;
+        readonly last_time: string;
+        readonly remote_address: string;
+      }[];
+    }[];
+    readonly hidden: number;
     readonly requests: readonly {
       readonly namespace: string;
       readonly path: string;

@@ -11,6 +11,7 @@ import type {
   LeaseConfirmation,
   LeaseManager,
   LeasesByHolder,
+  LeasesByPath,
   LeasesByToken,
   SessionTermination,
   TokensByPath,
@@ -61,6 +62,7 @@ export interface KnownParts {
   readonly leases: LeaseManager &
     LeaseConfirmation &
     LeasesByToken &
+    LeasesByPath &
     LeasesByHolder &
     BatchTokenLeases &
     TokensByPath &

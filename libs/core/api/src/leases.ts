@@ -127,6 +127,11 @@ export interface LeasesByToken {
   ofBatchTokens(entityId: string): AsyncIterable<LeaseEntry>;
 }
 
+export interface LeasesByPath {
+  /** The leases whose IDs begin with a prefix, such as that of a mount. */
+  below(namespace: NamespaceRef, prefix: string): AsyncIterable<LeaseEntry>;
+}
+
 /**
  * Finds leases by their due time from an index in the store (`sys/expire/due/<time>/<id>`): start-up reads what is due
  * soon, not what exists. Revocation is retried with growing waits, at most so many at a time.

@@ -15,6 +15,8 @@ export const DISMISS_FORMER_PATH = 'sys/secrets/dismiss-former/';
 export interface SecretAccess {
   readonly lastMs: number;
   readonly version: number | undefined;
+  /** It may also know all that was supplied before the present endpoint was chosen. */
+  readonly distrustsFormerEndpoints: boolean;
 }
 
 /** What it takes to make the rotated values useless that somebody may have seen. */
@@ -31,6 +33,12 @@ export interface RotatedValues {
 export interface SecretRotations {
   /** For an incident. Undefined if no rotation has values of the secret, or anything to do about them. */
   valuesSeenBy(mount: LiveMount, name: string, access: SecretAccess): Promise<RotatedValues | undefined>;
+  /**
+   * For an incident with known values. Undefined unless the rotation has or had one of them.
+   *
+   * @param leaked returns whole values of keys. It is called only if the secret has a rotation
+   */
+  valuesAmong(mount: LiveMount, name: string, leaked: () => Iterable<unknown>): Promise<RotatedValues | undefined>;
   /**
    * Takes rotations to their secrets' new paths, in the transaction that moves them.
    *

@@ -510,6 +510,13 @@ export class LeaseService implements LeaseManager {
       }
   }
 
+  /** See `LeasesByPath`. */
+  async *below(namespace: NamespaceRef, prefix: string): AsyncGenerator<LeaseEntry> {
+    for await (const names of this.#namesBelow(namespace, prefix))
+      for (const lease of await Promise.all(names.map(async ({ id }) => this.get(namespace, id))))
+        if (lease) yield lease;
+  }
+
   async *tokensBelow(namespace: NamespaceRef, prefix: string, pageSize: number): AsyncGenerator<readonly string[]> {
     for await (const keys of keyPages(this.#deps.backend, leasesOf(namespace.id) + prefix, pageSize))
       yield keys.map((key) => key.slice(key.lastIndexOf('/h') + 2));

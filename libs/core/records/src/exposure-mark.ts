@@ -6,6 +6,7 @@ import type { StorageView } from '@coffer/sdk';
  * and is kept afterwards, since a rollback may bring one back. Times in milliseconds since 1970.
  */
 export interface ExposureMark {
+  /** 0 if no leaked token read the secret: it holds a copy of a leaked value. */
   readonly readMs: number;
   readonly markedMs: number;
   /** The version that was marked, or 0. A stored record may have only this, `createdMs` and `digest`. */
@@ -16,6 +17,8 @@ export interface ExposureMark {
   readonly digest?: string;
   /** Keyed hashes of the leaked values. Never shown. */
   readonly values?: readonly string[];
+  /** Those that an operator dismissed. They do not make the secret a copy again. */
+  readonly accepted?: readonly string[];
   /** The times of the accesses that it accounts for, and of those that an operator dismissed. */
   readonly accesses?: readonly number[];
   readonly dismissed?: readonly number[];

@@ -216,6 +216,15 @@ export interface UnverifiedConnection {
   readonly remedy: string;
 }
 
+/** The valid credentials of a static role. */
+export interface StaticCredentials {
+  readonly role: string;
+  /** The path that returns them, below the mount. */
+  readonly path: string;
+  /** Its passwords and keys, also those of a user who is not served. They are compared, and never shown. */
+  readonly values: readonly string[];
+}
+
 /** The current passwords of a static role. */
 export interface ServedPasswords {
   /** One for each of its users. They are neither stored nor shown. */
@@ -251,6 +260,8 @@ export interface EngineType<E = unknown> {
    * external plugin.
    */
   readonly servedPasswords?: (view: ReadableView, staticRole: string) => Promise<ServedPasswords | undefined>;
+  /** Incident response looks for a leaked value in these. Ignored in an external plugin. */
+  readonly staticCredentials?: (view: ReadableView) => AsyncIterable<StaticCredentials>;
   /** The accounts in other systems whose credentials it holds or rotates. Ignored in an external plugin. */
   readonly externalAccounts?: ExternalAccounts<E>;
   /** Of a type that keeps secrets by path: the core finds, copies and moves them by it. */

@@ -5,6 +5,7 @@ export * from './outbound/credential-guard.ts';
 export * from './context.ts';
 export type * from './database-plugin.ts';
 export * from './engine.ts';
+export { recordKeys } from './record-keys.ts';
 export * from './details.ts';
 export * from './errors.ts';
 export * from './fips.ts';

@@ -4,6 +4,7 @@ import type { Collection } from './collection.ts';
 import { NO_TOKEN_PARAMETERS } from './fields/token-parameters.ts';
 import type { TokenParameters } from './fields/token-parameters.ts';
 import type { AliasClaim } from './login.ts';
+import { recordKeys } from './record-keys.ts';
 import type { ReadableView } from './storage-view.ts';
 
 /** An object of an auth method that gives policies to logins. The access review lists it, also without a token. */
@@ -54,22 +55,12 @@ export interface GrantSource<T> {
 /** What a record grants. `policies` defaults to those of `parameters`. */
 export type GrantDetails = Pick<LoginGrant, 'parameters'> & Partial<LoginGrant>;
 
-const PAGE = 500;
 const UNKNOWN = {
   user: 'the provider decides whether this user can log in, and may add groups',
   role: 'the provider decides who meets the bindings of this role',
   group: 'the provider decides who is in this group',
   config: 'the provider decides who can log in',
 };
-
-async function* recordKeys(view: ReadableView, prefix: string): AsyncIterable<string> {
-  for (let from = prefix; ;) {
-    const keys = await view.keys({ from, to: `${prefix}\u{10ffff}`, limit: PAGE });
-    yield* keys.map((key) => key.slice(prefix.length));
-    if (keys.length < PAGE) return;
-    from = `${keys.at(-1) ?? ''}\0`;
-  }
-}
 
 /** For `EngineType.loginGrants`: one grant for each record, or with `path`, for the one at that path. */
 export async function* storedGrants<T>(

@@ -1,7 +1,7 @@
 import type { LiveMount, Route } from '@coffer/core-api';
 import { loopShare } from '@coffer/kernel';
 import type { NamespaceRef } from '@coffer/sdk';
-import type { Leak, SecretRef } from './exposure-marks.ts';
+import type { Leak, StoredSecret } from './exposure-marks.ts';
 import type { Investigation } from './investigation.ts';
 import { isChange } from './path-accesses.ts';
 import type { PathAccess } from './path-accesses.ts';
@@ -16,7 +16,7 @@ interface Target {
 /** A KV secret that was read. */
 export interface ReadSecret extends Target, Leak {
   /** Undefined if its mount is gone. */
-  readonly stored: (SecretRef & { readonly mount: LiveMount }) | undefined;
+  readonly stored: StoredSecret | undefined;
 }
 
 /** A static role whose credentials were read. */
@@ -41,6 +41,7 @@ export interface Targets {
 
 /** Engines and Vault's plugins name the paths of static roles alike. */
 const STATIC_CREDENTIALS = /^static-creds?\/(.+)$/;
+export const staticRoleAt = (path: string): string | undefined => STATIC_CREDENTIALS.exec(path)?.[1];
 export const rotatePathOf = (name: string): string => `rotate-role/${name}`;
 
 /** Sorts each access: it is a secret, a static role or a credential, is known to be harmless, or needs review. */
@@ -60,10 +61,11 @@ export async function targetsOf({ accesses, mounts, credentials }: Investigation
       const key = `${access.mountAccessor} ${secret.path}`;
       const other = secrets.get(key) ?? secret;
       const last = secret.lastMs > other.lastMs ? secret : other;
-      secrets.set(key, { ...last, readMs: Math.max(secret.readMs, other.readMs) });
+      const highestVersion = Math.max(secret.highestVersion, other.highestVersion);
+      secrets.set(key, { ...last, readMs: Math.max(secret.readMs, other.readMs), highestVersion });
     }
     const isRead = access.operation === 'read';
-    const name = isRead && !keepsSecrets && !mount?.builtIn ? STATIC_CREDENTIALS.exec(access.path)?.[1] : undefined;
+    const name = isRead && !keepsSecrets && !mount?.builtIn ? staticRoleAt(access.path) : undefined;
     if (name !== undefined) {
       const canRotate = mount !== undefined && mounts.serves(mount, rotatePathOf(name));
       roles.push({ namespace, path, name, mount: canRotate ? mount : undefined, readMs: access.lastMs });
@@ -81,9 +83,9 @@ const WITH_DATA: ReadonlySet<string> = new Set(['read', 'create', 'update', 'pat
 
 /** Undefined unless the request read or wrote the data of a secret. */
 function secretOf(route: Route | undefined, access: PathAccess): ReadSecret | undefined {
-  const { path, lastMs, version } = access;
+  const { path, lastMs, version, highestVersion } = access;
   if (!WITH_DATA.has(access.operation)) return undefined;
-  const leak = { readMs: access.isRead ? lastMs : 0, lastMs, version };
+  const leak = { readMs: access.isRead ? lastMs : 0, lastMs, version, highestVersion };
   const tree = route?.mount.type.secrets;
   if (!route || !tree) {
     const name = version === undefined ? path : path.replace(/^data\//, '');

@@ -1,11 +1,12 @@
 import { hash } from 'node:crypto';
 import { exposureMarks as marks } from '@coffer/core-records';
-import type { Router } from '@coffer/core-api';
+import type { LiveMount, Router } from '@coffer/core-api';
 import type { ExposureMark } from '@coffer/core-records';
-import { loopShare } from '@coffer/kernel';
+import { loopShare, mapSharing } from '@coffer/kernel';
 import type { KeyedHash } from '@coffer/kernel';
+import { recordKeys } from '@coffer/sdk';
 import type { NamespaceRef, ReadableView, SecretTree, SecretVersion, StorageView } from '@coffer/sdk';
-import { partDigests, valueDigests } from './leaked-values.ts';
+import { credentialsOf, digestOf, fingerprintOf, heldBy, valueDigests } from './leaked-values.ts';
 
 /** `pending`: exposed, and not marked yet. `replaced`: none of the leaked values is left. */
 export type Exposure = 'pending' | 'exposed' | 'replaced' | 'dismissed' | 'not-found';
@@ -15,12 +16,25 @@ export interface SecretRef {
   readonly name: string;
 }
 
+export interface StoredSecret extends SecretRef {
+  readonly mount: LiveMount;
+}
+
+/** The leaked values that a search found in a secret. */
+export interface LeakedCopy {
+  readonly fingerprints: ReadonlySet<string>;
+  /** Whether those that an operator dismissed in this secret stay dismissed. */
+  readonly keepsDismissals: boolean;
+}
+
 /** When leaked tokens had a secret. Times in milliseconds since 1970. */
 export interface Leak {
   readonly readMs: number;
   /** Of the last read or write, with the version that it returned: what they wrote themselves replaces nothing. */
   readonly lastMs: number;
   readonly version: number | undefined;
+  /** The highest version that any of their requests returned; 0 if none did. */
+  readonly highestVersion: number;
 }
 
 interface Assessment {
@@ -34,8 +48,10 @@ const VALUES_MAX = 10_000;
 /** Stands for more than `VALUES_MAX` values: only a dismissal ends such a mark. */
 const ANY_VALUE = '*';
 const ACCESSES_MAX = 100;
+/** How far the time of a version may be ahead of the time of its read: in a burst of writes, or by another clock. */
+const LEAD_MS_MAX = 60_000;
 
-const digestOf = ({ data }: SecretVersion): string => hash('sha256', JSON.stringify(data ?? null), 'base64');
+const versionDigest = ({ data }: SecretVersion): string => hash('sha256', JSON.stringify(data ?? null), 'base64');
 const dataOf = (versions: readonly SecretVersion[]): readonly unknown[] => versions.map(({ data }) => data);
 const accessesOf = (mark: ExposureMark | undefined): readonly number[] => mark?.accesses ?? (mark ? [mark.readMs] : []);
 
@@ -44,7 +60,34 @@ const versionsOf = async ({ tree, name }: SecretRef, view: ReadableView): Promis
 
 const isFor = (mark: ExposureMark, each: SecretVersion): boolean =>
   mark.version === each.version &&
-  (mark.digest === undefined ? mark.createdMs === each.createdMs : mark.digest === digestOf(each));
+  (mark.digest === undefined ? mark.createdMs === each.createdMs : mark.digest === versionDigest(each));
+
+/** The versions that leaked tokens may know. */
+function leakedVersions(versions: readonly SecretVersion[], leak: Leak): readonly SecretVersion[] {
+  const { lastMs, version, highestVersion } = leak;
+  const leaked = versions.filter(
+    (each) =>
+      each.createdMs <= lastMs ||
+      each.version === version ||
+      (each.version <= highestVersion && each.createdMs <= lastMs + LEAD_MS_MAX),
+  );
+  // A destroyed version cannot be compared: any later value may have been in it.
+  return leaked.at(-1)?.data ? leaked : versions;
+}
+
+const bounded = (values: ReadonlySet<string>): readonly string[] =>
+  values.size > VALUES_MAX ? [ANY_VALUE] : [...values];
+
+/** @param leaked those that count @param unmarked those of them that the mark lacks */
+function copyExposureOf(
+  present: ReadonlySet<string>,
+  leaked: ReadonlySet<string>,
+  unmarked: ReadonlySet<string>,
+): Exposure {
+  if (present.size === 0) return 'replaced';
+  if (present.isDisjointFrom(leaked)) return 'dismissed';
+  return present.isDisjointFrom(unmarked) ? 'exposed' : 'pending';
+}
 
 /** Tracks leaked values in KV secrets, under whatever key they are. */
 export class ExposureMarks {
@@ -56,6 +99,11 @@ export class ExposureMarks {
     this.#nowMs = nowMs;
   }
 
+  /** What a mark stores of a value. */
+  fingerprintOf(value: string): string {
+    return fingerprintOf(this.#key, value);
+  }
+
   /** The mark of a secret, while that holds a leaked value. */
   async active(secret: SecretRef, view: ReadableView): Promise<ExposureMark | undefined> {
     const mark = await marks.get(view, secret.name);
@@ -64,7 +112,8 @@ export class ExposureMarks {
     return (await this.#present(await this.#valuesOf(mark, versions), versions)).size > 0 ? mark : undefined;
   }
 
-  async assess(secret: SecretRef, view: ReadableView, { readMs, lastMs, version }: Leak): Promise<Assessment> {
+  async assess(secret: SecretRef, view: ReadableView, leak: Leak): Promise<Assessment> {
+    const { readMs, lastMs } = leak;
     const versions = await versionsOf(secret, view);
     const current = versions.at(-1);
     if (!current) return { exposure: 'not-found' };
@@ -73,32 +122,80 @@ export class ExposureMarks {
     const isMarked = (await this.#present(known, versions)).size > 0;
     if (former?.accesses?.includes(lastMs))
       return { exposure: isMarked ? 'exposed' : former.dismissed?.includes(lastMs) ? 'dismissed' : 'replaced' };
-    // The number decides where the clock of the node that logged the read was behind.
-    const leaked = versions.filter((each) => each.createdMs <= lastMs || each.version === version);
-    // A destroyed version cannot be compared: any later value may have been in it.
-    const found = await valueDigests(this.#key, dataOf(leaked.at(-1)?.data ? leaked : versions));
+    const leaked = dataOf(leakedVersions(versions, leak));
+    const found = await valueDigests(this.#key, leaked);
     if (found.size === 0) return { exposure: 'not-found' };
-    const all = new Set([...found, ...known]);
-    const values = all.size > VALUES_MAX ? [ANY_VALUE] : [...all];
+    const fingerprints = await mapSharing(leaked.flatMap(credentialsOf), (value) => this.fingerprintOf(value));
+    const values = bounded(new Set([...found, ...fingerprints, ...known]));
     const isExposed = (await this.#present(values, versions)).size > 0;
     const mark = {
       readMs: Math.max(readMs, former?.readMs ?? 0),
       version: isExposed ? current.version : 0,
       createdMs: current.createdMs,
-      ...(current.createdMs === 0 && { digest: digestOf(current) }),
+      ...(current.createdMs === 0 && { digest: versionDigest(current) }),
       values,
       accesses: [...accessesOf(former), lastMs].slice(-ACCESSES_MAX),
       dismissed: former?.dismissed ?? [],
+      accepted: former?.accepted ?? [],
     };
     if (isExposed) return { exposure: isMarked ? 'exposed' : 'pending', mark };
     return { exposure: current.data ? 'replaced' : 'not-found', mark };
   }
 
-  /** Also records values that have been replaced, in case of a rollback. */
-  async mark(secret: SecretRef, view: StorageView, leak: Leak): Promise<Exposure> {
-    const { exposure, mark } = await this.assess(secret, view, leak);
-    if (mark) marks.put(view, secret.name, { ...mark, markedMs: this.#nowMs() });
+  /** Assesses a secret that holds, or once held, values that leaked elsewhere. */
+  async assessCopy(secret: SecretRef, view: ReadableView, copy: LeakedCopy): Promise<Assessment> {
+    const versions = await versionsOf(secret, view);
+    const former = await marks.get(view, secret.name);
+    const known = new Set(former ? await this.#valuesOf(former, versions) : []);
+    const accepted = new Set(former?.accepted);
+    const leaked = copy.keepsDismissals ? copy.fingerprints.difference(accepted) : copy.fingerprints;
+    const present = await this.#present([...copy.fingerprints], versions);
+    const unmarked = known.has(ANY_VALUE) ? new Set<string>() : leaked.difference(known);
+    const exposure = copyExposureOf(present, leaked, unmarked);
+    if (unmarked.size === 0) return { exposure };
+    const mark = {
+      ...(former ?? { readMs: 0, version: 0, createdMs: 0, accesses: [] }),
+      values: bounded(known.union(unmarked)),
+      accepted: [...accepted.difference(leaked)],
+    };
+    return { exposure, mark };
+  }
+
+  /** Stores what an assessment in the same transaction found. Replaced values count too, in case of a rollback. */
+  put({ name }: SecretRef, view: StorageView, { exposure, mark }: Assessment): Exposure {
+    if (mark) marks.put(view, name, { ...mark, markedMs: this.#nowMs() });
     return exposure === 'pending' ? 'exposed' : exposure;
+  }
+
+  /** The credentials that leaked with a secret, except dismissed ones. Some may be known only to its mark. */
+  async leakedIn(
+    secret: SecretRef,
+    view: ReadableView,
+    leak: Leak,
+  ): Promise<Record<'values' | 'fingerprints', readonly string[]>> {
+    const credentials = dataOf(leakedVersions(await versionsOf(secret, view), leak)).flatMap(credentialsOf);
+    const mark = await marks.get(view, secret.name);
+    const marked = new Set(mark?.accesses?.includes(leak.lastMs) ? mark.values : [ANY_VALUE]);
+    // Once a mark accounts for the leak, it decides: a version without a time may have been written since.
+    const isLeaked = (value: string): boolean =>
+      marked.has(ANY_VALUE) || marked.has(this.fingerprintOf(value)) || marked.has(digestOf(this.#key, value));
+    const values = (await mapSharing(credentials, (value) => (isLeaked(value) ? [value] : []))).flat();
+    const fingerprints = await mapSharing(values, (value) => this.fingerprintOf(value));
+    return { values, fingerprints: [...fingerprints, ...marked].filter((each) => each !== ANY_VALUE) };
+  }
+
+  /** The secrets of a mount whose marks have some of the fingerprints, each with those. */
+  async *withAny(
+    view: ReadableView,
+    fingerprints: ReadonlySet<string>,
+  ): AsyncGenerator<readonly [name: string, fingerprints: readonly string[]]> {
+    for await (const name of recordKeys(view, marks.prefix)) {
+      await loopShare();
+      const { values = [], readMs } = (await marks.get(view, name)) ?? {};
+      // The mark of a secret that was read also has the digests of its settings, which make it no copy.
+      const shared = values.filter((each) => fingerprints.has(each) && (readMs === 0 || each.includes(':')));
+      if (shared.length > 0) yield [name, shared];
+    }
   }
 
   /** Accepts the leaked values that the secret holds now. The others still count. @returns false if there are none */
@@ -110,16 +207,17 @@ export class ExposureMarks {
     const present = await this.#present(known, versions);
     if (present.size === 0) return false;
     const [accesses, values] = [accessesOf(mark), known.filter((value) => !present.has(value))];
-    marks.put(view, secret.name, { ...mark, version: 0, values, accesses, dismissed: accesses });
+    const accepted = [...new Set(mark.accepted).union(present)].slice(-VALUES_MAX);
+    marks.put(view, secret.name, { ...mark, version: 0, values, accepted, accesses, dismissed: accesses });
     return true;
   }
 
-  /** The exposed secrets of a namespace by mount and name, each with its whole path. @param after such a path, or '' */
+  /** The exposed secrets of a namespace by mount and name, with their marks. @param after a whole path, or '' */
   async *list(
     router: Router,
     namespace: NamespaceRef,
     after: string,
-  ): AsyncGenerator<readonly [path: string, mark: ExposureMark]> {
+  ): AsyncGenerator<readonly [secret: StoredSecret, mark: ExposureMark]> {
     for (const mount of router.all(namespace).toSorted((one, other) => (one.prefix < other.prefix ? -1 : 1))) {
       const { prefix, type, entry, context } = mount;
       const isWithin = after.startsWith(prefix);
@@ -129,8 +227,9 @@ export class ExposureMarks {
         const keys: readonly string[] = await context.view.keys({ from: `${last}\u0000`, to, limit: PAGE });
         for (const name of keys.map((key) => key.slice(marks.prefix.length))) {
           await loopShare();
-          const mark = await this.active({ tree: type.secrets, name }, context.view);
-          if (mark) yield [prefix + name, mark];
+          const secret = { mount, tree: type.secrets, name };
+          const mark = await this.active(secret, context.view);
+          if (mark) yield [secret, mark];
         }
         last = keys.at(-1);
       }
@@ -147,7 +246,8 @@ export class ExposureMarks {
     if (values.length === 0) return new Set();
     const nowMs = this.#nowMs();
     const newest = versions.findLastIndex(({ data, deletedMs }) => data && (deletedMs === 0 || deletedMs > nowMs));
-    const held = await partDigests(this.#key, dataOf(versions.slice(Math.max(0, newest))));
-    return new Set(values.filter((value) => held.has(value) || (value === ANY_VALUE && held.size > 0)));
+    const data = dataOf(versions.slice(Math.max(0, newest)));
+    if (values.includes(ANY_VALUE)) return new Set((await valueDigests(this.#key, data)).size > 0 ? values : []);
+    return heldBy(this.#key, data, values);
   }
 }

@@ -1,7 +1,8 @@
-import { clientName, loopShare } from '@coffer/kernel';
+import { clientName, mapSharing } from '@coffer/kernel';
 import type { Unhandled } from './exposed-targets.ts';
 import type { Exposure } from './exposure-marks.ts';
 import type { Investigation } from './investigation.ts';
+import type { LogTrail } from './log-trail.ts';
 import { redacted } from './redaction.ts';
 import { adviceOf, gapsOf } from './report-warnings.ts';
 import type { RotationOutcome } from './secret-rotation.ts';
@@ -70,6 +71,34 @@ export interface SecretRow extends InNamespace, Synced, Result<Exposure>, Pick<R
   readonly read_time: string;
 }
 
+/** A client that read a copy. Time and address are those of its last read. */
+export interface Reader {
+  readonly client_name: string;
+  readonly entity_id: string;
+  readonly count: number;
+  readonly last_time: string;
+  readonly remote_address: string;
+}
+
+/** A KV secret or a static role that holds a leaked value, or once did. */
+export interface CopyRow
+  extends InNamespace, Synced, Result<Exposure | RoleRow['status']>, Pick<RotationOutcome, 'rotation'> {
+  readonly type: 'secret' | 'static-role';
+  readonly path: string;
+  /** Only for a caller who may read the secret. */
+  readonly keys?: readonly string[];
+  readonly versions?: readonly number[];
+  readonly readers?: readonly Reader[];
+}
+
+export interface Copies {
+  readonly rows: readonly CopyRow[];
+  /** Those that the caller may not see. They are only counted. */
+  readonly hidden: readonly CopyRow[];
+  readonly gaps: readonly string[];
+  readonly notes: readonly string[];
+}
+
 interface RequestRow extends InNamespace {
   readonly time: string;
   readonly node_id: string;
@@ -96,12 +125,13 @@ export interface Findings {
   readonly credentials: readonly CredentialRow[];
   readonly static_roles: readonly RoleRow[];
   readonly secrets: readonly SecretRow[];
+  readonly copies: Copies;
   readonly unhandled: readonly Unhandled[];
 }
 
 /** The report as clients get it. It has no secret value, token or token accessor. */
-export interface IncidentReport extends Omit<Findings, 'unhandled'> {
-  /** It is complete, and all that is still exposed is a marked secret. */
+export interface IncidentReport extends Omit<Findings, 'copies' | 'unhandled'> {
+  /** It is complete, and all that is still exposed is a marked secret that a leaked token read itself. */
   readonly contained: boolean;
   readonly still_exposed: readonly ExposedRow[];
   readonly generated_time: string;
@@ -113,6 +143,9 @@ export interface IncidentReport extends Omit<Findings, 'unhandled'> {
   readonly warnings: readonly string[];
   readonly nodes: readonly NodeRow[];
   readonly requests: readonly RequestRow[];
+  readonly copies: readonly CopyRow[];
+  /** How many copies, leases and requests are left out, since the caller may not see them. */
+  readonly hidden: number;
 }
 
 /** RFC 3339. */
@@ -136,20 +169,36 @@ export function tokenRow(token: FamilyToken, state: TokenState): TokenRow {
   };
 }
 
-/** The members of rows that may repeat a path. */
-const PATH_MEMBERS: ReadonlySet<string> = new Set(['path', 'lease_id', 'error', 'remedy']);
+/** The members of rows, at any depth, that may repeat what a client sent. */
+const CLIENT_TEXTS: ReadonlySet<string> = new Set(['path', 'lease_id', 'error', 'remedy', 'keys', 'readers']);
 
-async function redactedRows<Row extends object>(rows: readonly Row[], investigation: Investigation): Promise<Row[]> {
-  const shown: Row[] = [];
-  for (const row of rows) {
-    await loopShare();
-    const texts = Object.entries(row).filter(([name]) => PATH_MEMBERS.has(name));
-    shown.push({
-      ...row,
-      ...Object.fromEntries(texts.map(([name, text]) => [name, redacted(String(text), investigation)])),
-    });
-  }
-  return shown;
+type Redact = (text: string) => string;
+
+function redactedDeeply(value: unknown, redact: Redact): unknown {
+  if (typeof value === 'string') return redact(value);
+  if (typeof value !== 'object' || value === null) return value;
+  if (Array.isArray(value)) return value.map((inner) => redactedDeeply(inner, redact));
+  return Object.fromEntries(Object.entries(value).map(([name, inner]) => [name, redactedDeeply(inner, redact)]));
+}
+
+export function redactedRows<Row extends object>(rows: readonly Row[], redact: Redact): Promise<Row[]> {
+  return mapSharing(rows, (row) => {
+    const texts = Object.entries(row).filter(([name]) => CLIENT_TEXTS.has(name));
+    return { ...row, ...Object.fromEntries(texts.map(([name, text]) => [name, redactedDeeply(text, redact)])) };
+  });
+}
+
+export function nodeRows({ coverage }: LogTrail): readonly NodeRow[] {
+  const nodes = [...coverage].map(([nodeId, { responded, fromMs, toMs }]) => {
+    const isCovered = responded && fromMs !== undefined && toMs !== undefined && fromMs <= toMs;
+    return {
+      node_id: nodeId,
+      responded,
+      start_time: isCovered ? timeOf(fromMs) : null,
+      end_time: isCovered ? timeOf(toMs) : null,
+    };
+  });
+  return nodes.sort((one, other) => one.node_id.localeCompare(other.node_id));
 }
 
 function requestRows({ requests }: Investigation): readonly RequestRow[] {
@@ -180,30 +229,24 @@ export async function reportOf(
 ): Promise<IncidentReport> {
   const { subject, scope, trail } = investigation;
   const gaps = [...gapsOf(investigation, findings), ...doubts];
-  const nodes = [...trail.coverage].map(([nodeId, { responded, fromMs, toMs }]) => {
-    const isCovered = responded && fromMs !== undefined && toMs !== undefined && fromMs <= toMs;
-    return {
-      node_id: nodeId,
-      responded,
-      start_time: isCovered ? timeOf(fromMs) : null,
-      end_time: isCovered ? timeOf(toMs) : null,
-    };
-  });
+  const redact = (text: string): string => redacted(text, investigation);
   const exposed = stillExposed(findings, subject);
   return {
-    contained: gaps.length === 0 && exposed.every(({ status }) => status === 'exposed'),
-    still_exposed: await redactedRows(exposed, investigation),
+    contained: gaps.length === 0 && exposed.every(({ type, status }) => type === 'secret' && status === 'exposed'),
+    still_exposed: await redactedRows(exposed, redact),
     generated_time: timeOf(nowMs),
     subject_type: subject.type,
     device: scope.device?.path ?? '',
     complete: gaps.length === 0,
     warnings: [...gaps, ...notes, ...adviceOf(investigation, findings)],
-    nodes: nodes.sort((one, other) => one.node_id.localeCompare(other.node_id)),
+    nodes: nodeRows(trail),
     tokens: findings.tokens,
-    leases: await redactedRows(findings.leases, investigation),
-    credentials: await redactedRows(findings.credentials, investigation),
-    static_roles: await redactedRows(findings.static_roles, investigation),
-    secrets: await redactedRows(findings.secrets, investigation),
-    requests: await redactedRows(requestRows(investigation), investigation),
+    leases: await redactedRows(findings.leases, redact),
+    credentials: await redactedRows(findings.credentials, redact),
+    static_roles: await redactedRows(findings.static_roles, redact),
+    secrets: await redactedRows(findings.secrets, redact),
+    copies: await redactedRows(findings.copies.rows, redact),
+    hidden: findings.copies.hidden.length,
+    requests: await redactedRows(requestRows(investigation), redact),
   };
 }

@@ -1,37 +1,45 @@
 import type {
   CoreRequestContext,
-  LeaseManager,
-  Router,
   SecretRotations,
   SecretsSync,
-  SessionTermination,
   Subrequest,
   TokenLineage,
   TokenStore,
 } from '@coffer/core-api';
-import { inParallel, loopShare } from '@coffer/kernel';
+import { inParallel } from '@coffer/kernel';
 import { attempt } from './attempt.ts';
+import { CopyResponse } from './copies/copy-response.ts';
+import { CopySearch, keyOf } from './copies/copy-search.ts';
+import type { CopySearchDeps, LeakedValues } from './copies/copy-search.ts';
+import { valuesReadIn } from './copies/read-values.ts';
 import { targetsOf } from './exposed-targets.ts';
 import type { ReadRole, ReadSecret } from './exposed-targets.ts';
-import type { ExposureMarks } from './exposure-marks.ts';
 import { timeOf, tokenRow } from './incident-report.ts';
-import type { CredentialRow, Findings, LeaseRow, Result, RoleRow, SecretRow, TokenState } from './incident-report.ts';
+import type {
+  Copies,
+  CopyRow,
+  CredentialRow,
+  Findings,
+  LeaseRow,
+  Result,
+  RoleRow,
+  SecretRow,
+  TokenState,
+} from './incident-report.ts';
 import type { FoundLease, Investigation } from './investigation.ts';
 import type { FoundCredential } from './issued-credentials.ts';
-import type { OpenSessions } from './open-sessions.ts';
+import { revokeLeakedLease } from './lease-revoker.ts';
+import type { LeaseRevokerDeps } from './lease-revoker.ts';
+import { redacted } from './redaction.ts';
 import { rotateLeakedRole, rotationFor, servedPasswordsOf } from './role-rotation.ts';
+import { rowsOf, sorted } from './rows.ts';
 import { LeakedRotations } from './secret-rotation.ts';
-import { copyFinder } from './synced-copies.ts';
-import type { FindCopies } from './synced-copies.ts';
+import { SyncedCopies } from './synced-copies.ts';
 import type { FamilyToken } from './token-family.ts';
 import type { TokenRevoker } from './token-revoker.ts';
 
-export interface ResponseDeps {
+export interface ResponseDeps extends CopySearchDeps, LeaseRevokerDeps {
   readonly tokens: Pick<TokenStore, 'lookup'> & Pick<TokenLineage, 'isEntityRevoked'>;
-  readonly leases: Pick<LeaseManager, 'get' | 'revocationWarning'> & SessionTermination;
-  readonly router: Router;
-  readonly sessions: OpenSessions;
-  readonly marks: ExposureMarks;
   readonly revoker: TokenRevoker;
   readonly sync: () => SecretsSync;
   readonly secretRotations: () => SecretRotations;
@@ -49,6 +57,9 @@ export interface Actions {
 /** Tokens may be created while others are revoked: the logs are searched again after each round. */
 const ROUNDS_MAX = 3;
 const ROUND_SEARCH_MS = 10_000;
+/** Of the time that is left after the other actions. The rest is for marking the copies. */
+const COPY_SEARCH_SHARE = 0.7;
+const NO_COPIES: Copies = { rows: [], hidden: [], gaps: [], notes: [] };
 const BATCH_TOKEN = /^(hv)?b\./;
 
 /** Acts on what an investigation found. Without actions it is the preview. One failure does not stop the rest. */
@@ -72,21 +83,26 @@ export class IncidentResponse {
     const { family, leases, credentials } = this.#investigation;
     if (this.#actions?.revoke) await this.#revokeAll(this.#actions.subrequest);
     const { secrets, roles, unhandled } = await targetsOf(this.#investigation);
-    const findCopies = copyFinder(this.#deps.sync(), this.#deps.context, this.#investigation);
-    const leakedRotations = new LeakedRotations(this.#deps.secretRotations(), this.#investigation);
+    const leaked = await valuesReadIn(this.#deps.marks, secrets);
+    const { accesses } = this.#investigation;
+    const redact = (text: string): string => redacted(text, this.#investigation);
+    const synced = new SyncedCopies(this.#deps.sync(), this.#deps.context, accesses.values(), redact);
+    const rotations = new LeakedRotations(this.#deps.secretRotations(), accesses.values());
     const secretRows = await rowsOf(secrets, async (secret) =>
-      this.#withRotation(await this.#secretRow(secret, findCopies), secret, leakedRotations),
+      this.#withRotation(await this.#secretRow(secret, synced), secret, rotations),
     );
-    const roleRows = await rowsOf(roles, (role) => this.#roleRow(role, findCopies));
+    const roleRows = await rowsOf(roles, (role) => this.#roleRow(role, synced));
     const leaseRows = await rowsOf(leases.values(), (lease) => this.#leaseRow(lease));
     await this.#deps.sessions.checkLeases(this.#deps.router);
     const credentialRows = await rowsOf(credentials.values(), (credential) => this.#credentialRow(credential));
+    const copies = await this.#copiesOf(leaked, roles, { synced, rotations });
     return {
       tokens: await rowsOf(family.tokens, async (token) => tokenRow(token, await this.#stateOf(token))),
       leases: sorted(leaseRows, (row) => row.namespace + row.lease_id),
       credentials: sorted(credentialRows, (row) => row.namespace + row.path + row.issue_time),
       static_roles: sorted(roleRows, (row) => row.namespace + row.path),
       secrets: sorted(secretRows, (row) => row.namespace + row.path),
+      copies: withoutRead(copies, secretRows),
       unhandled: sorted([...unhandled], (row) => `${row.namespace.path}${row.path} ${row.access.operation}`),
     };
   }
@@ -144,28 +160,31 @@ export class IncidentResponse {
     return { ...row, status: 'failed', error: tried.error ?? 'it is still valid after its revocation' };
   }
 
-  async #leaseRow(lease: FoundLease): Promise<LeaseRow> {
-    const { namespace, id, token } = lease;
-    const row = { namespace: namespace.path, lease_id: id, token_label: token.label, ...(await this.#endLease(lease)) };
-    const remedy = await this.#deps.leases.revocationWarning(namespace, id);
-    if (remedy === undefined && (row.status === 'revoked' || row.status === 'inactive'))
-      this.#deps.sessions.addEndedLease(namespace, id, row.status === 'revoked');
-    return remedy === undefined ? row : { ...row, status: 'unknown', remedy };
+  async #leaseRow({ namespace, id, token }: FoundLease): Promise<LeaseRow> {
+    const lease = { namespace, id, wasActive: this.#activeLeases.has(id) };
+    const subrequest = this.#actions?.revoke ? this.#actions.subrequest : undefined;
+    return { ...(await revokeLeakedLease(this.#deps, lease, subrequest)), token_label: token.label };
   }
 
-  async #endLease({ namespace, id }: FoundLease): Promise<Result<LeaseRow['status']>> {
-    if (!(await this.#deps.leases.get(namespace, id)))
-      return { status: this.#activeLeases.has(id) ? 'revoked' : 'inactive' };
-    if (!this.#actions?.revoke) return { status: 'active' };
-    const { subrequest } = this.#actions;
-    await this.#deps.leases.markLease(namespace, id);
-    const revoke = (): Promise<void> =>
-      subrequest({ namespace, path: 'sys/leases/revoke' }, { lease_id: id, sync: true });
-    return attempt('revoked', revoke);
+  /** Finds, marks and rotates the other secrets and static roles that hold a value which was read. */
+  async #copiesOf(
+    leaked: LeakedValues,
+    readRoles: readonly ReadRole[],
+    shared: { readonly synced: SyncedCopies; readonly rotations: LeakedRotations },
+  ): Promise<Copies> {
+    if (leaked.fingerprints.size === 0) return NO_COPIES;
+    const { clock, context } = this.#deps;
+    const { namespace, signal } = this.#investigation.scope;
+    const nowMs = clock.monotonicMs();
+    const search = new CopySearch(this.#deps, context, leaked);
+    await search.run(namespace, nowMs + (context.request.deadlineMs - nowMs) * COPY_SEARCH_SHARE, signal);
+    for (const { mount, name } of readRoles) if (mount) search.roles.delete(keyOf(mount, name));
+    const deps = { ...this.#deps, ...shared, caller: context, keepsDismissals: true };
+    return new CopyResponse(deps, this.#actions).run(search);
   }
 
-  async #roleRow({ namespace, path, name, mount, readMs }: ReadRole, findCopies: FindCopies): Promise<RoleRow> {
-    const synced = mount && (await findCopies(mount, `static-roles/${name}`));
+  async #roleRow({ namespace, path, name, mount, readMs }: ReadRole, copies: SyncedCopies): Promise<RoleRow> {
+    const synced = mount && (await copies.of(mount, `static-roles/${name}`));
     const passwords = (mount && (await servedPasswordsOf(mount, name))?.digests.length) ?? 0;
     const row = {
       namespace: namespace.path,
@@ -188,9 +207,9 @@ export class IncidentResponse {
     return { ...row, ...result, ...(found?.remaining && { remedy: found.remaining }) };
   }
 
-  async #secretRow(secret: ReadSecret, findCopies: FindCopies): Promise<SecretRow> {
+  async #secretRow(secret: ReadSecret, copies: SyncedCopies): Promise<SecretRow> {
     const { namespace, path, readMs, stored } = secret;
-    const synced = stored && (await findCopies(stored.mount, stored.name));
+    const synced = stored && (await copies.of(stored.mount, stored.name));
     const row = { namespace: namespace.path, path, read_time: timeOf(readMs), ...synced };
     if (!stored) return { ...row, status: 'not-found' };
     const { context, unavailable } = stored.mount;
@@ -200,7 +219,9 @@ export class IncidentResponse {
     let status = exposure;
     if (!mark || !this.#actions?.mark) return { ...row, status };
     const result = await attempt('exposed', async () => {
-      status = await context.transact((view) => marks.mark(stored, view, secret));
+      status = await context.transact(async (view) =>
+        marks.put(stored, view, await marks.assess(stored, view, secret)),
+      );
     });
     return { ...row, ...(result.status === 'failed' ? result : { status }) };
   }
@@ -211,7 +232,7 @@ export class IncidentResponse {
     if (!stored || row.status === 'failed') return row;
     // With a remedy, a rotation would send the new values to a destination that a leaked token may control.
     const subrequest = this.#actions?.rotate && !row.remedy ? this.#actions.subrequest : undefined;
-    const outcome = await rotations.handle(secret, subrequest);
+    const outcome = await rotations.handleRead(secret, subrequest);
     if (outcome.error !== undefined) return { ...outcome, ...row, status: 'failed' };
     if (!subrequest || !outcome.rotation) return { ...outcome, ...row };
     const { exposure } = await this.#deps.marks.assess(stored, stored.mount.context.view, secret);
@@ -219,20 +240,18 @@ export class IncidentResponse {
   }
 }
 
-/** In the order of the items. */
-async function rowsOf<T, Row>(items: Iterable<T>, rowOf: (item: T) => Promise<Row>): Promise<Row[]> {
-  const rows: Row[] = [];
-  await inParallel([...items].entries(), async ([index, item]) => {
-    await loopShare();
-    rows[index] = await rowOf(item);
-  });
-  return rows;
+/** A secret that was read has its own row. It is listed as a copy only for a value which that row does not cover. */
+function withoutRead(copies: Copies, secrets: readonly SecretRow[]): Copies {
+  const isOpen = ({ status }: Result<string>): boolean => ['pending', 'exposed', 'failed'].includes(status);
+  const read = new Map(secrets.map((row) => [row.namespace + row.path, row]));
+  const isOther = (copy: CopyRow): boolean => {
+    const row = read.get(copy.namespace + copy.path);
+    return !row || (isOpen(copy) && !isOpen(row));
+  };
+  return { ...copies, rows: copies.rows.filter(isOther), hidden: copies.hidden.filter(isOther) };
 }
 
 async function activeOf<T>(items: readonly T[], stateOf: (item: T) => Promise<Result<string>>): Promise<readonly T[]> {
   const states = await rowsOf(items, stateOf);
   return items.filter((_, index) => states[index]?.status === 'active');
 }
-
-const sorted = <Row>(rows: Row[], keyOf: (row: Row) => string): readonly Row[] =>
-  rows.sort((one, other) => (keyOf(one) < keyOf(other) ? -1 : 1));

@@ -21,6 +21,7 @@ import { scopeMounts } from './scope-mounts.ts';
 import { ENTITY_ID, storedSubject } from './stored-subject.ts';
 import type { Subject } from './stored-subject.ts';
 import { OWN_TOKEN, TokenRevoker } from './token-revoker.ts';
+import { ValueIncident } from './value/value-incident.ts';
 
 export type IncidentDeps = NodeStreamsDeps &
   Pick<PartContext, 'barrier' | 'plugins' | 'sites'> &
@@ -30,9 +31,14 @@ export type IncidentDeps = NodeStreamsDeps &
     readonly events: () => KnownParts['events'];
   };
 
+export interface LeakedValue {
+  readonly type: 'value';
+  readonly value: Secret<string>;
+}
+
 /** What a client asks about. Times in milliseconds since 1970. */
 export interface IncidentQuery {
-  readonly subject: Subject;
+  readonly subject: Subject | LeakedValue;
   readonly sinceMs: number | undefined;
   readonly untilMs: number | undefined;
   /** Name of the audit device; undefined: one that keeps files. */
@@ -51,7 +57,7 @@ const CLOCK_HOLD =
   'clock is corrected. Repeat this request after the grace period (condition: clock-hold)';
 const BUSY = 'another incident report is in progress; try again';
 
-/** Reports what a leaked token and its descendants did, and contains the damage. Runs on the active node. */
+/** Reports what a leaked token did or where a leaked value is, and contains the damage. Runs on the active node. */
 export class IncidentService {
   readonly router: Router;
   readonly marks: ExposureMarks;
@@ -80,6 +86,7 @@ export class IncidentService {
    * @throws RequestError `bad-request` if the named device cannot be searched, or the caller would revoke itself
    */
   async handle(query: IncidentQuery, context: CoreRequestContext, actions?: Actions): Promise<IncidentReport> {
+    if (query.subject.type === 'value') return this.#handleValue(query, context, actions);
     const { sinceMs, untilMs } = query;
     const { namespace, signal, deadlineMs } = context.request;
     const subject = await this.#resolved(query.subject, context);
@@ -114,11 +121,28 @@ export class IncidentService {
     }
   }
 
-  /** Searches the audit logs, and changes nothing. @throws RequestError `bad-request` without a searchable device */
+  #handleValue(query: IncidentQuery, context: CoreRequestContext, actions?: Actions): Promise<IncidentReport> {
+    const { subject, sinceMs, untilMs } = query;
+    const { namespace, signal } = context.request;
+    const deps = { ...this.deps, streams: this.#streams, marks: this.marks, context };
+    return this.#inTurn(context.request, async () => {
+      const scope = { device: await findDevice(deps.audit, query.device), namespace, sinceMs, untilMs, signal };
+      const doubts = (): readonly string[] => [...this.doubts(), ...this.#unfencedSites()];
+      return new ValueIncident(deps, subject.value, scope).run(actions, doubts);
+    });
+  }
+
+  /**
+   * Searches the audit logs.
+   *
+   * @param actions left out: nothing is changed
+   * @throws RequestError `bad-request` without a searchable device
+   */
   async trace(
     subject: Investigation['subject'],
     within: Pick<Scope, 'namespace' | 'sinceMs'> & Required<Pick<InvestigationDeps, 'ignores'>>,
     context: CoreRequestContext,
+    actions?: Actions,
   ): Promise<Trace> {
     const { signal, deadlineMs } = context.request;
     const deps = { ...this.deps, streams: this.#streams, marks: this.marks, context };
@@ -128,7 +152,8 @@ export class IncidentService {
       const investigation = new Investigation({ ...deps, mounts, ignores: within.ignores }, subject, scope);
       await investigation.run((deadlineMs - deps.clock.monotonicMs()) * SEARCH_SHARE);
       const helpers = { revoker: new TokenRevoker(deps, undefined), sessions: new OpenSessions(signal) };
-      return { investigation, findings: await new IncidentResponse({ ...deps, ...helpers }, investigation).run() };
+      const findings = await new IncidentResponse({ ...deps, ...helpers }, investigation, actions).run();
+      return { investigation, findings };
     });
   }
 

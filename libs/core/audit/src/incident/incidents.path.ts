@@ -1,11 +1,13 @@
+import { MIN_SEARCHED_LENGTH, withLineFeeds } from '@coffer/byte-tools';
 import { coreContext } from '@coffer/core-authorizer';
 import { MountView } from '@coffer/core-records';
-import type { LiveMount, Router } from '@coffer/core-api';
+import type { Router } from '@coffer/core-api';
 import type { ExposureMark } from '@coffer/core-records';
 import { Secret, assert } from '@coffer/kernel';
 import { badRequest, definePath, field, returns } from '@coffer/sdk';
 import type { FieldValues, Infer, NamespaceRef, PathDeclaration, ResponseOf } from '@coffer/sdk';
-import type { SecretRef } from './exposure-marks.ts';
+import { seesSecret } from './copies/caller-sight.ts';
+import type { StoredSecret } from './exposure-marks.ts';
 import { timeOf } from './incident-report.ts';
 import type { IncidentReport } from './incident-report.ts';
 import type { IncidentQuery, IncidentService } from './incident-service.ts';
@@ -15,6 +17,9 @@ import { exposureResponse, markShape, reportResponse } from './responses.ts';
 const LIMIT_MAX = 1000;
 /** Longer than any token that the server accepts. */
 const SUBJECT_LENGTH_MAX = 65_536;
+const SHORT_VALUE =
+  `value has fewer than ${String(MIN_SEARCHED_LENGTH)} characters, so a search could confirm guesses. ` +
+  'Send it with the text around it, such as the whole URL, or search the audit log: "coffer audit search -value -"';
 
 const reportFields = {
   token: field.string('The leaked token. It may have expired or been revoked.', { secret: true }),
@@ -23,6 +28,10 @@ const reportFields = {
   entity_id: field.string('ID of a compromised entity, or a name such as userpass/ann. All its tokens count.', {
     spelling: 'policy-name',
     asWritten: true,
+  }),
+  value: field.string(`A leaked password or key, of ${String(MIN_SEARCHED_LENGTH)} characters or more.`, {
+    secret: true,
+    sinceFormat: { format: 8, storesNothing: true },
   }),
   start_time: field.time('Ignore audit entries before this time, in RFC 3339 or Unix seconds.', {
     protection: 'safety-option',
@@ -38,11 +47,15 @@ function queryOf(fields: FieldValues<typeof reportFields>): IncidentQuery {
   if (format !== 'json' && format !== 'csv') throw badRequest('format: expected json or csv');
   if (sinceMs !== undefined && untilMs !== undefined && sinceMs > untilMs)
     throw badRequest('start_time must not be after end_time');
-  const [name, ...others] = (['token', 'accessor', 'entity_id'] as const).filter((each) => fields[each]?.trim());
-  if (name === undefined || others.length > 0) throw badRequest('set exactly one of token, accessor and entity_id');
+  const [name, ...others] = (['token', 'accessor', 'entity_id', 'value'] as const).filter((each) =>
+    fields[each]?.trim(),
+  );
+  if (name === undefined || others.length > 0)
+    throw badRequest('set exactly one of token, accessor, entity_id and value');
   const text = fields[name]?.trim() ?? '';
   if (text.length > SUBJECT_LENGTH_MAX)
     throw badRequest(`${name} has more than ${String(SUBJECT_LENGTH_MAX)} characters`);
+  if (name === 'value' && withLineFeeds(text).length < MIN_SEARCHED_LENGTH) throw badRequest(SHORT_VALUE);
   const subject = { type: name === 'entity_id' ? 'entity' : name, value: new Secret(text) } as const;
   return { subject, sinceMs, untilMs, device: device === '' ? undefined : device };
 }
@@ -54,12 +67,12 @@ function rendered(report: IncidentReport, format: string): ResponseOf<typeof rep
 }
 
 const shownMark = ({ readMs, markedMs }: ExposureMark): Infer<typeof markShape> => ({
-  read_time: timeOf(readMs),
+  read_time: readMs === 0 ? null : timeOf(readMs),
   marked_time: timeOf(markedMs),
 });
 
 /** @throws RequestError `bad-request` */
-function secretAt(router: Router, namespace: NamespaceRef, path: string): SecretRef & { readonly mount: LiveMount } {
+function secretAt(router: Router, namespace: NamespaceRef, path: string): StoredSecret {
   const mount = router.mount(namespace, path);
   const tree = mount?.type.secrets;
   if (!mount || !tree) throw badRequest(`path "${path}" is not in a KV mount of this namespace`);
@@ -71,7 +84,7 @@ export const incidentPaths: readonly PathDeclaration<IncidentService>[] = [
   definePath('incidents/report', {
     fields: reportFields,
     help: {
-      synopsis: 'Reports what a token, accessor or entity and its child tokens did.',
+      synopsis: 'Reports what a token, accessor or entity and its child tokens did, or where a value is.',
       description: 'Searches the audit logs of all nodes, and previews sys/incidents/respond. Changes nothing.',
     },
     sudo: true,
@@ -79,7 +92,7 @@ export const incidentPaths: readonly PathDeclaration<IncidentService>[] = [
     whileLocked: true,
     rootNamespaceOnly: false,
     update: {
-      summary: 'Report on a leaked token',
+      summary: 'Report on a leaked token or value',
       response: reportResponse,
       handler: async (service: IncidentService, fields, context) =>
         rendered(await service.handle(queryOf(fields), coreContext(context)), fields.format),
@@ -92,18 +105,18 @@ export const incidentPaths: readonly PathDeclaration<IncidentService>[] = [
         default: true,
         protection: 'safety-option',
       }),
-      rotate: field.bool('Rotate the static roles, and the KV secrets with a rotation, that were read.', {
+      rotate: field.bool('Rotate the static roles, and the KV secrets with a rotation, that leaked.', {
         default: true,
         protection: 'safety-option',
       }),
-      mark: field.bool('Mark the KV secrets that were read as exposed.', {
+      mark: field.bool('Mark the KV secrets that were read, and the copies of leaked values, as exposed.', {
         default: true,
         protection: 'safety-option',
       }),
     },
     help: {
       synopsis:
-        'Revokes leaked tokens and their leases, rotates the static roles and marks the secrets that they read.',
+        'Revokes leaked tokens and leases, and rotates or marks the static roles and secrets with leaked values.',
       description:
         "Each revocation and rotation is authorized by the caller's policies, and audited. The response is the " +
         'report, with the result of each action.',
@@ -112,7 +125,7 @@ export const incidentPaths: readonly PathDeclaration<IncidentService>[] = [
     effect: 'revocation',
     rootNamespaceOnly: false,
     update: {
-      summary: 'Respond to a leaked token',
+      summary: 'Respond to a leaked token or value',
       response: reportResponse,
       handler: (service: IncidentService, fields, context) => {
         const query = queryOf(fields);
@@ -137,11 +150,16 @@ export const incidentPaths: readonly PathDeclaration<IncidentService>[] = [
     list: {
       summary: 'List exposed secrets',
       response: returns.keyInfo(markShape),
-      handler: async ({ router, marks }: IncidentService, { after, limit }, { request }) => {
+      handler: async ({ router, marks }: IncidentService, { after, limit }, context) => {
         if (limit < 1 || limit > LIMIT_MAX) throw badRequest(`limit must be from 1 to ${String(LIMIT_MAX)}`);
         const found = new Map<string, Infer<typeof markShape>>();
-        for await (const [path, mark] of marks.list(router, request.namespace, after))
-          if (found.set(path, shownMark(mark)).size === limit) break;
+        let hidden = 0;
+        for await (const [secret, mark] of marks.list(router, context.request.namespace, after)) {
+          // The list must not name what the report of a value only counted.
+          if (mark.readMs === 0 && !seesSecret(coreContext(context), secret)) hidden++;
+          else if (found.set(secret.mount.prefix + secret.name, shownMark(mark)).size === limit) break;
+        }
+        if (hidden > 0) context.warn(`exposed copies that you may not see are left out: ${String(hidden)}`);
         return { data: { keys: [...found.keys()], key_info: Object.fromEntries(found) } };
       },
     },

@@ -13,7 +13,15 @@ import type { IncidentReport } from './incident-report.ts';
 import { Investigation, REQUESTS_MAX } from './investigation.ts';
 
 const TEAM: NamespaceRef = { id: 't-2', path: 'team/' };
-const NO_FINDINGS = { tokens: [], leases: [], credentials: [], static_roles: [], secrets: [], unhandled: [] };
+const NO_FINDINGS = {
+  tokens: [],
+  leases: [],
+  credentials: [],
+  static_roles: [],
+  secrets: [],
+  copies: { rows: [], hidden: [], gaps: [], notes: [] },
+  unhandled: [],
+};
 const NO_LIMIT_MS = 3_600_000;
 const fileReads: OffLoop = { run: async (work, args) => work.run(...args), close: () => Promise.resolve() };
 const device = { path: 'file/', type: 'file', description: '', local: false, options: {}, salt: '' };

@@ -1,46 +1,59 @@
-import { unescape } from 'node:querystring';
+/* What an exposure mark stores of leaked values, and how it finds them again without knowing them. */
+import { MIN_SEARCHED_LENGTH, credentialsIn, formsOf, leavesOf, secretValuesOf } from '@coffer/byte-tools';
 import { loopShare } from '@coffer/kernel';
 import type { KeyedHash } from '@coffer/kernel';
-import { isRawJson } from '@coffer/sdk';
 
 /** What separates a password from the rest of a URL, a connection string or a configuration file. */
 const SEPARATORS = /[\s:@/=;,&"']+/;
 /** Shorter parts of a text are too common to identify a value. */
 const PART_LENGTH_MIN = 6;
 const DIGEST_LENGTH = 24;
-const URL_PASSWORD = /:\/\/[^\s:/@]*:([^\s@]{1,256})@/g;
-/** As in a connection string, an environment file, JSON or YAML. */
-const ASSIGNED_SECRET = /(?:pass(?:word|wd)?|pwd|secret|token|key)["']? *[=:] *(?:"([^"]*)"|'([^']*)'|([^\s;&]+))/gi;
+/** How much of one secret is hashed because a checksum fits: about a second of work. */
+const HASHED_CHARACTERS_MAX = 256 * 1024 * 1024;
+/** A hash of fewer characters takes about as long. */
+const HASH_COST_MIN = 512;
 
-/** The credentials within a text: they stay leaked when the text around them changes. */
-function credentialsIn(text: string): readonly string[] {
-  return [
-    ...text.matchAll(URL_PASSWORD).map(([, password = '']) => unescape(password)),
-    ...text.matchAll(ASSIGNED_SECRET).map(([, double, single, bare = '']) => double ?? single ?? bare),
-  ].filter(({ length }) => length >= PART_LENGTH_MIN);
+/** A fingerprint, taken apart. */
+interface Substring {
+  readonly fingerprint: string;
+  readonly digest: string;
+  readonly checksum: number;
+}
+
+const isDistinct = ({ length }: string): boolean => length >= PART_LENGTH_MIN;
+
+export const digestOf = (key: KeyedHash, value: string): string => key.hex(value).slice(0, DIGEST_LENGTH);
+
+/** One byte: it spares the hashing of most parts of a text, and tells next to nothing of the value. */
+function checksumOf(text: string): number {
+  let sum = 0;
+  for (let index = 0; index < text.length; index++) sum += text.charCodeAt(index);
+  return sum & 0xff;
+}
+
+/** The digest of a value. A long one also has its length and checksum, by which it is found within any text. */
+export function fingerprintOf(key: KeyedHash, value: string): string {
+  const digest = digestOf(key, value);
+  return value.length < MIN_SEARCHED_LENGTH ? digest : [digest, value.length, checksumOf(value)].join(':');
 }
 
 /** The texts and numbers of a secret, at any depth. Any of them may be the credential. */
 function valuesOf(data: unknown): readonly string[] {
-  const values: string[] = [];
-  // A list that grows, since clients choose how deep the data is.
-  const waiting = [data];
-  for (const next of waiting) {
-    if (typeof next === 'string' || typeof next === 'number') values.push(String(next).trim());
-    else if (typeof next !== 'object' || next === null) continue;
-    else if (isRawJson(next)) values.push(next.rawJSON);
-    else for (const inner of Object.values(next)) waiting.push(inner);
-  }
-  const found = values.filter((value) => value !== '').flatMap((value) => [value, ...credentialsIn(value)]);
+  const texts = leavesOf(data).flatMap(({ text }) => (text === '' ? [] : [text]));
+  const found = texts.flatMap((text) => [text, ...credentialsIn(text).filter(isDistinct)]);
   // Without values, the keys are the secret.
   return found.length > 0 || !data ? found : [JSON.stringify(data)];
 }
+
+/** The values of a secret that make another secret a copy. Settings such as a host name do not. */
+export const credentialsOf = (data: unknown): readonly string[] =>
+  leavesOf(data).flatMap(secretValuesOf).filter(isDistinct);
 
 async function digestsOf(key: KeyedHash, texts: readonly string[]): Promise<ReadonlySet<string>> {
   const digests = new Set<string>();
   for (const text of new Set(texts)) {
     await loopShare();
-    digests.add(key.hex(text).slice(0, DIGEST_LENGTH));
+    digests.add(digestOf(key, text));
   }
   return digests;
 }
@@ -49,9 +62,58 @@ async function digestsOf(key: KeyedHash, texts: readonly string[]): Promise<Read
 export const valueDigests = (key: KeyedHash, versions: readonly unknown[]): Promise<ReadonlySet<string>> =>
   digestsOf(key, versions.flatMap(valuesOf));
 
-/** The same, and those of the parts of each value. */
-export function partDigests(key: KeyedHash, versions: readonly unknown[]): Promise<ReadonlySet<string>> {
+/** The fingerprints that are within a text, in any of its forms. If that takes too long to tell, all of them. */
+async function substringsIn(
+  key: KeyedHash,
+  texts: ReadonlySet<string>,
+  byLength: ReadonlyMap<number, readonly Substring[]>,
+): Promise<readonly string[]> {
+  const found: string[] = [];
+  let hashed = 0;
+  for (const form of texts.values().flatMap(formsOf)) {
+    for (const [length, substrings] of byLength) {
+      await loopShare();
+      const byChecksum = Map.groupBy(substrings, ({ checksum }) => checksum);
+      let checksum = checksumOf(form.slice(0, length));
+      for (let start = 0; start + length <= form.length; start++) {
+        const candidates = byChecksum.get(checksum);
+        checksum = (checksum - form.charCodeAt(start) + form.charCodeAt(start + length)) & 0xff;
+        if (!candidates) continue;
+        await loopShare();
+        hashed += Math.max(length, HASH_COST_MIN);
+        if (hashed > HASHED_CHARACTERS_MAX) return [...byLength.values()].flat().map(({ fingerprint }) => fingerprint);
+        const digest = digestOf(key, form.slice(start, start + length));
+        found.push(...candidates.filter((each) => each.digest === digest).map(({ fingerprint }) => fingerprint));
+      }
+    }
+  }
+  return found;
+}
+
+/**
+ * Tells which digests and fingerprints some versions of a secret hold. A digest matches a whole value, or a part
+ * between separators. A fingerprint matches anywhere, also in a key and in encoded form.
+ */
+export async function heldBy(
+  key: KeyedHash,
+  versions: readonly unknown[],
+  marked: readonly string[],
+): Promise<ReadonlySet<string>> {
   const values = versions.flatMap(valuesOf);
-  const parts = values.flatMap((value) => value.split(SEPARATORS)).filter(({ length }) => length >= PART_LENGTH_MIN);
-  return digestsOf(key, [...values, ...parts]);
+  const parts = values.flatMap((value) => value.split(SEPARATORS)).filter(isDistinct);
+  const digests = await digestsOf(key, [...values, ...parts]);
+  const held = new Set<string>();
+  const byLength = new Map<number, Substring[]>();
+  for (const fingerprint of marked) {
+    const [digest = '', length, checksum] = fingerprint.split(':');
+    if (digests.has(digest)) held.add(fingerprint);
+    else if (length !== undefined) {
+      const substrings = byLength.get(Number(length)) ?? [];
+      substrings.push({ fingerprint, digest, checksum: Number(checksum) });
+      byLength.set(Number(length), substrings);
+    }
+  }
+  if (byLength.size === 0) return held;
+  const texts = new Set(versions.flatMap(leavesOf).flatMap(({ name, text }) => [name, text]));
+  return held.union(new Set(await substringsIn(key, texts, byLength)));
 }

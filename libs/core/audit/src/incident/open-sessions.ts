@@ -4,6 +4,7 @@ import { inParallel } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { NamespaceRef, SessionFinding } from '@coffer/sdk';
 
+export const HIDDEN_ROLE = 'a role that you may not see';
 const ANY_USER = "A dropped user has no name, so these may be other clients' sessions";
 
 /** Asks the engines of one incident about sessions that outlive their credentials. */
@@ -13,21 +14,26 @@ export class OpenSessions {
   /** What cannot be known. It does not count against containment, since no operator could resolve it. */
   readonly notes: string[] = [];
   readonly #signal: AbortSignal;
-  readonly #roles = new Map<string, { namespace: NamespaceRef; path: string; wereTerminated: boolean }>();
+  readonly #roles = new Map<
+    string,
+    { namespace: NamespaceRef; path: string; wereTerminated: boolean; isHidden: boolean }
+  >();
 
   constructor(signal: AbortSignal) {
     this.#signal = signal;
   }
 
-  addEndedLease(namespace: NamespaceRef, id: string, wasTerminated: boolean): void {
+  /** @param isHidden the caller may not know of its role */
+  addEndedLease(namespace: NamespaceRef, id: string, wasTerminated: boolean, isHidden = false): void {
     const path = id.slice(0, id.lastIndexOf('/'));
     const wereTerminated = wasTerminated && this.#roles.get(namespace.path + path)?.wereTerminated !== false;
-    this.#roles.set(namespace.path + path, { namespace, path, wereTerminated });
+    this.#roles.set(namespace.path + path, { namespace, path, wereTerminated, isHidden });
   }
 
   /** Asks once for each role. */
   checkLeases(router: Pick<Router, 'mount'>): Promise<void> {
-    return inParallel(this.#roles, async ([name, { namespace, path, wereTerminated }]) => {
+    return inParallel(this.#roles, async ([wholePath, { namespace, path, wereTerminated, isHidden }]) => {
+      const name = isHidden ? HIDDEN_ROLE : wholePath;
       const mount = router.mount(namespace, path);
       const sessions = mount?.type.externalSessions;
       if (!mount || !sessions) return;

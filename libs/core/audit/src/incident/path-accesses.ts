@@ -27,6 +27,8 @@ export interface PathAccess {
   lastMs: number;
   version: number | undefined;
   token: FamilyToken;
+  /** Of all the requests; 0 if none returned a version. */
+  highestVersion: number;
   issuances?: Issuance[];
 }
 
@@ -68,9 +70,11 @@ export class PathAccesses {
       lastMs: 0,
       version,
       token,
+      highestVersion: 0,
     };
     this.#accesses.set(key, access);
     access.count++;
+    access.highestVersion = Math.max(access.highestVersion, version ?? 0);
     access.isRead ||= operation === 'read' || (request.isIndirect && !isInDoubt && operation !== 'delete');
     if (timeMs > access.lastMs) Object.assign(access, { lastMs: timeMs, version, token });
     const { sentIds, returnedIds, wrappedId, wrapped } = request;

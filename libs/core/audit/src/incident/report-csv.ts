@@ -43,10 +43,18 @@ export function reportCsv(report: IncidentReport): string {
     })),
     ...report.static_roles.map((row) => ({ ...row, record: 'static_role', time: row.read_time, detail: row.error })),
     ...report.secrets.map((row) => ({ ...row, record: 'secret', time: row.read_time, detail: row.error })),
-    ...[...report.static_roles, ...report.secrets].flatMap(({ namespace, path, synced_copies: copies = [] }) =>
-      copies.map(({ destination, external_names: names, sync_status: status }) => {
-        return { record: 'synced_copy', namespace, path, status, detail: detailOf(destination, names.join(', ')) };
+    ...report.copies.map((row) => ({ ...row, record: 'copy', detail: detailOf(row.keys?.join(', '), row.error) })),
+    ...report.copies.flatMap(({ namespace, path, readers = [] }) =>
+      readers.map((reader) => {
+        return { ...reader, record: 'reader', namespace, path, time: reader.last_time, detail: String(reader.count) };
       }),
+    ),
+    ...(report.hidden > 0 ? [{ record: 'hidden', detail: String(report.hidden) }] : []),
+    ...[...report.static_roles, ...report.secrets, ...report.copies].flatMap(
+      ({ namespace, path, synced_copies: copies = [] }) =>
+        copies.map(({ destination, external_names: names, sync_status: status }) => {
+          return { record: 'synced_copy', namespace, path, status, detail: detailOf(destination, names.join(', ')) };
+        }),
     ),
     ...report.requests.map((row) => ({ ...row, record: 'request', status: row.outcome })),
   ];

@@ -1,9 +1,10 @@
 import { shortList } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import { routingGaps } from '../device-routing.ts';
-import type { Findings } from './incident-report.ts';
+import type { Findings, Result } from './incident-report.ts';
 import { REQUESTS_MAX } from './investigation.ts';
 import type { Investigation } from './investigation.ts';
+import type { LogTrail, Scope } from './log-trail.ts';
 import { redacted } from './redaction.ts';
 import { issuePeriodOf } from './token-family.ts';
 import type { FamilyToken, TokenFamily } from './token-family.ts';
@@ -31,16 +32,36 @@ function startOf({ type, createdMs }: Investigation['subject'], { tokens }: Toke
 
 /** Why the report may lack something that is exposed. Any of these makes it incomplete. */
 export function gapsOf(investigation: Investigation, findings: Findings): readonly string[] {
-  return [...logGaps(investigation), ...periodGaps(investigation), ...traceGaps(investigation, findings)];
+  return [
+    ...logGaps(investigation),
+    ...periodGaps(investigation),
+    ...traceGaps(investigation, findings),
+    ...findings.copies.gaps,
+  ];
+}
+
+/** Why a search may have missed entries although the logs are whole. */
+export function deviceGaps(trail: LogTrail, { device }: Scope, isCutShort: boolean): readonly string[] {
+  return present([
+    ...(device ? routingGaps(device) : []),
+    trail.omitsDeleted && 'requests in a child namespace that was deleted are left out: repeat in the root namespace',
+    isCutShort && 'the search ran out of time: set start_time and end_time, and search period by period',
+    Boolean(device?.options.exclude) && 'the audit device excludes fields: requests may have been overlooked',
+  ]);
+}
+
+export function failureNotes(rows: readonly Result<string>[]): readonly string[] {
+  const failures = rows.filter(({ status }) => status === 'failed').length;
+  if (failures === 0) return [];
+  return [
+    failures === 1 ? '1 action failed: see its error' : `${String(failures)} actions failed: see the error of each`,
+  ];
 }
 
 function logGaps({ subject, family, trail, isCutShort, omitted, scope }: Investigation): readonly string[] {
   return present([
     ...trail.gaps(startOf(subject, family)),
-    ...(scope.device ? routingGaps(scope.device) : []),
-    trail.omitsDeleted && 'requests in a child namespace that was deleted are left out: repeat in the root namespace',
-    isCutShort && 'the search ran out of time: set start_time and end_time, and search period by period',
-    Boolean(scope.device?.options.exclude) && 'the audit device excludes fields: requests may have been overlooked',
+    ...deviceGaps(trail, scope, isCutShort),
     omitted === 1 && `1 request beyond ${String(REQUESTS_MAX)} is not listed; the other lists include it`,
     omitted > 1 &&
       `${String(omitted)} requests beyond ${String(REQUESTS_MAX)} are not listed; the other lists include them`,
@@ -91,12 +112,9 @@ function traceGaps({ wrappings, scope, outsiders }: Investigation, { secrets }: 
 /** What a response leaves to the operator. */
 export function adviceOf(investigation: Investigation, findings: Findings): readonly string[] {
   const { subject, requests, wrappings } = investigation;
-  const { tokens, leases, credentials, static_roles: roles, secrets } = findings;
+  const { tokens, leases, credentials, static_roles: roles, secrets, copies } = findings;
   const isUnknown = requests.length === 0 && tokens.every(({ type }) => type === '');
   const foreign = wrappings.foreignPaths().map((path) => `"${redacted(path, investigation)}"`);
-  const failures = [...tokens, ...leases, ...credentials, ...roles, ...secrets].filter(
-    ({ status }) => status === 'failed',
-  ).length;
   return present([
     isUnknown && `no valid token and no audit entry matches this ${subject.type}: check the value and the namespace`,
     subject.enabledEntity !== undefined && 'the entity can log in again until you disable it or change its credentials',
@@ -108,7 +126,7 @@ export function adviceOf(investigation: Investigation, findings: Findings): read
     roles.some(({ status }) => status === 'manual') &&
       'static roles without a rotate-role endpoint need manual rotation',
     findings.unhandled.length > 0 && 'a response does not undo the requests that need review: check each',
-    failures === 1 && '1 action failed: see its error',
-    failures > 1 && `${String(failures)} actions failed: see the error of each`,
+    ...copies.notes,
+    ...failureNotes([tokens, leases, credentials, roles, secrets, copies.rows, copies.hidden].flat()),
   ]);
 }

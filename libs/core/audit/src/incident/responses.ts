@@ -17,20 +17,29 @@ const locatedShape = {
   path: schema.string('Path within the namespace.'),
 };
 
-const readShape = {
+const heldShape = {
   ...resultShape,
   ...locatedShape,
-  read_time,
   synced_copies: schema.array('Its copies at sync destinations, if any.', SYNCED_COPY).optional(),
   remedy: schema.string('What to do before it is rotated, or about its open sessions.').optional(),
 };
 
+const readShape = { ...heldShape, read_time };
+
+const rotation = schema
+  .enum('For a secret with a rotation: whether the values that leaked are replaced and revoked.', [
+    'pending',
+    'rotated',
+    'unknown',
+  ])
+  .optional();
+
 export const reportResponse = returns.data(
   {
     generated_time: schema.string('When the report was made (RFC 3339).'),
-    subject_type: schema.string('`token`, `accessor` or `entity`.'),
+    subject_type: schema.string('`token`, `accessor`, `entity` or `value`.'),
     device: schema.string('The audit device that was searched. Empty if no device writes to files.'),
-    complete: schema.bool('Whether the audit log covers the whole period.'),
+    complete: schema.bool('Whether the audit log covers the whole period, and all mounts were searched.'),
     contained: schema.bool('Whether the report is complete and no access remains.'),
     warnings: schema.strings('Gaps in the report, and advice.'),
     still_exposed: schema.array('What still needs action.', {
@@ -40,7 +49,7 @@ export const reportResponse = returns.data(
       status: schema.string('Its present state.'),
       remedy: schema.string('What to do.'),
       operation: schema.string('Operation of a request that needs review.').optional(),
-      count: schema.int('Number of such requests.').optional(),
+      count: schema.int('Number of such requests, or of hidden objects.').optional(),
       time: schema.string('Time of the last one.').optional(),
       token_label: token_label.optional(),
     }),
@@ -61,7 +70,7 @@ export const reportResponse = returns.data(
       issue_time: schema.string('When it was created.').nullable(),
       expire_time: schema.string('When it expires.').nullable(),
     }),
-    leases: schema.array('The leases that they obtained.', {
+    leases: schema.array('The leases that they obtained, or that have the value.', {
       ...resultShape,
       namespace,
       lease_id: schema.string('ID of the lease.'),
@@ -83,14 +92,25 @@ export const reportResponse = returns.data(
     }),
     secrets: schema.array('The secrets that they read.', {
       ...readShape,
-      rotation: schema
-        .enum('For a secret with a rotation: whether the values that leaked are replaced and revoked.', [
-          'pending',
-          'rotated',
-          'unknown',
-        ])
+      rotation,
+    }),
+    copies: schema.array('The KV secrets and static roles that hold a leaked value, or once did.', {
+      ...heldShape,
+      type: schema.enum('What it is.', ['secret', 'static-role']),
+      keys: schema.strings('The keys that have the value, if you may read the secret.').optional(),
+      versions: schema.array('The stored versions that have it.', schema.int('A version.')).optional(),
+      rotation,
+      readers: schema
+        .array('For a leaked value: the clients that read it there, the last one first.', {
+          client_name: schema.string('Name of the client.'),
+          entity_id: schema.string('ID of its entity; empty if it has none.'),
+          count: schema.int('Number of its reads.'),
+          last_time: schema.string('Time of the last one.'),
+          remote_address: schema.string('Address of the last one.'),
+        })
         .optional(),
     }),
+    hidden: schema.int('Number of copies, leases and requests that are left out, since you may not see them.'),
     requests: schema.array('Their requests, oldest first.', {
       ...locatedShape,
       time: schema.string('When the request was made.'),
@@ -107,7 +127,7 @@ export const reportResponse = returns.data(
 );
 
 export const markShape = {
-  read_time,
+  read_time: schema.string('When a leaked token read it (RFC 3339); null for a copy of a leaked value.').nullable(),
   marked_time: schema.string('When it was marked as exposed (RFC 3339).'),
 };
 

@@ -12,6 +12,8 @@ export interface LeakedRole {
   readonly mount: LiveMount;
   readonly name: string;
   readonly readMs: number;
+  /** It is known to have the leaked credentials now, whatever a response did before. */
+  readonly isCurrent?: boolean;
 }
 
 interface RoleRotation {
@@ -23,7 +25,8 @@ interface RoleRotation {
 const rotations = collection<RoleRotation>('exposed-role/');
 
 /** Undefined unless a response has rotated the role for this leak. */
-export async function rotationFor({ mount, name, readMs }: LeakedRole): Promise<RoleRotation | undefined> {
+export async function rotationFor({ mount, name, readMs, isCurrent }: LeakedRole): Promise<RoleRotation | undefined> {
+  if (isCurrent) return undefined;
   const stored = await rotations.get(mount.context.view, name);
   return stored?.readMs === readMs ? stored : undefined;
 }

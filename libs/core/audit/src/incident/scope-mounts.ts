@@ -18,7 +18,7 @@ export interface ScopeMounts {
   /** See `CredentialSource`. */
   readonly certificateLogins: readonly string[];
   /** Where a logged path is now, also after a move. Undefined if its mount is disabled or out of scope. */
-  routeOf(access: PathAccess): Promise<Route | undefined>;
+  routeOf(access: Pick<PathAccess, 'mountAccessor' | 'path'>): Promise<Route | undefined>;
   /** For a deleted namespace: the same path in a mount that every namespace has. */
   builtInRouteOf(access: PathAccess): Route | undefined;
   /** Whether a mount has such a path. */

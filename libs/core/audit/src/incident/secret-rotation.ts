@@ -3,9 +3,11 @@ import { DISMISS_FORMER_PATH, REVOKE_FORMER_PATH, ROTATE_PATH, ROTATIONS_PATH } 
 import type { RotatedValues, SecretRotations, Subrequest } from '@coffer/core-api';
 import { withoutEndSlashes } from '@coffer/kernel';
 import { attempt } from './attempt.ts';
+import type { SecretCopy } from './copies/copy-search.ts';
 import type { ReadSecret } from './exposed-targets.ts';
-import type { Investigation } from './investigation.ts';
+import type { StoredSecret } from './exposure-marks.ts';
 import { isChange } from './path-accesses.ts';
+import type { PathAccess } from './path-accesses.ts';
 
 /** What a rotation adds to the row of its secret. */
 export interface RotationOutcome {
@@ -26,68 +28,76 @@ const SAME_REQUEST_MS = 60_000;
 const ROTATE = 'its rotated values are still valid: run "coffer kv rotation now", then "coffer kv rotation revoke"';
 const REVOKE = 'a former value is still valid at its provider: run "coffer kv rotation revoke"';
 
-/** When the leaked tokens last wrote each rotation, by namespace ID and the API path that it had then. */
-function writtenRotations({ accesses }: Investigation): ReadonlyMap<string, number> {
-  const writes = new Map<string, number>();
-  for (const access of accesses.values()) {
-    const path = withoutEndSlashes(access.mountPoint + access.path);
-    if (!isChange(access) || access.operation === 'delete' || !path.startsWith(ROTATIONS_PATH)) continue;
-    const key = `${access.namespace.id} ${path}`;
-    writes.set(key, Math.max(access.lastMs, writes.get(key) ?? 0));
-  }
-  return writes;
-}
+const isPending = ({ needsRotation, needsRevocation }: RotatedValues): boolean => needsRotation || needsRevocation;
 
-/** The IDs of the namespaces in which leaked tokens may have made a rotation forget a key, at any of its paths. */
-function tamperedNamespaces({ accesses }: Investigation): ReadonlySet<string> {
-  const ids = new Set<string>();
-  for (const access of accesses.values()) {
-    const path = access.mountPoint + access.path;
-    if (isChange(access) && (path.startsWith(ROTATIONS_PATH) || path.startsWith(DISMISS_FORMER_PATH)))
-      ids.add(access.namespace.id);
-  }
-  return ids;
-}
-
-const isPending = (values: RotatedValues | undefined): boolean =>
-  values !== undefined && (values.needsRotation || values.needsRevocation);
-
-/** Replaces and revokes the rotated values that leaked. Create it after the last search of the logs. */
+/** Replaces and revokes the rotated values that leaked. */
 export class LeakedRotations {
   readonly #rotations: SecretRotations;
-  readonly #writes: ReadonlyMap<string, number>;
-  readonly #tampered: ReadonlySet<string>;
+  /** When the leaked tokens last wrote each rotation, by namespace ID and the API path that it had then. */
+  readonly #writes = new Map<string, number>();
+  /** The IDs of the namespaces in which they may have made a rotation forget a key. */
+  readonly #tampered = new Set<string>();
 
-  constructor(rotations: SecretRotations, investigation: Investigation) {
+  /** @param accesses all that leaked tokens did, after the last search of the logs */
+  constructor(rotations: SecretRotations, accesses: Iterable<PathAccess>) {
     this.#rotations = rotations;
-    this.#writes = writtenRotations(investigation);
-    this.#tampered = tamperedNamespaces(investigation);
+    for (const access of accesses) {
+      if (!isChange(access)) continue;
+      const path = withoutEndSlashes(access.mountPoint + access.path);
+      const isOfRotation = path.startsWith(ROTATIONS_PATH);
+      if (isOfRotation || path.startsWith(DISMISS_FORMER_PATH)) this.#tampered.add(access.namespace.id);
+      if (!isOfRotation || access.operation === 'delete') continue;
+      const key = `${access.namespace.id} ${path}`;
+      this.#writes.set(key, Math.max(access.lastMs, this.#writes.get(key) ?? 0));
+    }
   }
 
-  /** @param subrequest left out: nothing is changed */
-  async handle(secret: ReadSecret, subrequest: Subrequest | undefined): Promise<RotationOutcome> {
-    const { namespace, path, stored } = secret;
-    const seen = stored && (await this.#rotations.valuesSeenBy(stored.mount, stored.name, secret));
-    if (!seen) return {};
-    const { endpointSet } = seen;
+  /** For a secret that a leaked token read. @param subrequest left out: nothing is changed */
+  async handleRead(secret: ReadSecret, subrequest: Subrequest | undefined): Promise<RotationOutcome> {
+    const { stored, lastMs, version } = secret;
+    if (!stored) return {};
+    // Until somebody else chose the endpoint, that of a leaked token may have supplied the values.
+    const access = { lastMs, version, distrustsFormerEndpoints: this.#writes.size > 0 };
+    return this.#handle(stored, () => this.#rotations.valuesSeenBy(stored.mount, stored.name, access), subrequest);
+  }
+
+  /** For a copy. It is rotated only if a leaked value is in one of the rotated keys. */
+  handleCopy(
+    copy: SecretCopy,
+    values: readonly string[],
+    subrequest: Subrequest | undefined,
+  ): Promise<RotationOutcome> {
+    const leaked = (): Iterable<unknown> => [...copy.keyValues, ...values];
+    return this.#handle(copy, () => this.#rotations.valuesAmong(copy.mount, copy.name, leaked), subrequest);
+  }
+
+  async #handle(
+    { mount, name }: StoredSecret,
+    leakedValues: () => Promise<RotatedValues | undefined>,
+    subrequest: Subrequest | undefined,
+  ): Promise<RotationOutcome> {
+    const { namespace } = mount.entry;
+    const path = mount.prefix + name;
+    const before = await leakedValues();
+    if (!before) return {};
+    const { endpointSet } = before;
     const lastWriteAt = (apiPath: string): number =>
       this.#writes.get(`${namespace.id} ${withoutEndSlashes(apiPath)}`) ?? -Infinity;
     const writtenMs = Math.max(lastWriteAt(endpointSet.path), lastWriteAt(ROTATIONS_PATH + path));
     if (writtenMs > endpointSet.timeMs - SAME_REQUEST_MS) return { rotation: 'pending', remedy: SUSPECT };
+    if (!subrequest || !isPending(before)) return this.#outcomeOf(before, namespace.id);
 
-    // Until somebody else chose the endpoint, that of a leaked token may have supplied the values.
-    const access = { ...secret, lastMs: Math.max(secret.lastMs, this.#writes.size > 0 ? endpointSet.timeMs : 0) };
-    const leakedValues = () => this.#rotations.valuesSeenBy(stored.mount, stored.name, access);
-    const before = await leakedValues();
     const { error } = await attempt('rotated', async () => {
-      if (!subrequest || !isPending(before)) return;
-      if (before?.needsRotation) await subrequest({ namespace, path: ROTATE_PATH + path }, {});
+      if (before.needsRotation) await subrequest({ namespace, path: ROTATE_PATH + path }, {});
       await subrequest({ namespace, path: REVOKE_FORMER_PATH + path }, {});
     });
     const after = await leakedValues();
     if (!after) return {};
-    if (isPending(after))
-      return { rotation: 'pending', remedy: after.needsRotation ? ROTATE : REVOKE, ...(error && { error }) };
-    return this.#tampered.has(namespace.id) ? { rotation: 'unknown', remedy: TAMPERED } : { rotation: 'rotated' };
+    return { ...this.#outcomeOf(after, namespace.id), ...(error && isPending(after) && { error }) };
+  }
+
+  #outcomeOf(values: RotatedValues, namespaceId: string): RotationOutcome {
+    if (isPending(values)) return { rotation: 'pending', remedy: values.needsRotation ? ROTATE : REVOKE };
+    return this.#tampered.has(namespaceId) ? { rotation: 'unknown', remedy: TAMPERED } : { rotation: 'rotated' };
   }
 }

@@ -1,9 +1,7 @@
 import type { CoreRequestContext, LiveMount, SecretsSync, SyncedCopy } from '@coffer/core-api';
 import { permits } from '@coffer/core-authorizer';
-import type { Investigation } from './investigation.ts';
 import { isChange } from './path-accesses.ts';
 import type { PathAccess } from './path-accesses.ts';
-import { redacted } from './redaction.ts';
 
 /** What secrets sync adds to the row of a secret or a static role. */
 export interface Synced {
@@ -11,9 +9,6 @@ export interface Synced {
   /** Set while new values go to a destination that a leaked token may control. */
   readonly remedy?: string;
 }
-
-/** @param name the `secret_name` of its associations */
-export type FindCopies = (mount: LiveMount, name: string) => Promise<Synced>;
 
 const SYNC_WRITE = /^sys\/sync\/destinations\/([^/]+\/[^/]+)(?:\/associations\/set)?\/?$/;
 const REMOVE_FIRST =
@@ -24,25 +19,44 @@ const REMOVE_FIRST =
 export const destinationOf = (access: PathAccess): string | undefined =>
   isChange(access) && access.operation !== 'delete' ? SYNC_WRITE.exec(access.mountPoint + access.path)?.[1] : undefined;
 
-/** Call it after the last search of the logs. Like the sync status, it omits secrets that a policy restricts. */
-export function copyFinder(sync: SecretsSync, context: CoreRequestContext, investigation: Investigation): FindCopies {
-  const suspects = new Set<string>();
-  for (const access of investigation.accesses.values()) {
-    const destination = destinationOf(access);
-    if (destination) suspects.add(`${access.namespace.id} ${destination}`);
+/** Looks up the copies at sync destinations. A `name` is the `secret_name` of their associations. */
+export class SyncedCopies {
+  readonly #sync: SecretsSync;
+  readonly #context: CoreRequestContext;
+  readonly #redact: (text: string) => string;
+  readonly #suspects = new Set<string>();
+
+  /** @param accesses all that leaked tokens did, after the last search of the logs */
+  constructor(
+    sync: SecretsSync,
+    context: CoreRequestContext,
+    accesses: Iterable<PathAccess>,
+    redact: (text: string) => string,
+  ) {
+    this.#sync = sync;
+    this.#context = context;
+    this.#redact = redact;
+    for (const access of accesses) {
+      const destination = destinationOf(access);
+      if (destination) this.#suspects.add(`${access.namespace.id} ${destination}`);
+    }
   }
-  return async (mount, name) => {
+
+  /** Like the sync status, it omits those of a secret that a policy restricts. */
+  async of(mount: LiveMount, name: string): Promise<Synced> {
     const [{ syncSource }, { namespace }] = [mount.type, mount.entry];
-    if (!syncSource) return {};
-    const copies = (await sync.copiesOf(mount, name)).map((copy) => ({
-      ...copy,
-      external_names: copy.external_names.map((text) => redacted(text, investigation)),
-    }));
-    if (copies.length === 0) return {};
+    const stored = syncSource ? await this.#sync.copiesOf(mount, name) : [];
+    if (!syncSource || stored.length === 0) return {};
+    const copies = stored.map((copy) => ({ ...copy, external_names: copy.external_names.map(this.#redact) }));
     const path = mount.prefix + syncSource.readPath(name);
-    return {
-      ...(permits(context, { namespace, path, operation: 'read', only: 'restrictions' }) && { synced_copies: copies }),
-      ...(copies.some(({ destination }) => suspects.has(`${namespace.id} ${destination}`)) && { remedy: REMOVE_FIRST }),
-    };
-  };
+    const isShown = permits(this.#context, { namespace, path, operation: 'read', only: 'restrictions' });
+    const isSuspect = copies.some(({ destination }) => this.#suspects.has(`${namespace.id} ${destination}`));
+    return { ...(isShown && { synced_copies: copies }), ...(isSuspect && { remedy: REMOVE_FIRST }) };
+  }
+
+  /** Whether a destination may have other values than the current ones. */
+  async areBehind(mount: LiveMount, name: string): Promise<boolean> {
+    const copies = mount.type.syncSource ? await this.#sync.copiesOf(mount, name) : [];
+    return copies.some(({ sync_status: status }) => status !== 'SYNCED' && status !== 'UNSYNCED');
+  }
 }

@@ -7,6 +7,7 @@ import type { Findings } from '../incident/incident-report.ts';
 import type { Investigation } from '../incident/investigation.ts';
 import { isChange } from '../incident/path-accesses.ts';
 import { redacted } from '../incident/redaction.ts';
+import { exposedCopies } from '../incident/still-exposed.ts';
 import type { Step } from './removal.ts';
 
 type Deps = Pick<KnownParts, 'clients'>;
@@ -39,6 +40,16 @@ function* secretSteps({ secrets, static_roles: roles }: Findings): Generator<Ste
     }
 }
 
+function* copySteps({ copies }: Findings): Generator<Step> {
+  for (const copy of copies.rows) {
+    if (exposedCopies([copy]).length === 0) continue;
+    const { namespace, path, remedy, synced_copies: synced = [] } = copy;
+    const notes = ['it holds a value that they read', ...synced.map(({ destination }) => `synced to ${destination}`)];
+    const detail = [...notes, ...(remedy ? [remedy] : [])].join('; ');
+    yield { list: 'secrets', type: 'copy', namespace: { path: namespace }, name: path, detail };
+  }
+}
+
 /** Leaves them to review. Nothing tells a service's user from a colleague's, so none is deleted. */
 async function* requestSteps({ clients }: Deps, unhandled: readonly Unhandled[]): AsyncGenerator<Step> {
   const users = new Map<string, ReadonlySet<string>>();
@@ -63,7 +74,13 @@ async function* requestSteps({ clients }: Deps, unhandled: readonly Unhandled[])
 /** What only the audit logs show. */
 export async function loggedSteps(deps: Deps, investigation: Investigation, findings: Findings): Promise<Step[]> {
   const steps: Step[] = [];
-  for (const source of [credentialSteps(investigation), secretSteps(findings), requestSteps(deps, findings.unhandled)])
+  const sources = [
+    credentialSteps(investigation),
+    secretSteps(findings),
+    copySteps(findings),
+    requestSteps(deps, findings.unhandled),
+  ];
+  for (const source of sources)
     for await (const step of source) {
       await loopShare();
       steps.push({ id: step.name, ...step, name: redacted(step.name, investigation) });

@@ -2,10 +2,12 @@ import type { CoreRequestContext, Subrequest } from '@coffer/core-api';
 import { permits, reauthorize } from '@coffer/core-authorizer';
 import { Secret, assert } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';
-import type { FieldValues } from '@coffer/sdk';
+import type { FieldValues, NamespaceRef } from '@coffer/sdk';
+import type { Actions } from '../incident/incident-response.ts';
 import type { IncidentDeps, IncidentService, Trace } from '../incident/incident-service.ts';
 import { OpenSessions } from '../incident/open-sessions.ts';
 import { gapsOf } from '../incident/report-warnings.ts';
+import { hiddenRows } from '../incident/still-exposed.ts';
 import type { FamilyToken } from '../incident/token-family.ts';
 import { batchLoginNotes, formerEntityText } from './former-entities.ts';
 import { loggedSteps } from './logged-steps.ts';
@@ -149,7 +151,14 @@ export class Offboarding {
       this.#doubts.push('without a full search of the audit logs, some of what they set up for services may remain');
     if (!trace) return;
     const { investigation, findings } = trace;
-    this.#unknown.push(...gapsOf(investigation, findings));
+    const { rows: copies, hidden, notes } = findings.copies;
+    const hiddenCopies = hiddenRows(hidden).map(({ remedy }) => `copies of what they read: ${remedy}`);
+    this.#unknown.push(...gapsOf(investigation, findings), ...hiddenCopies, ...notes);
+    if (
+      !this.#removal.isPreview &&
+      [...findings.secrets, ...copies, ...hidden].some(({ status }) => status === 'failed')
+    )
+      this.#doubts.push('some secrets could not be marked as exposed: run the removal again');
     for (const lease of investigation.leases.values()) leases.add(lease, tokens.listOf(lease.token));
     const logged = await loggedSteps(this.#deps, investigation, findings);
     const unlisted = logged.filter(({ namespace, name }) => !this.#ownedPaths.has(namespace.path + name));
@@ -162,6 +171,17 @@ export class Offboarding {
     // The tokens have ended, so none of them can read the new passwords.
     await this.#removal.stepUp(roles);
     await this.#removal.run(roles);
+  }
+
+  /** A removal marks what the person read, and its copies, unless the caller's policies restrict such a response. */
+  #marking(namespace: NamespaceRef): Actions | undefined {
+    const { subrequest } = this.#context;
+    if (this.#removal.isPreview || !subrequest) return undefined;
+    const path = 'sys/incidents/respond';
+    if (permits(this.#context, { namespace, path, operation: 'update', only: 'restrictions' }))
+      return { revoke: false, rotate: false, mark: true, subrequest };
+    this.#unknown.push(`your policies restrict ${path}, so no secret was marked as exposed`);
+    return undefined;
   }
 
   /** When the oldest of the person's entities was created, if that is known. */
@@ -186,7 +206,7 @@ export class Offboarding {
     try {
       if (!permits(this.#context, { namespace, path, operation: 'update', only: 'restrictions' }))
         throw badRequest(`your policies restrict ${path}, so the audit logs were not searched`);
-      return await this.#incidents.trace(subject, scope, this.#context);
+      return await this.#incidents.trace(subject, scope, this.#context, this.#marking(namespace));
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
       this.#unknown.push(error.message || error.code, WITHOUT_LOG);

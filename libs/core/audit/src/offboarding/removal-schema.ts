@@ -41,7 +41,10 @@ export const REMOVAL_REPORT = {
   removed: schema.bool('Whether all of `access` is known to have ended, and no action is pending or has failed.'),
   access: schema.array('What the person holds. What had ended before is not listed.', ROW),
   services: schema.array('What they set up for services. It remains without `include_services`.', ROW),
-  secrets: schema.array('The KV secrets and static roles that they read: replace these.', ROW),
+  secrets: schema.array(
+    'The KV secrets and static roles that they read, and copies of those values: replace these.',
+    ROW,
+  ),
   remaining: schema.array('What Coffer cannot end, and changes to review.', ROW),
   unknown: schema.strings('What the report may lack, and why.'),
 };

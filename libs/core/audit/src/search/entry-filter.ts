@@ -5,6 +5,7 @@ import type { WantedClient } from './entry-names.ts';
 import { mountPointOf, outcomeOf } from './log-entry.ts';
 import type { LogEntry, Outcome } from './log-entry.ts';
 import { callerName } from './logged-name.ts';
+import { hasValue, isPlain } from './value-entries.ts';
 
 /** Which entries are wanted; all that is said must hold. Plain data: it goes to other threads and nodes. */
 export interface EntryFilter {
@@ -45,9 +46,6 @@ export interface EntryFilter {
 
 /** Searches would find themselves: they have the value in their own entries. */
 export const SEARCH_PATH = 'sys/internal/audit/search';
-
-/** Texts that stand in a line as they are. Others are escaped there, in ways that have changed. */
-const isPlain = (text: string): boolean => /^[\w/.:@-]+$/.test(text);
 
 /** Only single segments are certain to be in a line: it has the namespace apart, and may have `data/` between them. */
 function needlesOfPath(path: string): readonly string[] {
@@ -123,9 +121,3 @@ export function isOfCaller(entry: LogEntry, { entityIds, client }: EntryFilter):
 
 const isOf = ({ type, error }: LogEntry, wanted: EntryFilter['type']): boolean =>
   type === wanted || (wanted === 'response' && type === 'request' && error !== undefined);
-
-/** Whole texts alone: parts of them would tell a secret letter by letter. */
-function hasValue(value: unknown, wanted: readonly string[]): boolean {
-  if (typeof value === 'string') return wanted.includes(value);
-  return typeof value === 'object' && value !== null && Object.values(value).some((inner) => hasValue(inner, wanted));
-}

@@ -4,6 +4,8 @@ import { eventsOf } from './entry-events.ts';
 import { memberOf, mountPointOf } from './log-entry.ts';
 import type { LogEntry } from './log-entry.ts';
 import { loggedName } from './logged-name.ts';
+import { carriesValue } from './value-entries.ts';
+import type { WantedValue } from './value-entries.ts';
 
 /** A token as an audit entry describes it. */
 export interface LoggedToken {
@@ -79,6 +81,8 @@ export interface TracedRequest {
   readonly hasData: boolean;
   /** Part of another request, such as the source or destination of a copy. Its entry has no response data. */
   readonly isIndirect: boolean;
+  /** It sent or returned the `WantedValue` as a whole text. */
+  readonly hasValue?: boolean | undefined;
   /** The version of a secret that was read or written. */
   readonly version?: number | undefined;
   /** It failed, but not for a fault of the client: a write may have taken effect. */
@@ -223,7 +227,10 @@ function credentialsOf(
   };
 }
 
-export function tracedOf(entry: LogEntry, fields: CredentialFields = {}): TracedRequest {
+export function tracedOf(
+  entry: LogEntry,
+  fields: CredentialFields & { readonly value?: WantedValue } = {},
+): TracedRequest {
   const { request = {}, response, origin_namespace_id: originNamespaceId } = entry;
   const events = new Set(eventsOf(entry));
   const mountPoint = mountPointOf(entry);
@@ -245,6 +252,7 @@ export function tracedOf(entry: LogEntry, fields: CredentialFields = {}): Traced
     isHeld: events.has('held'),
     leaseId: textOf(memberOf(response, 'secret', 'lease_id')),
     hasData: hasData(entry),
+    hasValue: fields.value && carriesValue(entry, fields.value),
     isIndirect: events.has('indirect'),
     version: numberOf(memberOf(response, 'data', 'metadata', 'version') ?? memberOf(response, 'data', 'version')),
     isInDoubt: events.has('server-error'),

@@ -22,7 +22,7 @@ import { followWrite } from './follow-write.ts';
 import { Revoker } from './revoker.ts';
 import { RotatedSecret } from './rotated-secret.ts';
 import { RotationStore } from './rotation-store.ts';
-import { digestsOf, holdsAll } from './rotation.ts';
+import { digestOf, digestsOf, holdsAll } from './rotation.ts';
 import type { Credential } from './rotation.ts';
 import { Rotator } from './rotator.ts';
 import type { Creation, RotationWork } from './work.ts';
@@ -70,15 +70,33 @@ export class RotationService implements SecretRotations, OwnedObjects, RotationW
     const rotation = secret && (await this.store.at(secret.source));
     if (!rotation) return undefined;
     const { current, formerValues, isUnset, endpointSet } = rotation;
+    const lastMs = Math.max(access.lastMs, access.distrustsFormerEndpoints ? endpointSet.timeMs : 0);
     // The version decides where the clock of the node that logged the access was behind.
-    const wasSeen = ({ sinceMs, version }: Credential): boolean =>
-      sinceMs <= access.lastMs || version === access.version;
+    const wasSeen = ({ sinceMs, version }: Credential): boolean => sinceMs <= lastMs || version === access.version;
     const held = digestsOf(rotation, (await secret.current())?.data ?? {}, rotation.keys);
     const isCurrentSafe = current ? holdsAll(held, current) && !wasSeen(current) : held.length === 0;
     const needsRotation = !isUnset && !isCurrentSafe;
     const needsRevocation = formerValues.some(wasSeen);
     // Without a current ID, the rotation has revoked nothing that it could vouch for.
     if ((isUnset || !current) && !needsRotation && !needsRevocation) return undefined;
+    return { needsRotation, needsRevocation, endpointSet };
+  }
+
+  async valuesAmong(
+    mount: LiveMount,
+    name: string,
+    leaked: () => Iterable<unknown>,
+  ): Promise<RotatedValues | undefined> {
+    const secret = RotatedSecret.in(mount, name);
+    const rotation = secret && (await this.store.at(secret.source));
+    if (!rotation) return undefined;
+    const { current, formerValues, isUnset, revoked, endpointSet } = rotation;
+    const leakedDigests = new Set(Array.from(leaked(), (value) => digestOf(rotation, value)));
+    const hasLeaked = (digests: readonly string[]): boolean => digests.some((digest) => leakedDigests.has(digest));
+    const held = digestsOf(rotation, (await secret.current())?.data ?? {}, rotation.keys);
+    const needsRotation = !isUnset && hasLeaked([...held, ...(current?.digests ?? [])]);
+    const needsRevocation = formerValues.some(({ digests }) => hasLeaked(digests));
+    if (!needsRotation && !needsRevocation && !revoked.some(hasLeaked)) return undefined;
     return { needsRotation, needsRevocation, endpointSet };
   }
 

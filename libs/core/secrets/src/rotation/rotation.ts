@@ -117,16 +117,17 @@ export function nextToCheck({ formerValues }: Rotation): FormerValue | undefined
   return scheduled.toSorted((one, other) => one.checkMs - other.checkMs)[0];
 }
 
+export const digestOf = ({ id }: Pick<Rotation, 'id'>, value: unknown): string =>
+  hash('sha256', id + JSON.stringify(value), 'base64').slice(0, DIGEST_LENGTH);
+
 /** The digests of a secret's values, under these keys or under all. An empty value is no credential. */
 export function digestsOf(
-  { id }: Pick<Rotation, 'id'>,
+  rotation: Pick<Rotation, 'id'>,
   data: JsonObject,
   keys: readonly string[] = Object.keys(data),
 ): string[] {
   const values = keys.filter((key) => Object.hasOwn(data, key)).map((key) => data[key]);
-  return values
-    .filter((value) => value !== '' && value !== null)
-    .map((value) => hash('sha256', id + JSON.stringify(value), 'base64').slice(0, DIGEST_LENGTH));
+  return values.filter((value) => value !== '' && value !== null).map((value) => digestOf(rotation, value));
 }
 
 export const holdsAny = (digests: readonly string[], credential: Credential): boolean =>

@@ -1,4 +1,5 @@
-import type { EngineType, MountContext } from '@coffer/sdk';
+import { recordKeys } from '@coffer/sdk';
+import type { EngineType, MountContext, ReadableView, StaticCredentials } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
 import { externalAccounts } from './account-uses.ts';
 import { makingKey } from './access-key.ts';
@@ -14,6 +15,7 @@ import { rolePath, rolesPath } from './roles.path.ts';
 import { rootPath } from './root.path.ts';
 import { removingFormerKey, rootRotation, rotateRootPath } from './rotate-root.path.ts';
 import { openingSession, sessionSecret } from './session.ts';
+import { staticRoles } from './static-role.ts';
 import { rotatingKey } from './static-rotation.ts';
 import { staticCredsPath, staticRolePath, staticRolesPath } from './static-roles.path.ts';
 import { lostWrites } from './lost-writes.ts';
@@ -47,6 +49,13 @@ export class AwsEngine implements EngineType<Aws> {
   readonly secretTypes = [userSecret, sharedUser.secretType, sessionSecret];
   readonly intentTypes = [makingUser, openingSession, makingKey];
   readonly taskTypes = [removingEmptied, removingFormerKey, rotatingKey, rootRotation];
+
+  async *staticCredentials(view: ReadableView): AsyncGenerator<StaticCredentials> {
+    for await (const role of recordKeys(view, staticRoles.prefix)) {
+      const stored = await staticRoles.get(view, role);
+      if (stored) yield { role, path: `static-creds/${role}`, values: [stored.key.accessKey, stored.key.secretKey] };
+    }
+  }
 
   create(mount: MountContext): Aws {
     return new Aws(mount);

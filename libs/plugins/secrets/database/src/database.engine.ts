@@ -1,5 +1,6 @@
-import { servedPasswordsOf } from '@coffer/schedule';
-import type { EngineType, MountContext, ReadableView, ServedPasswords } from '@coffer/sdk';
+import { passwordsOf, servedPasswordsOf } from '@coffer/schedule';
+import { recordKeys } from '@coffer/sdk';
+import type { EngineType, MountContext, ReadableView, ServedPasswords, StaticCredentials } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
 import { externalAccounts } from './account-uses.ts';
 import { checkPath } from './check.path.ts';
@@ -63,6 +64,15 @@ export class DatabaseEngine implements EngineType<Database> {
     const role = await staticRoles.get(view, name);
     // A role with a key pair may still store a password from before, which no rotation changes.
     return role?.credential.type === 'rsa_private_key' ? undefined : servedPasswordsOf(role);
+  }
+
+  async *staticCredentials(view: ReadableView): AsyncGenerator<StaticCredentials> {
+    for await (const role of recordKeys(view, staticRoles.prefix)) {
+      const stored = await staticRoles.get(view, role);
+      if (!stored) continue;
+      const values = stored.credential.type === 'rsa_private_key' ? [stored.privateKey ?? ''] : passwordsOf(stored);
+      yield { role, path: `static-creds/${role}`, values };
+    }
   }
 
   create(mount: MountContext): Database {

@@ -1,5 +1,6 @@
-import { servedPasswordsOf } from '@coffer/schedule';
-import type { EngineType, MountContext, ReadableView, ServedPasswords } from '@coffer/sdk';
+import { passwordsOf, servedPasswordsOf } from '@coffer/schedule';
+import { recordKeys } from '@coffer/sdk';
+import type { EngineType, MountContext, ReadableView, ServedPasswords, StaticCredentials } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
 import { externalAccounts } from './account-uses.ts';
 import { takingOver } from './account-password.ts';
@@ -61,6 +62,13 @@ export class LdapEngine implements EngineType<Ldap> {
   async servedPasswords(view: ReadableView, name: string): Promise<ServedPasswords | undefined> {
     // The paths of static roles ignore the case of a name.
     return servedPasswordsOf(await staticRoles.get(view, name.toLowerCase()));
+  }
+
+  async *staticCredentials(view: ReadableView): AsyncGenerator<StaticCredentials> {
+    for await (const role of recordKeys(view, staticRoles.prefix)) {
+      const stored = await staticRoles.get(view, role);
+      if (stored) yield { role, path: `static-cred/${role}`, values: passwordsOf(stored) };
+    }
   }
 
   create(mount: MountContext): Ldap {

@@ -8,6 +8,7 @@ export {
   configuredUsers,
   describeUsers,
   lostRotationRemedy,
+  passwordsOf,
   servedPasswordsOf,
   usersOf,
   warnOfKeptPasswords,

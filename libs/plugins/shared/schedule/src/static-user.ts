@@ -65,6 +65,11 @@ export function servedPasswordsOf(role: StaticUser | undefined): ServedPasswords
   return { digests: usersOf(role).map(digestOf), sinceMs: sinceMs ?? 0 };
 }
 
+/** The passwords that may be valid: an unfinished rotation may have set the next one. */
+export function passwordsOf(role: StaticUser): readonly string[] {
+  return [...usersOf(role).map(({ password }) => password), ...(role.nextPassword ? [role.nextPassword] : [])];
+}
+
 /** Warns of what stays valid after the deletion of a role that has two users. */
 export function warnOfKeptPasswords(role: StaticUser | undefined, warn: (text: string) => void): void {
   if (!role?.alternation) return;

@@ -1,0 +1,316 @@
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { jest } from '@jest/globals';
+import { assert, systemClock } from '@coffer/kernel';
+import { ROOT_NAMESPACE, RequestError } from '@coffer/sdk';
+import { nextMillisecond } from '@coffer/testing';
+import { ROOT_TOKEN, TestServer } from './access/test-server.fixture.ts';
+
+// From a leaked value, or a token that read it, to all of its copies.
+
+interface Row {
+  readonly type: string;
+  readonly namespace: string;
+  readonly path: string;
+  readonly status: string;
+}
+interface Report extends Readonly<Record<'copies' | 'still_exposed' | 'leases' | 'secrets', readonly Row[]>> {
+  readonly contained: boolean;
+  readonly complete: boolean;
+  readonly hidden: number;
+  readonly warnings: readonly string[];
+}
+
+const nomadTokens = new Map<string, string>();
+const nomad = createServer(({ method, url = '' }, response) => {
+  const id = method === 'PUT' ? randomBytes(8).toString('hex') : (url.split('/').at(-1) ?? '');
+  if (method === 'PUT')
+    response.end(JSON.stringify({ AccessorID: id, SecretID: nomadTokens.set(id, newValue()).get(id) }));
+  else response.writeHead(nomadTokens.delete(id) ? 200 : 400, { 'x-nomad-index': '1' }).end();
+});
+await once(nomad.listen(0, '127.0.0.1'), 'listening');
+const server = await TestServer.start();
+afterAll(async () => {
+  await server.stop();
+  nomad.close();
+});
+
+const newValue = (): string => `k9/${randomBytes(12).toString('hex')}+X=`;
+const base64 = (text: string): string => Buffer.from(text).toString('base64');
+const put = (path: string, data: object) => server.write(path.replace('kv/', 'kv/data/'), { data });
+const run = async (action: string, body: object, token?: string, namespace = ''): Promise<Report> =>
+  (await server.write(`${namespace}sys/incidents/${action}`, body, token)).data as unknown as Report;
+const lines = (rows: readonly Row[]): readonly string[] =>
+  rows.map((row) => `${row.namespace}${row.path} ${row.status}`);
+const isExposed = async (path: string): Promise<unknown> =>
+  (await server.must({ path: `sys/incidents/exposed/${path}` })).data.exposed;
+
+async function tokenWith(rules: Readonly<Record<string, string>>, name = 'app'): Promise<string> {
+  const policy = Object.entries(rules).map(
+    ([path, all]) => `path "${path}" { capabilities = ${JSON.stringify(all.split(' '))} }`,
+  );
+  const policyName = randomBytes(4).toString('hex');
+  await server.write(`sys/policies/acl/${policyName}`, { policy: policy.join('\n') });
+  return (await server.write('auth/token/create', { policies: [policyName], display_name: name })).auth.client_token;
+}
+
+/** A token that has read a secret. */
+async function reader(path: string, name?: string): Promise<string> {
+  const token = await tokenWith({ '*': 'read' }, name);
+  await server.must({ path: path.replace('kv/', 'kv/data/'), token });
+  await nextMillisecond();
+  return token;
+}
+
+beforeAll(async () => {
+  await server.write('sys/namespaces/team');
+  for (const at of ['', 'team/']) await server.write(`${at}sys/mounts/kv`, { type: 'kv-v2' });
+  await server.write('sys/mounts/v1', { type: 'kv' });
+  await server.write('sys/auth/userpass', { type: 'userpass' });
+  await server.write('team/sys/mounts/nomad', { type: 'nomad' });
+  const address = `http://127.0.0.1:${String((nomad.address() as AddressInfo).port)}`;
+  await server.write('team/nomad/config/access', { address, token: 'own' });
+  await server.write('team/nomad/role/app', { policies: 'app' });
+});
+
+describe('a leaked value', () => {
+  it('is found in each form and place, and contained once no current copy holds it', async () => {
+    const value = newValue();
+    const planted = {
+      'kv/all/base64': { auth: base64(`user:${value}`) },
+      'kv/all/nested': { config: { mail: [{ key: value }] } },
+      'kv/all/part': { header: `x${value}y` },
+      'kv/all/url': { url: `postgres://shop:${encodeURIComponent(value)}@db/shop` },
+      'team/kv/below': { key: value },
+    };
+    for (const [path, data] of Object.entries(planted)) await put(path, data);
+    await put('kv/all/old', { key: value });
+    await put('kv/all/old', { key: 'another' });
+    await put('kv/all/similar', { key: value.replace('X', 'Y') });
+    await server.write('v1/flat', { key: value });
+    const current = [...Object.keys(planted), 'v1/flat'];
+    const expected = (status: string) => [...current.map((path) => `${path} ${status}`), 'kv/all/old replaced'].sort();
+
+    expect(lines((await run('report', { value })).copies)).toEqual(expected('pending'));
+    expect(await isExposed('kv/all/url')).toBe(false);
+    expect(lines((await run('report', { value }, ROOT_TOKEN, 'team/')).copies)).toEqual(['team/kv/below pending']);
+    for (let round = 0; round < 2; round++) {
+      const report = await run('respond', { value: ` ${value}\r\n` });
+      expect([lines(report.copies), report.complete, report.contained]).toEqual([expected('exposed'), true, false]);
+      expect(JSON.stringify(report)).not.toContain(value.slice(3, 20));
+    }
+    for (const path of Object.keys(planted)) await put(path, { key: 'new' });
+    expect(lines((await run('report', { value })).still_exposed)).toEqual(['v1/flat exposed']);
+    await server.write('v1/flat', { key: 'new' });
+    const last = await run('report', { value });
+    expect([lines(last.copies), last.contained]).toEqual([expected('replaced'), true]);
+  });
+
+  it('keeps its mark while the text around it or its encoding changes, and gets it back with a rollback', async () => {
+    const value = newValue();
+    await put('kv/mark', { header: `Bearer${value}` });
+    await put('kv/mark-old', { key: value });
+    await put('kv/mark-old', { key: 'new' });
+    await run('respond', { value });
+    const states = [];
+    for (const text of [`Token${value}!`, base64(`a:${value}`), value.replace('X', 'Y'), `Bearer${value}`]) {
+      await put('kv/mark', { header: text });
+      states.push(await isExposed('kv/mark'));
+    }
+    expect(states).toEqual([true, true, false, true]);
+    expect(await isExposed('kv/mark-old')).toBe(false);
+    await put('kv/mark-old', { key: value });
+    expect(await isExposed('kv/mark-old')).toBe(true);
+  });
+
+  it('is not contained by a dismissal, or by a deletion that can be undone', async () => {
+    const value = newValue();
+    await put('kv/kept', { key: value });
+    await run('respond', { value });
+    await server.must({ method: 'DELETE', path: 'sys/incidents/exposed/kv/kept' });
+    await server.must({ method: 'DELETE', path: 'kv/data/kept' });
+    expect(await run('respond', { value })).toMatchObject({ contained: false, copies: [{ status: 'exposed' }] });
+    await server.must({ method: 'DELETE', path: 'kv/metadata/kept' });
+    expect(await run('respond', { value })).toMatchObject({ contained: true, copies: [{ status: 'replaced' }] });
+  });
+
+  it.each([
+    ['a URL', (value: string) => `https://shop:${encodeURIComponent(value)}@example.com/`],
+    ['a line of a file', (value: string) => `export MAIL_KEY="${value}"`],
+    ['base64', base64],
+  ])('may be pasted as %s', async (name, paste) => {
+    const value = newValue();
+    await put(`kv/pasted ${name}`.replaceAll(' ', '-'), { key: value });
+    expect((await run('report', { value: paste(value) })).copies).toHaveLength(1);
+  });
+
+  it('names the clients that read a version with it, also in a wrapped response', async () => {
+    const value = newValue();
+    await put('kv/readers', { url: 'none yet' });
+    await reader('kv/readers', 'early');
+    await put('kv/readers', { url: `https://a:${encodeURIComponent(value)}@b`, other: 1 });
+    const token = await reader('kv/readers', 'web');
+    await server.must({ path: 'kv/data/readers', token, headers: { 'x-vault-wrap-ttl': '1m' } });
+    await put('kv/readers', { url: 'replaced' });
+    await reader('kv/readers', 'late');
+    const readers = [{ client_name: expect.stringContaining('web'), count: 2, remote_address: '127.0.0.1' }];
+    expect((await run('report', { value })).copies).toMatchObject([{ keys: ['url'], versions: [2], readers }]);
+    const csv = await server.call({ method: 'POST', path: 'sys/incidents/report', body: { value, format: 'csv' } });
+    expect(csv.text).toMatch(/^copy,.*kv\/readers.*\r\nreader,.*kv\/readers.*web/m);
+  });
+
+  it('revokes the lease that has it, and no other', async () => {
+    const creds = async () => (await server.must({ path: 'team/nomad/creds/app' })).data.secret_id;
+    const [value, other] = [await creds(), await creds()];
+    expect(await run('report', { value })).toMatchObject({ contained: false, leases: [{ status: 'active' }] });
+    expect(await run('respond', { value })).toMatchObject({ contained: true, leases: [{ status: 'revoked' }] });
+    expect([...nomadTokens.values()]).toEqual([other]);
+    const late = await run('report', { value, start_time: new Date(Date.now() + 1).toISOString() });
+    expect([late.complete, String(late.warnings)]).toEqual([false, expect.stringContaining('leases from before')]);
+  });
+
+  it('needs review where it is a password of a login, a token, or unknown', async () => {
+    const value = newValue();
+    const unknown = await run('respond', { value });
+    expect(unknown).toMatchObject({ contained: false, still_exposed: [{ type: 'value' }] });
+    await server.write('auth/userpass/users/bob', { password: value });
+    expect(lines((await run('respond', { value })).still_exposed)).toEqual(['auth/userpass/users/bob needs-review']);
+    const token = await run('respond', { value: await tokenWith({ 'kv/*': 'read' }) });
+    expect(token).toMatchObject({ contained: false, still_exposed: [{ type: 'token' }] });
+  });
+
+  it('counts what the caller may not see, marks it, and names it nowhere', async () => {
+    const value = newValue();
+    for (const name of ['open/a', 'open/denied', 'closed/b']) await put(`kv/${name}`, { classified: value });
+    const rules = {
+      'sys/incidents/*': 'update list sudo',
+      'kv/metadata/open/*': 'list',
+      'kv/data/open/denied': 'deny',
+    };
+    const token = await tokenWith(rules);
+    const report = await run('respond', { value }, token);
+    expect([lines(report.copies), report.hidden]).toEqual([['kv/open/a exposed'], 2]);
+    const listed = await server.call({ method: 'LIST', path: 'sys/incidents/exposed', token });
+    expect(listed.text).toContain('kv/open/a');
+    expect(JSON.stringify(report) + listed.text).not.toMatch(/denied|closed|classified/);
+    expect(await isExposed('kv/closed/b')).toBe(true);
+    await put('kv/open/a', {});
+    expect(await run('report', { value }, token)).toMatchObject({ contained: false, still_exposed: [{ count: 2 }] });
+  });
+
+  it('is redacted in a path and in a key', async () => {
+    const value = randomBytes(12).toString('hex');
+    await put(`kv/named/${value}`, { [value]: 'x' });
+    const report = await run('respond', { value });
+    expect(report.copies).toMatchObject([{ path: 'kv/named/[redacted]', keys: ['[redacted]'], status: 'exposed' }]);
+    expect(JSON.stringify(report)).not.toContain(value);
+  });
+
+  it('is incomplete when the search runs out of time', async () => {
+    const value = newValue();
+    await put('kv/late', { key: value });
+    await put('kv/late', { key: 'new' });
+    const mounts = server.node.services()?.mounts;
+    assert(mounts !== undefined, 'the node is unsealed');
+    const now = systemClock.monotonicMs.bind(systemClock);
+    // The search for copies reads the mounts of the child namespace last.
+    jest.spyOn(mounts, 'awaken').mockImplementation(({ id }) => {
+      if (id !== ROOT_NAMESPACE.id) jest.spyOn(systemClock, 'monotonicMs').mockImplementation(() => now() + 50_000);
+    });
+    const report = await run('report', { value }).finally(() => jest.restoreAllMocks());
+    expect(report).toMatchObject({ complete: false, contained: false });
+    expect(String(report.warnings)).toContain('ran out of time');
+  });
+
+  it('is incomplete while a mount cannot be read', async () => {
+    const value = newValue();
+    await put('kv/unread', { key: value });
+    await put('kv/unread', { key: 'new' });
+    const view = server.node.services()?.router.mount(ROOT_NAMESPACE, 'v1/')?.context.view;
+    assert(view !== undefined, 'the mount is there');
+    jest.spyOn(view, 'keys').mockRejectedValueOnce(new RequestError('unavailable', 'storage is away'));
+    const report = await run('report', { value });
+    expect([report.contained, report.warnings]).toEqual([false, [expect.stringContaining('v1/ was not searched')]]);
+    expect(await run('report', { value })).toMatchObject({ contained: true });
+  });
+
+  it.each([
+    [{ value: ' eleven-char \n' }, 'value has fewer than 12 characters'],
+    [{ value: 'x'.repeat(70_000) }, 'value has more than'],
+    [{ value: 'twelve-chars', token: 'eleven-char' }, 'exactly one of'],
+  ])('is rejected without being repeated (%#)', async (body, error) => {
+    const { status, text } = await server.call({ method: 'POST', path: 'sys/incidents/report', body });
+    expect([status, text]).toEqual([400, expect.stringContaining(error)]);
+    expect(text).not.toMatch(/eleven-char|twelve-chars|xxxx/);
+  });
+
+  it('needs sudo', async () => {
+    const token = await tokenWith({ '*': 'read list update' });
+    await expect(run('report', { value: newValue() }, token)).rejects.toThrow('permission denied');
+  });
+});
+
+describe('a token that read a value', () => {
+  it.each(['kv', 'v1'])('is not contained until the copies of what it read in %s are replaced', async (mount) => {
+    const [key, host] = [newValue(), 'db.internal.example.com'];
+    const write = (data: object) => (mount === 'kv' ? put('kv/prod', data) : server.write('v1/prod', data));
+    await write({ key, host });
+    await put(`kv/${mount}-staging`, { url: `https://x:${encodeURIComponent(key)}@y` });
+    await put(`kv/${mount}-settings`, { host });
+    const token = await reader(`${mount}/prod`);
+    const copy = `kv/${mount}-staging`;
+    expect(lines((await run('respond', { token })).still_exposed)).toEqual([
+      `${mount}/prod exposed`,
+      `${copy} exposed`,
+    ]);
+
+    const next = newValue();
+    await write({ key: next });
+    await put(`kv/${mount}-innocent`, { key: next });
+    const report = await run('respond', { token });
+    expect([lines(report.still_exposed), report.contained]).toEqual([[`${copy} exposed`], false]);
+    await put(copy, { url: 'none' });
+    expect(await run('respond', { token })).toMatchObject({ contained: true, copies: [{ status: 'replaced' }] });
+  });
+
+  it('finds a short password only as a whole, and leaves a dismissed copy dismissed', async () => {
+    await put('kv/short', { password: 'hunter22' });
+    await put('kv/short-copy', { url: 'postgres://a:hunter22@db' });
+    await put('kv/short-word', { note: 'hunter2222' });
+    const token = await reader('kv/short');
+    expect(lines((await run('respond', { token })).copies)).toEqual(['kv/short-copy exposed']);
+    await server.must({ method: 'DELETE', path: 'sys/incidents/exposed/kv/short-copy' });
+    expect(await run('respond', { token })).toMatchObject({ contained: true, copies: [{ status: 'dismissed' }] });
+  });
+
+  it('counts a version whose time is ahead of its read, although an older one was read last', async () => {
+    const [first, second] = [newValue(), newValue()];
+    await put('kv/ahead', { key: first });
+    const now = systemClock.nowMs.bind(systemClock);
+    const ahead = jest.spyOn(systemClock, 'nowMs').mockImplementation(() => now() + 900);
+    await put('kv/ahead', { key: second }).finally(() => ahead.mockRestore());
+    const token = await reader('kv/ahead');
+    await server.must({ path: 'kv/data/ahead?version=1', token });
+    expect(lines((await run('respond', { token })).secrets)).toEqual(['kv/ahead exposed']);
+  });
+});
+
+it('marks what a person who leaves has read, and its copies, but not in a preview', async () => {
+  const value = newValue();
+  for (const name of ['leaver', 'leaver-copy']) await put(`kv/${name}`, { key: value });
+  await server.write('sys/policies/acl/leaver', { policy: 'path "kv/*" { capabilities = ["read"] }' });
+  await server.write('auth/userpass/users/ann', { password: 'pw', policies: 'leaver' });
+  const token = (await server.write('auth/userpass/login/ann', { password: 'pw' })).auth.client_token;
+  await server.must({ path: 'kv/data/leaver', token });
+  const secrets = [
+    { type: 'secret', name: 'kv/leaver' },
+    { type: 'copy', name: 'kv/leaver-copy' },
+  ];
+  for (const isPreview of [true, false]) {
+    const { data } = await server.write('sys/access/remove', { name: 'userpass/ann', dry_run: isPreview });
+    expect(data).toMatchObject({ removed: !isPreview, secrets });
+    expect([await isExposed('kv/leaver'), await isExposed('kv/leaver-copy')]).toEqual([!isPreview, !isPreview]);
+  }
+});

@@ -1,0 +1,44 @@
+/* A search for a value finds objects that the responder has no right to. Those are counted, and not named. */
+import type { LiveMount } from '@coffer/core-api';
+import { forbids, isVisible, mayRequest } from '@coffer/core-authorizer';
+import type { Requester } from '@coffer/core-authorizer';
+import type { NamespaceRef } from '@coffer/sdk';
+import { rotatePathOf } from '../exposed-targets.ts';
+import type { StoredSecret } from '../exposure-marks.ts';
+
+/** @param path below the mount */
+const read = ({ entry, prefix }: LiveMount, path: string) =>
+  ({ namespace: entry.namespace, path: prefix + path, operation: 'read' }) as const;
+
+/** Whether the caller may read the data of a secret, and so know its keys. */
+export const readsSecret = (caller: Requester, { mount, tree, name }: StoredSecret): boolean =>
+  mayRequest(caller, read(mount, tree.readPaths(name)[0]));
+
+/** Whether the caller may list or read a secret, and no rule denies its data. */
+export function seesSecret(caller: Requester, { mount, tree, name }: StoredSecret): boolean {
+  const paths = tree.readPaths(name);
+  if (forbids(caller, read(mount, paths[0]))) return false;
+  const folder = name.slice(0, name.lastIndexOf('/') + 1);
+  const list = { ...read(mount, tree.listPath(folder)), operation: 'list' } as const;
+  return mayRequest(caller, list) || paths.some((path) => mayRequest(caller, read(mount, path)));
+}
+
+/** Whether the caller may read or rotate a static role. @param path of its credentials, below the mount */
+export function seesRole(caller: Requester, mount: LiveMount, name: string, path: string): boolean {
+  if (forbids(caller, read(mount, path))) return false;
+  const rotation = { ...read(mount, rotatePathOf(name)), operation: 'update' } as const;
+  const definition = read(mount, path.replace(/^static-cred/, 'static-role'));
+  return [read(mount, path), rotation, definition].some((access) => mayRequest(caller, access));
+}
+
+/** Whether a rule grants the caller anything at a path, and none denies it. */
+export const seesPath = (caller: Requester, namespace: NamespaceRef, path: string): boolean =>
+  isVisible(caller.principal, namespace, path) && !forbids(caller, { namespace, path, operation: 'read' });
+
+/** Whether the caller may revoke or obtain such a lease, and no rule denies the path that issued it. */
+export function seesLease(caller: Requester, namespace: NamespaceRef, id: string): boolean {
+  const path = id.slice(0, id.lastIndexOf('/'));
+  if (forbids(caller, { namespace, path, operation: 'read' })) return false;
+  const revocation = { namespace, path: 'sys/leases/revoke', operation: 'update', anyInput: true } as const;
+  return mayRequest(caller, revocation) || isVisible(caller.principal, namespace, path);
+}

@@ -1,0 +1,159 @@
+import type { Router, Subrequest } from '@coffer/core-api';
+import type { Requester } from '@coffer/core-authorizer';
+import { attempt } from '../attempt.ts';
+import { rotatePathOf } from '../exposed-targets.ts';
+import type { ExposureMarks, LeakedCopy } from '../exposure-marks.ts';
+import type { Copies, CopyRow, Reader } from '../incident-report.ts';
+import type { Actions } from '../incident-response.ts';
+import { HIDDEN_ROLE } from '../open-sessions.ts';
+import type { OpenSessions } from '../open-sessions.ts';
+import { rotateLeakedRole, rotationFor } from '../role-rotation.ts';
+import { rowsOf, sorted } from '../rows.ts';
+import type { LeakedRotations } from '../secret-rotation.ts';
+import type { SyncedCopies } from '../synced-copies.ts';
+import { readsSecret, seesRole, seesSecret } from './caller-sight.ts';
+import type { CopySearch, RoleCopy, SecretCopy } from './copy-search.ts';
+
+export interface CopyResponseDeps {
+  readonly caller: Requester;
+  readonly router: Router;
+  readonly marks: ExposureMarks;
+  readonly sessions: OpenSessions;
+  readonly rotations: LeakedRotations;
+  readonly synced: SyncedCopies;
+  /** Whether a copy stays dismissed. It does not if the responder names the value itself. */
+  readonly keepsDismissals: boolean;
+  /** Left out where the audit logs were not searched for them. */
+  readonly readersOf?: (copy: SecretCopy | RoleCopy) => readonly Reader[];
+}
+
+type Outcome = Pick<CopyRow, 'status' | 'error' | 'remedy' | 'rotation'>;
+
+const STALE_SYNC = 'a sync destination may still have the value: wait until its status is SYNCED, or fix its error';
+
+/** Marks and rotates the copies that a search found. Without actions it is the preview. */
+export class CopyResponse {
+  readonly #deps: CopyResponseDeps;
+  readonly #actions: Actions | undefined;
+
+  constructor(deps: CopyResponseDeps, actions: Actions | undefined) {
+    this.#deps = deps;
+    this.#actions = actions;
+  }
+
+  async run({ roles, secrets, gaps, notes, leaked }: CopySearch): Promise<Copies> {
+    const values = [...leaked.values];
+    const found = [
+      ...(await rowsOf(roles.values(), (role) => this.#roleRow(role))),
+      ...(await rowsOf(secrets.values(), (secret) => this.#secretRow(secret, values))),
+    ];
+    const named = found.filter(({ isNamed }) => isNamed).map(({ row }) => row);
+    return {
+      rows: sorted(named, (row) => row.namespace + row.path),
+      hidden: found.filter(({ isNamed }) => !isNamed).map(({ row }) => row),
+      gaps: [...gaps],
+      notes: [...notes],
+    };
+  }
+
+  /** With a remedy, a rotation would send the new values to a destination that a leaked token may control. */
+  #rotationRequest(remedy: string | undefined): Subrequest | undefined {
+    return this.#actions?.rotate && remedy === undefined ? this.#actions.subrequest : undefined;
+  }
+
+  async #secretRow(copy: SecretCopy, values: readonly string[]): Promise<{ row: CopyRow; isNamed: boolean }> {
+    const { caller, synced, marks, rotations, keepsDismissals, readersOf } = this.#deps;
+    const { mount, name } = copy;
+    const leaked = { fingerprints: copy.fingerprints, keepsDismissals };
+    const { remedy } = await synced.of(mount, name);
+    // The mark comes first: a rotation may push the oldest leaked version out.
+    let outcome: Outcome = { ...(await this.#mark(copy, leaked)), ...(remedy && { remedy }) };
+    if (outcome.status !== 'failed' && outcome.status !== 'dismissed') {
+      const rotation = await rotations.handleCopy(copy, values, this.#rotationRequest(remedy));
+      outcome = { ...rotation, ...outcome };
+      if (rotation.error !== undefined) outcome = { ...outcome, status: 'failed' };
+      else if (rotation.rotation)
+        outcome = { ...outcome, status: (await marks.assessCopy(copy, mount.context.view, leaked)).exposure };
+    }
+    const row: CopyRow = {
+      type: 'secret',
+      namespace: mount.entry.namespace.path,
+      path: mount.prefix + name,
+      versions: copy.versions.map(({ version }) => version),
+      ...(readsSecret(caller, copy) && { keys: [...copy.keys].sort() }),
+      ...(readersOf && { readers: readersOf(copy) }),
+      ...(await this.#withSync(outcome, copy, name)),
+    };
+    return { row, isNamed: seesSecret(caller, copy) };
+  }
+
+  async #mark(copy: SecretCopy, leaked: LeakedCopy): Promise<Outcome> {
+    const { marks } = this.#deps;
+    const { context } = copy.mount;
+    const { exposure, mark } = await marks.assessCopy(copy, context.view, leaked);
+    if (!mark || !this.#actions?.mark) return { status: exposure };
+    let status = exposure;
+    const result = await attempt('exposed', async () => {
+      status = await context.transact(async (view) =>
+        marks.put(copy, view, await marks.assessCopy(copy, view, leaked)),
+      );
+    });
+    return result.status === 'failed' ? result : { status };
+  }
+
+  /** A replaced value lives on at a destination until that has the new one. */
+  async #withSync(
+    outcome: Outcome,
+    { mount }: SecretCopy | RoleCopy,
+    name: string,
+  ): Promise<Outcome & Pick<CopyRow, 'synced_copies'>> {
+    const { synced_copies: synced } = await this.#deps.synced.of(mount, name);
+    const isBehind = await this.#deps.synced.areBehind(mount, name);
+    const isReplaced = outcome.status === 'replaced' || outcome.status === 'rotated';
+    return {
+      ...(isReplaced && isBehind && { remedy: STALE_SYNC }),
+      ...outcome,
+      ...(synced && { synced_copies: synced }),
+    };
+  }
+
+  async #roleRow(copy: RoleCopy): Promise<{ row: CopyRow; isNamed: boolean }> {
+    const { caller, synced, readersOf } = this.#deps;
+    const { mount, name, path } = copy;
+    const place = { namespace: mount.entry.namespace.path, path: mount.prefix + path };
+    const isNamed = seesRole(caller, mount, name, path);
+    const syncName = `static-roles/${name}`;
+    const { remedy } = await synced.of(mount, syncName);
+    const outcome = await this.#rotateRole(copy, remedy, isNamed ? place.namespace + place.path : HIDDEN_ROLE);
+    const row: CopyRow = {
+      type: 'static-role',
+      ...place,
+      ...(readersOf && { readers: readersOf(copy) }),
+      ...(await this.#withSync(outcome, copy, syncName)),
+    };
+    return { row, isNamed };
+  }
+
+  /** A role that has another password by now is rotated too, once: sessions outlast a scheduled rotation. */
+  async #rotateRole(role: RoleCopy, remedy: string | undefined, label: string): Promise<Outcome> {
+    const { router, sessions } = this.#deps;
+    const { mount, name, isCurrent } = role;
+    const canRotate = router.route(mount.entry.namespace, mount.prefix + rotatePathOf(name))?.path !== undefined;
+    if (!canRotate) return { status: isCurrent || !(await hasRole(role)) ? 'manual' : 'replaced' };
+    const subrequest = this.#rotationRequest(remedy);
+    const earlier = await rotationFor(role);
+    if (!earlier && !subrequest) return { status: 'pending', ...(remedy && { remedy }) };
+    let found = earlier?.sessions;
+    const result = await attempt('rotated', async () => {
+      if (subrequest) found = await rotateLeakedRole(role, subrequest, sessions);
+    });
+    if (found) sessions.note(label, found);
+    return { ...result, ...(found?.remaining && { remedy: found.remaining }) };
+  }
+}
+
+/** The last credentials of a deleted role stay valid. */
+async function hasRole({ mount, name }: RoleCopy): Promise<boolean> {
+  for await (const { role } of mount.type.staticCredentials?.(mount.context.view) ?? []) if (role === name) return true;
+  return false;
+}

@@ -1,0 +1,190 @@
+import { MIN_SEARCHED_LENGTH, ValueFinder, leavesOf, secretValuesOf } from '@coffer/byte-tools';
+import type { Leaf } from '@coffer/byte-tools';
+import type { KnownParts, LiveMount } from '@coffer/core-api';
+import { isVisible } from '@coffer/core-authorizer';
+import type { Requester } from '@coffer/core-authorizer';
+import { inParallel, loopShare } from '@coffer/kernel';
+import type { Clock } from '@coffer/kernel';
+import { RequestError, recordKeys } from '@coffer/sdk';
+import type { NamespaceRef, SecretTree, SecretVersion } from '@coffer/sdk';
+import type { ExposureMarks, StoredSecret } from '../exposure-marks.ts';
+import { namespacesWithin } from '../stored-tokens.ts';
+
+export interface CopySearchDeps extends Pick<KnownParts, 'mounts' | 'namespaces' | 'router'> {
+  readonly clock: Clock;
+  readonly marks: ExposureMarks;
+}
+
+export interface LeakedValues {
+  readonly values: ReadonlySet<string>;
+  /** Of those, and of the values that only a mark remembers. */
+  readonly fingerprints: ReadonlySet<string>;
+}
+
+/** A KV secret that holds a leaked value, or once did. */
+export interface SecretCopy extends StoredSecret {
+  readonly fingerprints: Set<string>;
+  /** The keys that have one in any version, and all that they had then. */
+  readonly keys: Set<string>;
+  readonly keyValues: unknown[];
+  /** Those that hold one, oldest first. */
+  readonly versions: Pick<SecretVersion, 'version' | 'createdMs'>[];
+}
+
+/** A static role that serves a leaked value, or once did. */
+export interface RoleCopy {
+  readonly mount: LiveMount;
+  readonly name: string;
+  /** Of its credentials, below the mount. */
+  readonly path: string;
+  isCurrent: boolean;
+  /** When the audit log first shows the value there; 0 if it does not. */
+  readMs: number;
+}
+
+const OUT_OF_TIME =
+  'the search for copies ran out of time: repeat it in each namespace, or raise max_request_duration of the listener';
+
+export const keyOf = ({ entry }: LiveMount, name: string): string => `${entry.accessor} ${name}`;
+
+/** Reads all versions of all KV secrets and all static roles of a namespace and those below. It keeps only matches. */
+export class CopySearch {
+  /** By `keyOf`. */
+  readonly secrets = new Map<string, SecretCopy>();
+  readonly roles = new Map<string, RoleCopy>();
+  /** The mounts of secrets engines, also those that have nothing to search. */
+  readonly mounts: LiveMount[] = [];
+  /** Why copies may be missing. */
+  readonly gaps = new Set<string>();
+  /** What no search can cover. */
+  readonly notes = new Set<string>();
+  readonly leaked: LeakedValues;
+  readonly #deps: CopySearchDeps;
+  readonly #caller: Requester;
+  readonly #finder: ValueFinder;
+  /** Too short to be told from a part of another text, so they match only whole credentials. */
+  readonly #shortValues: ReadonlySet<string>;
+  #deadlineMs = 0;
+
+  constructor(deps: CopySearchDeps, caller: Requester, leaked: LeakedValues) {
+    this.#deps = deps;
+    this.#caller = caller;
+    this.leaked = leaked;
+    this.#finder = new ValueFinder(leaked.values.values().filter(({ length }) => length >= MIN_SEARCHED_LENGTH));
+    this.#shortValues = new Set(leaked.values.values().filter(({ length }) => length < MIN_SEARCHED_LENGTH));
+  }
+
+  /** @param deadlineMs on the monotonic clock */
+  async run(within: NamespaceRef, deadlineMs: number, signal: AbortSignal): Promise<void> {
+    const { mounts, namespaces, router } = this.#deps;
+    this.#deadlineMs = deadlineMs;
+    for await (const namespace of namespacesWithin(namespaces, within)) {
+      if (this.#isLate()) return;
+      await mounts.awaken(namespace);
+      for (const mount of router.all(namespace))
+        if (mount.entry.table === 'secret' && !mount.partOfCore) await this.#searchMount(mount, signal);
+    }
+  }
+
+  /** Returns the entry of a secret, which it adds if need be. */
+  secretAt(secret: StoredSecret): SecretCopy {
+    const key = keyOf(secret.mount, secret.name);
+    const copy = this.secrets.get(key) ?? {
+      ...secret,
+      fingerprints: new Set<string>(),
+      keys: new Set<string>(),
+      keyValues: [],
+      versions: [],
+    };
+    this.secrets.set(key, copy);
+    return copy;
+  }
+
+  /** Returns the entry of a static role, which it adds if need be. */
+  roleAt(mount: LiveMount, name: string, path: string): RoleCopy {
+    const key = keyOf(mount, name);
+    const copy = this.roles.get(key) ?? { mount, name, path, isCurrent: false, readMs: 0 };
+    this.roles.set(key, copy);
+    return copy;
+  }
+
+  #isLate(): boolean {
+    const isLate = this.#deps.clock.monotonicMs() >= this.#deadlineMs;
+    if (isLate) this.gaps.add(OUT_OF_TIME);
+    return isLate;
+  }
+
+  #nameOf({ entry: { namespace }, prefix }: LiveMount): string {
+    const isNamed = isVisible(this.#caller.principal, namespace, prefix);
+    return isNamed ? `the mount ${namespace.path}${prefix}` : 'a mount that you may not see';
+  }
+
+  async #searchMount(mount: LiveMount, signal: AbortSignal): Promise<void> {
+    const { entry, type, unavailable } = mount;
+    const skip = (cause: string): void =>
+      void this.gaps.add(`${this.#nameOf(mount)} was not searched for copies: ${cause}. Repeat when it serves again`);
+    this.mounts.push(mount);
+    if (entry.external) {
+      this.notes.add(`${this.#nameOf(mount)} is an external plugin, whose storage cannot be searched for copies`);
+      return;
+    }
+    if (unavailable !== undefined || mount.behind) return skip('it is unavailable');
+    if (!type.secrets && !type.staticCredentials) return;
+    if (entry.tainted) return skip('it is being moved or disabled');
+    try {
+      if (type.secrets) await this.#searchTree(mount, type.secrets, signal);
+      await this.#searchRoles(mount);
+    } catch (error) {
+      if (!(error instanceof RequestError) || signal.aborted) throw error;
+      skip(`reading it failed (${error.code})`);
+    }
+  }
+
+  async *#namesUntilLate({ context }: LiveMount, tree: SecretTree, signal: AbortSignal): AsyncGenerator<string> {
+    for await (const name of recordKeys(context.view, tree.prefix)) {
+      signal.throwIfAborted();
+      if (this.#isLate()) return;
+      yield name;
+    }
+  }
+
+  async #searchTree(mount: LiveMount, tree: SecretTree, signal: AbortSignal): Promise<void> {
+    const { view } = mount.context;
+    await inParallel(this.#namesUntilLate(mount, tree, signal), async (name) => {
+      const secret = await tree.take(view, name);
+      for (const version of secret?.versions ?? []) await this.#searchVersion({ mount, tree, name }, version);
+    });
+    // A mark remembers a value that KV version 1 has overwritten, or whose versions are destroyed.
+    for await (const [name, fingerprints] of this.#deps.marks.withAny(view, this.leaked.fingerprints))
+      for (const fingerprint of fingerprints) this.secretAt({ mount, tree, name }).fingerprints.add(fingerprint);
+  }
+
+  async #searchVersion(secret: StoredSecret, { version, createdMs, data }: SecretVersion): Promise<void> {
+    for (const leaf of leavesOf(data)) {
+      const turn = loopShare();
+      if (turn) await turn;
+      const values = this.#valuesIn(leaf);
+      if (values.length === 0) continue;
+      const copy = this.secretAt(secret);
+      for (const value of values) copy.fingerprints.add(this.#deps.marks.fingerprintOf(value));
+      copy.keys.add(leaf.key);
+      if (secret.tree.rotatable) copy.keyValues.push(data?.[leaf.key]);
+      if (copy.versions.at(-1)?.version !== version) copy.versions.push({ version, createdMs });
+    }
+  }
+
+  #valuesIn(leaf: Leaf): readonly string[] {
+    const short =
+      this.#shortValues.size === 0 ? [] : secretValuesOf(leaf).filter((each) => this.#shortValues.has(each));
+    return [...this.#finder.valuesIn(leaf.text), ...this.#finder.valuesIn(leaf.name), ...short];
+  }
+
+  async #searchRoles(mount: LiveMount): Promise<void> {
+    const isLeaked = (text: string): boolean => this.#shortValues.has(text) || this.#finder.valuesIn(text).size > 0;
+    for await (const { role, path, values } of mount.type.staticCredentials?.(mount.context.view) ?? []) {
+      await loopShare();
+      if (this.#isLate()) return;
+      if (values.some(isLeaked)) this.roleAt(mount, role, path).isCurrent = true;
+    }
+  }
+}

@@ -1,0 +1,18 @@
+import { loopShare } from '@coffer/kernel';
+import type { ReadSecret } from '../exposed-targets.ts';
+import type { ExposureMarks } from '../exposure-marks.ts';
+import type { LeakedValues } from './copy-search.ts';
+
+/** The credentials in the secrets that leaked tokens read. Call it before a rotation pushes old versions out. */
+export async function valuesReadIn(marks: ExposureMarks, secrets: readonly ReadSecret[]): Promise<LeakedValues> {
+  const all = { values: new Set<string>(), fingerprints: new Set<string>() };
+  for (const secret of secrets) {
+    const { stored } = secret;
+    if (!stored || stored.mount.unavailable !== undefined) continue;
+    await loopShare();
+    const { values, fingerprints } = await marks.leakedIn(stored, stored.mount.context.view, secret);
+    for (const value of values) all.values.add(value);
+    for (const fingerprint of fingerprints) all.fingerprints.add(fingerprint);
+  }
+  return all;
+}
