@@ -277,12 +277,13 @@ export class Cluster {
   }
 
   /** Runs the command line against a node. @returns {Promise<{code: number, stdout: string, stderr: string}>} */
-  cli(node, args, token = this.token) {
+  cli(node, args, token = this.token, input = undefined) {
     return new Promise((resolve, reject) => {
       const child = spawn(coffer, args, {
         // A token that somebody keeps at home is none of the test's.
         env: { ...cleanEnvironment(), HOME: this.folder, VAULT_ADDR: node.url, VAULT_TOKEN: token },
       });
+      if (input !== undefined) child.stdin.end(input);
       const out = { stdout: '', stderr: '' };
       for (const name of ['stdout', 'stderr']) child[name].on('data', (data) => (out[name] += data));
       child.once('error', reject);

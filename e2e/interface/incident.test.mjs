@@ -12,7 +12,8 @@ const APP = `path "secret/*" { capabilities = ["read"] }
 path "auth/token/create" { capabilities = ["update"] }`;
 const REPORTER = 'path "sys/incidents/report" { capabilities = ["update", "sudo"] }';
 const RESPONDER = `path "sys/incidents/*" { capabilities = ["read", "list", "update", "delete", "sudo"] }
-path "auth/token/revoke-accessor" { capabilities = ["update"] }`;
+path "auth/token/revoke-accessor" { capabilities = ["update"] }
+path "secret/metadata/*" { capabilities = ["list"] }`;
 const MARKUP = '<img src=x onerror=document.title=1>';
 
 describe('incident response', () => {
@@ -28,7 +29,7 @@ describe('incident response', () => {
   /** A token whose child has read the secret `name`. */
   async function leak(name) {
     const path = `secret/data/${encodeURIComponent(name)}`;
-    await ask('POST', path, { data: { key: 'canary-3d' } });
+    await ask('POST', path, { data: { key: `canary-3d(${name})` } });
     const { client_token: token, accessor } = await tokenWith('app');
     const child = (await call(url, 'POST', 'auth/token/create', { token, body: {} })).body.auth.client_token;
     assert.equal((await call(url, 'GET', path, { token: child })).status, 200);
@@ -95,6 +96,27 @@ describe('incident response', () => {
       assert.deepEqual(complaints, []);
       await page.context().close();
     });
+
+  it('finds a pasted key of several lines, names its reader, and marks its copy', async () => {
+    const key = 'first-line-7Kq9\nsecond-line-x0Lm';
+    await ask('POST', 'secret/data/pasted', { data: { config: JSON.stringify({ key }) } });
+    await ask('GET', 'secret/data/pasted');
+    const { page, complaints } = await openAs('responder');
+    await page.getByLabel('Search by').selectOption('Password or key');
+    await page.getByRole('textbox', { name: 'Password or key' }).fill(key);
+    await page.getByRole('button', { name: 'Create report' }).click();
+    await page.getByText('Still exposed: 1 item. Found in 1 place and 0 leases.').waitFor();
+    await page.getByRole('region', { name: 'Readers' }).getByText('root').waitFor();
+    await page.getByRole('button', { name: 'Revoke and rotate…' }).click();
+    await page.getByRole('checkbox', { name: 'Mark 1 secret as exposed' }).waitFor();
+    await page.getByRole('button', { name: 'Respond', exact: true }).click();
+    await page.getByRole('region', { name: 'Copies' }).getByText('Marked as exposed').waitFor();
+    assert.doesNotMatch(page.url(), /7Kq9/);
+    await page.reload();
+    await page.getByRole('row', { name: 'secret/pasted A copy' }).waitFor();
+    assert.deepEqual(complaints, []);
+    await page.context().close();
+  });
 
   it('keeps what was typed after a rejection, and offers a narrow token no response', async () => {
     const { accessor } = await leak('narrow');

@@ -34,21 +34,31 @@ function exposedText({ still_exposed: rows, complete }: IncidentReport): string 
   return section(complete ? 'Still exposed' : 'Still exposed (the report is incomplete)', shown, columns);
 }
 
-/** What is still exposed, what the logs cover, and what a response acts on. */
-export function summaryText(report: IncidentReport): string {
+function copiesText({ copies = [], hidden }: IncidentReport): readonly string[] {
+  const rows = copies.map(({ type, namespace, path, keys, versions, status, error }) => {
+    return { type, namespace, path, keys: keys?.join(', '), versions: versions?.join(', '), status, error };
+  });
+  const readers = copies.flatMap(({ namespace, path, readers = [] }) =>
+    readers.map((reader) => ({ namespace, path, ...reader })),
+  );
+  const readerColumns = {
+    Path: 'path',
+    Client: 'client_name',
+    Reads: 'count',
+    Last: 'last_time',
+    From: 'remote_address',
+  };
+  return [
+    section('Copies', rows, { Type: 'type', Path: 'path', Keys: 'keys', Versions: 'versions', Status: 'status' }),
+    ...(hidden > 0 ? [`Not listed, since you may not see them: ${String(hidden)}`] : []),
+    ...(copies.some((copy) => copy.readers) ? [section('Readers', readers, readerColumns)] : []),
+  ];
+}
+
+function tokenSections(report: IncidentReport): readonly string[] {
   const tokens = report.tokens.map((row) => ({ ...row, name: row.client_name ?? row.display_name }));
   const read = { Path: 'path', 'Last read': 'read_time', Status: 'status' };
   return [
-    ...(report.other_sites
-      ? [['Revoked access may still work on other sites:', ...report.other_sites].join('\n  * ')]
-      : []),
-    exposedText(report),
-    section('Audit logs', report.nodes, {
-      Node: 'node_id',
-      Responded: 'responded',
-      From: 'start_time',
-      To: 'end_time',
-    }),
     section('Tokens', tokens, {
       ...{ Token: 'label', Parent: 'parent', Type: 'type' },
       ...{ Name: 'name', Issued: 'issue_time', Status: 'status' },
@@ -57,12 +67,34 @@ export function summaryText(report: IncidentReport): string {
     section('Credentials', report.credentials, { Type: 'type', Path: 'path', ID: 'id', Status: 'status' }),
     section('Static roles', report.static_roles.map(withoutCopies), read),
     section('Secrets', report.secrets.map(withoutCopies), read),
-    ...copiesSection([...report.static_roles, ...report.secrets]),
+  ];
+}
+
+/** What is still exposed, what the logs cover, and what a response acts on. */
+export function summaryText(report: IncidentReport): string {
+  const { copies = [], leases, other_sites: otherSites } = report;
+  return [
+    ...(otherSites ? [['Revoked access may still work on other sites:', ...otherSites].join('\n  * ')] : []),
+    exposedText(report),
+    section('Audit logs', report.nodes, {
+      Node: 'node_id',
+      Responded: 'responded',
+      From: 'start_time',
+      To: 'end_time',
+    }),
+    ...(report.subject_type === 'value'
+      ? [section('Leases', leases, { Lease: 'lease_id', Status: 'status' })]
+      : tokenSections(report)),
+    ...(report.copies ? copiesText(report) : []),
+    ...copiesSection([...report.static_roles, ...report.secrets, ...copies]),
   ].join('\n\n');
 }
 
-export const requestsText = ({ requests }: IncidentReport): string =>
-  section('Requests', requests, {
+/** The report of a value has no requests. */
+export function requestsText({ requests, subject_type: subject }: IncidentReport): readonly string[] {
+  const columns = {
     ...{ Time: 'time', Token: 'token_label', Operation: 'operation', Path: 'path' },
     ...{ From: 'remote_address', Outcome: 'outcome', Node: 'node_id' },
-  });
+  };
+  return subject === 'value' ? [] : [section('Requests', requests, columns)];
+}

@@ -21,6 +21,12 @@ const SUBJECT_FLAGS: readonly FlagSpec[] = [
   { name: 'accessor', kind: 'bool', help: 'The argument is a token accessor.' },
   { name: 'entity', kind: 'bool', help: 'The argument is an entity ID, or a name such as userpass/ann.' },
   {
+    name: 'value',
+    kind: 'text',
+    value: '-',
+    help: 'A password or key has leaked. It is read from standard input, so the only argument is "-".',
+  },
+  {
     name: 'since',
     kind: 'text',
     value: 'time',
@@ -35,13 +41,31 @@ const SUBJECT_FLAGS: readonly FlagSpec[] = [
   },
 ];
 
+/** No error repeats an argument: it may be the value. @throws UsageError, CommandError */
+function subjectOf({ flags, args: [argument], readInput }: CommandContext): Readonly<Record<string, string>> {
+  const value = flags.text('value');
+  if ([flags.bool('accessor'), flags.bool('entity'), value !== undefined].filter(Boolean).length > 1)
+    throw new UsageError('Use only one of -accessor, -entity and -value');
+  if (value === undefined) {
+    if (argument === undefined) throw new UsageError('Not enough arguments: name a token, or use "-value -"');
+    const field = flags.bool('accessor') ? 'accessor' : flags.bool('entity') ? 'entity_id' : 'token';
+    return { [field]: argument === '-' ? readInput().trim() : argument };
+  }
+  if (value !== '-' || argument !== undefined)
+    throw new UsageError(
+      'The value is never an argument, since other users and the shell history see those: pipe it to "-value -"',
+    );
+  const pasted = readInput().trim();
+  if (pasted === '') throw new UsageError('-value: standard input is empty');
+  return { value: pasted };
+}
+
 /** @throws UsageError, CommandError */
-function queryOf({ flags, args: [argument = ''], readInput }: CommandContext): Readonly<Record<string, unknown>> {
-  if (flags.bool('accessor') && flags.bool('entity')) throw new UsageError('Use either -accessor or -entity');
-  const field = flags.bool('accessor') ? 'accessor' : flags.bool('entity') ? 'entity_id' : 'token';
+function queryOf(context: CommandContext): Readonly<Record<string, unknown>> {
+  const { flags } = context;
   const [since, until, device] = ['since', 'until', 'device'].map((name) => flags.text(name));
   return {
-    [field]: argument === '-' ? readInput().trim() : argument,
+    ...subjectOf(context),
     ...(since && { start_time: timeOf(since, 'since') }),
     ...(until && { end_time: timeOf(until, 'until') }),
     ...(device && { device }),
@@ -86,9 +110,9 @@ async function send(
 
 const report: Command = {
   name: 'incident report',
-  synopsis: 'Reports what a leaked token and its children did',
-  usage: '[options] TOKEN | ACCESSOR | ENTITY_ID',
-  help: 'Searches the audit logs of all nodes for the requests of a token and its child tokens, and lists what is still exposed. Changes nothing. "-" reads the argument from standard input.\n\n    $ pbpaste | vault incident report -\n    $ vault incident report -accessor -csv 9793c9b3-e04a > report.csv',
+  synopsis: 'Reports what a leaked token did, or where a leaked value is',
+  usage: '[options] TOKEN | ACCESSOR | ENTITY_ID | -value -',
+  help: 'Searches the audit logs of all nodes for the requests of a token and its child tokens, and lists what is still exposed. With -value, it searches all KV versions, static roles and leases for a leaked value, and lists its copies and their readers. Changes nothing. "-" reads the argument from standard input.\n\n    $ pbpaste | vault incident report -\n    $ pbpaste | vault incident report -value -\n    $ vault incident report -accessor -csv 9793c9b3-e04a > report.csv',
   http: true,
   output: 'format',
   flags: [
@@ -96,7 +120,7 @@ const report: Command = {
     { name: 'csv', kind: 'bool', help: 'Print the report as CSV.' },
     { name: 'exit-code', kind: 'bool', help: 'Exit with 2 if something needs review, or the report is incomplete.' },
   ],
-  arguments: { min: 1, max: 1 },
+  arguments: { min: 0, max: 1 },
   async run(context) {
     const { client, flags, print } = context;
     const query = queryOf(context);
@@ -109,26 +133,30 @@ const report: Command = {
       return CSV_NEEDS_REVIEW.test(csv) ? reviewCode : 0;
     }
     const found = await send(context, 'report', query);
-    if (!print.value(found)) print.line(`${summaryText(found)}\n\n${requestsText(found)}`);
+    if (!print.value(found)) print.line([summaryText(found), ...requestsText(found)].join('\n\n'));
     return found.complete && !found.still_exposed?.some(({ status }) => status === 'needs-review') ? 0 : reviewCode;
   },
 };
 
 const respond: Command = {
   name: 'incident respond',
-  synopsis: 'Revokes a leaked token, and rotates and marks what it read',
-  usage: '[options] TOKEN | ACCESSOR | ENTITY_ID',
-  help: 'Shows a preview and asks for confirmation. Then revokes the token, its child tokens, their leases and the credentials that they issued, rotates the static roles that they read, and marks the KV secrets that they read as exposed. Exits with 0 only if the incident is contained: the report is complete, and nothing but marked secrets is still exposed. So disable an entity first.\n\n    $ vault incident respond -accessor 9793c9b3-e04a\n    $ pbpaste | vault incident respond -yes -format=json - > response.json',
+  synopsis: 'Revokes a leaked token or value, and rotates and marks what is exposed',
+  usage: '[options] TOKEN | ACCESSOR | ENTITY_ID | -value -',
+  help: 'Shows a preview and asks for confirmation. Then revokes the token, its child tokens, their leases and the credentials that they issued, rotates the static roles that they read, and marks the KV secrets that they read, and their copies, as exposed. With -value, it revokes the leases that have the value, and rotates or marks its copies. Exits with 0 only if the incident is contained: the report is complete, and nothing is still exposed but marked secrets that a leaked token read itself. So disable an entity first.\n\n    $ vault incident respond -accessor 9793c9b3-e04a\n    $ pbpaste | vault incident respond -yes -format=json - > response.json\n    $ pbpaste | vault incident respond -yes -value -',
   http: true,
   output: 'format',
   flags: [
     ...SUBJECT_FLAGS,
     { name: 'revoke', kind: 'bool', help: 'Revoke the tokens, leases and credentials. The default is true.' },
-    { name: 'rotate', kind: 'bool', help: 'Rotate the static roles. The default is true.' },
+    {
+      name: 'rotate',
+      kind: 'bool',
+      help: 'Rotate the static roles, and the secrets that have a rotation. The default is true.',
+    },
     { name: 'mark', kind: 'bool', help: 'Mark the secrets as exposed. The default is true.' },
     { name: 'yes', kind: 'bool', help: 'Skip the preview and the confirmation.' },
   ],
-  arguments: { min: 1, max: 1 },
+  arguments: { min: 0, max: 1 },
   async run(context) {
     const { flags, print } = context;
     const query = queryOf(context);
@@ -148,12 +176,12 @@ const exposed: Command = {
   name: 'incident exposed',
   synopsis: 'Lists the secrets that are marked as exposed',
   usage: '[options]',
-  help: 'Lists the KV secrets of the namespace that still hold a value which a leaked token has read.\n\n    $ vault incident exposed',
+  help: 'Lists the KV secrets of the namespace that still hold a leaked value.\n\n    $ vault incident exposed',
   http: true,
   output: 'format',
   arguments: { min: 0, max: 0 },
   async run({ client, print }) {
-    const secrets: { path: string; read_time: string; marked_time: string }[] = [];
+    const secrets: { path: string; read_time: string | null; marked_time: string }[] = [];
     for (let isFull = true; isFull;) {
       const query = { after: secrets.at(-1)?.path ?? '', limit: String(PAGE) };
       const sent = client.send({ method: 'LIST', path: 'sys/incidents/exposed', query });
@@ -165,7 +193,7 @@ const exposed: Command = {
       isFull = page.length === PAGE;
     }
     if (print.value(secrets)) return 0;
-    const rows = secrets.map((secret) => [secret.path, secret.read_time, secret.marked_time]);
+    const rows = secrets.map((secret) => [secret.path, secret.read_time ?? 'n/a (a copy)', secret.marked_time]);
     print.line(
       rows.length === 0 ? 'No secret is marked as exposed' : titledTable(['Path', 'Last read', 'Marked'], rows),
     );

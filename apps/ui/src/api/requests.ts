@@ -448,6 +448,7 @@ export interface Requests {
     token?: string;
     accessor?: string;
     entity_id?: string;
+    value?: string;
     start_time?: string;
     end_time?: string;
     device?: string;
@@ -457,6 +458,7 @@ export interface Requests {
     token?: string;
     accessor?: string;
     entity_id?: string;
+    value?: string;
     start_time?: string;
     end_time?: string;
     device?: string;

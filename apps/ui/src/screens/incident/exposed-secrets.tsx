@@ -32,7 +32,7 @@ export function ExposedSecrets(): ReactElement | null {
   return (
     <section aria-label="Exposed secrets">
       <h2>Exposed secrets</h2>
-      <p className="warn">These secrets hold values that a leaked token has read. Change each value at its source.</p>
+      <p className="warn">These secrets hold leaked values. Change each value at its source.</p>
       <table>
         <thead>
           <tr>
@@ -49,7 +49,7 @@ export function ExposedSecrets(): ReactElement | null {
                   {path}
                 </Link>
               </td>
-              <td className="n">{moment(time)}</td>
+              <td className="n">{time === null ? 'A copy' : moment(time)}</td>
               <td>
                 <DismissMark path={path} />
               </td>
@@ -87,11 +87,14 @@ export function ExposedMark({ path, version }: ExposedMarkProps): ReactElement |
   });
   if (error) return <p className="hint">Could not check whether this secret is exposed.</p>;
   if (data?.read_time === undefined) return null;
+  const cause =
+    data.read_time === null
+      ? 'It holds a value that has leaked'
+      : `A leaked token read this secret on ${moment(data.read_time)}`;
   return (
     <div className="row">
       <p className="warn" role="note">
-        <b>Exposed.</b> A leaked token read this secret on {moment(data.read_time)}. Change each value at its source,
-        and write a new version.
+        <b>Exposed.</b> {cause}. Change each value at its source, and write a new version.
       </p>
       <DismissMark path={path} />
     </div>

@@ -6,10 +6,10 @@ export const REPORT = 'sys/incidents/report';
 export const RESPOND = 'sys/incidents/respond';
 export const EXPOSED = 'sys/incidents/exposed';
 
-/** The subject and period of a report. It may hold a token: keep it out of addresses and query keys. */
+/** The subject and period of a report. It may hold a token or a password: keep it out of addresses and query keys. */
 export type IncidentQuery = Pick<
   Requests['POST sys/incidents/report'],
-  'token' | 'accessor' | 'entity_id' | 'start_time' | 'end_time'
+  'token' | 'accessor' | 'entity_id' | 'value' | 'start_time' | 'end_time'
 >;
 
 export type Result = Pick<IncidentReport['tokens'][number], 'status' | 'error'>;

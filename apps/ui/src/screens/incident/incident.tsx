@@ -22,7 +22,7 @@ interface Shown {
   readonly report: IncidentReport;
 }
 
-/** Reports what a leaked token did, and responds. The token stays in this component's state, out of all caches. */
+/** Reports on a leaked token or value, and responds. That stays in this component's state, out of all caches. */
 export function Incident(): ReactElement {
   const { may, known } = useCapabilities([REPORT, RESPOND]);
   const mayUse = (path: string): boolean => may(path, 'sudo') && may(path, 'update');
@@ -37,7 +37,7 @@ export function Incident(): ReactElement {
       failed: 'No report was created.',
       after: (report) => setShown({ query, report }),
     });
-  const idle = 'Find out what a leaked token and its child tokens did, then revoke them.';
+  const idle = 'Find out what a leaked token did, or where a leaked password or key is, then revoke it.';
   return (
     <>
       <PageHead title="Incident response">
@@ -67,12 +67,17 @@ function verdictOf({ still_exposed: exposed, complete }: IncidentReport): string
 function summaryOf(report: IncidentReport): string {
   const { requests, tokens, leases, static_roles: roles, secrets, complete } = report;
   const found = [count(leases.length, 'lease'), count(roles.length, 'static role'), count(secrets.length, 'secret')];
-  const summary = `${verdictOf(report)} ${count(requests.length, 'request')} by ${count(tokens.length, 'token')}: ${listed(found)}.`;
+  const scope =
+    report.subject_type === 'value'
+      ? `Found in ${listed([count(report.copies.length + report.hidden, 'place'), count(leases.length, 'lease')])}.`
+      : `${count(requests.length, 'request')} by ${count(tokens.length, 'token')}: ${listed(found)}.`;
+  const summary = `${verdictOf(report)} ${scope}`;
   return complete ? summary : `${summary} The report is incomplete.`;
 }
 
 function outcomeOf(result: IncidentReport): string {
-  const rows = [result.tokens, result.leases, result.credentials ?? [], result.static_roles, result.secrets].flat();
+  const { tokens, leases, credentials = [], static_roles: roles, secrets, copies = [] } = result;
+  const rows = [tokens, leases, credentials, roles, secrets, copies].flat();
   const failures = rows.filter(({ status }) => status === 'failed').length;
   return failures === 0 ? `Responded. ${verdictOf(result)}` : `${count(failures, 'action')} failed.`;
 }

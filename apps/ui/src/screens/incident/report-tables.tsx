@@ -1,7 +1,7 @@
 import { useState } from 'react';
 import type { ReactElement, ReactNode } from 'react';
 import { OUTCOME_LABELS } from '../../audit/audit-log.ts';
-import { momentExactly } from '../../words/time.ts';
+import { count, momentExactly } from '../../words/time.ts';
 import { statusOf } from '../admin/sync-health.ts';
 import type { IncidentReport, Located, Result } from './incident-api.ts';
 
@@ -115,6 +115,45 @@ export const SyncedCopies = ({ secrets }: { readonly secrets: readonly Synced[] 
   />
 );
 
+type Copy = IncidentReport['copies'][number];
+
+const copyStatus: Column<Copy> = [
+  'Status',
+  (row) =>
+    row.status === 'replaced'
+      ? 'Replaced'
+      : statusColumn(row.type === 'secret' ? 'To be marked' : 'To be rotated')[1](row),
+  'status',
+];
+
+/** Where a leaked value is, and the clients that read it there. */
+const Copies = ({ report: { copies = [], hidden } }: { readonly report: IncidentReport }): ReactElement => (
+  <>
+    <Section
+      title="Copies"
+      rows={copies}
+      columns={[
+        PATH,
+        ['Keys', (row) => <code>{row.keys?.join(', ')}</code>],
+        ['Versions', (row) => row.versions?.join(', '), 'wide'],
+        copyStatus,
+      ]}
+    />
+    {hidden > 0 && <p className="hint">Not listed: {count(hidden, 'item')} that you may not see.</p>}
+    <Section
+      title="Readers"
+      rows={copies.flatMap(({ namespace, path, readers = [] }) => readers.map((row) => ({ namespace, path, ...row })))}
+      columns={[
+        PATH,
+        ['Client', (row) => row.client_name],
+        ['Reads', (row) => row.count, 'wide'],
+        ['Last read', (row) => timeOf(row.last_time), 'wide'],
+        ['Client address', (row) => row.remote_address, 'wide'],
+      ]}
+    />
+  </>
+);
+
 /** The lists of a report; empty ones are left out. */
 export const ReportTables = ({ report }: { readonly report: IncidentReport }): ReactElement => (
   <>
@@ -180,7 +219,8 @@ export const ReportTables = ({ report }: { readonly report: IncidentReport }): R
       columns={[PATH, LAST_READ, statusColumn('To be rotated')]}
     />
     <Section title="Secrets" rows={report.secrets} columns={[PATH, LAST_READ, statusColumn('To be marked')]} />
-    <SyncedCopies secrets={[...report.static_roles, ...report.secrets]} />
+    <Copies report={report} />
+    <SyncedCopies secrets={[...report.static_roles, ...report.secrets, ...(report.copies ?? [])]} />
     <Section
       title="Requests"
       rows={report.requests}

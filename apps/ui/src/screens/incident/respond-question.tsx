@@ -32,6 +32,14 @@ export function RespondQuestion({ query, preview, done, after, close }: RespondQ
       {label}
     </label>
   );
+  const copiesOf = (wanted: string): readonly Result[] => preview.copies?.filter(({ type }) => type === wanted) ?? [];
+  const leases = open(preview.leases, 'lease');
+  const revoked =
+    preview.subject_type === 'value'
+      ? leases
+      : `${open(preview.tokens, 'token')}, ${leases} and ${open(preview.credentials ?? [], 'credential')}`;
+  const roles = open([...preview.static_roles, ...copiesOf('static-role')], 'static role');
+  const rotations = [...preview.secrets, ...(preview.copies ?? [])].filter(({ rotation }) => rotation === 'pending');
   return (
     <Question
       title="Respond to this incident?"
@@ -45,12 +53,10 @@ export function RespondQuestion({ query, preview, done, after, close }: RespondQ
       close={close}
     >
       {!preview.complete && <Incomplete noun="report" gaps={['More may be exposed than is counted here.']} />}
-      {option(
-        'revoke',
-        `Revoke ${open(preview.tokens, 'token')}, ${open(preview.leases, 'lease')} and ${open(preview.credentials ?? [], 'credential')}`,
-      )}
-      {option('rotate', `Rotate ${open(preview.static_roles, 'static role')}`)}
-      {option('mark', `Mark ${open(preview.secrets, 'secret')} as exposed`)}
+      {option('revoke', `Revoke ${revoked}`)}
+      {option('rotate', `Rotate ${roles}${rotations.length > 0 ? ` and ${count(rotations.length, 'secret')}` : ''}`)}
+      {option('mark', `Mark ${open([...preview.secrets, ...copiesOf('secret')], 'secret')} as exposed`)}
+      {preview.hidden > 0 && <p>The response also covers {count(preview.hidden, 'item')} that you may not see.</p>}
       <p>
         Applications that use these credentials lose access immediately. The logs are searched again, so activity since
         the report is included.
