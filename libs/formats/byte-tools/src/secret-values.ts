@@ -47,7 +47,7 @@ export function leavesOf(data: unknown): readonly Leaf[] {
   return leaves;
 }
 
-/** The credentials within a text, such as the password of a URL. They stay the same when the text around them changes. */
+/** The credentials within a text, such as the password of a URL. They outlast a change of the text around them. */
 export function credentialsIn(text: string): readonly string[] {
   return [
     ...text.matchAll(URL_PASSWORD).map(([, password = '']) => unescape(password)),
