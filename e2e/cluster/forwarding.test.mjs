@@ -67,6 +67,21 @@ describe('a standby', () => {
     assert.deepEqual([logins[0].forwarded_from, logins.at(-1).forwarded], [standby.id, true]);
   });
 
+  it('passes the reason on for the audit log, also of a denied request', async () => {
+    const [standby] = await cluster.standbys();
+    const headers = { 'x-coffer-reason': 'INC-42%20n%C3%A9' };
+    const path = 'kv/with-reason';
+    assert.equal((await cluster.request(standby, 'PUT', path, { headers, body: { a: 'b' } })).status, 204);
+    assert.equal((await cluster.request(standby, 'PUT', path, { headers, body: {}, token: 'unknown' })).status, 403);
+    const entries = readFileSync(join(cluster.folder, 'audit.log'), 'utf8').trim().split('\n').map(JSON.parse);
+    const own = entries.filter(({ request }) => request?.path === path);
+    assert.equal(own[0].forwarded_from, standby.id);
+    assert.deepEqual(
+      own.map(({ request }) => request.reason),
+      Array(4).fill('INC-42 né'),
+    );
+  });
+
   it('limits the writes of a client by its own address, whichever nodes it asks', async () => {
     const { token } = cluster;
     const active = await cluster.active();

@@ -5,13 +5,9 @@ import { shellWord } from '@coffer/kernel';
  * The headers with which a request can be collected by its accessor, should it be held. Other logins of the entity may
  * do so only if a reason was given: the scripts of one role share an entity, and must not take each other's approvals.
  */
-export const approvalHeaders = (reason: string | undefined): NonNullable<ClientSettings['headers']> =>
-  reason
-    ? [
-        ['X-Coffer-Approval', 'request'],
-        ['X-Coffer-Reason', encodeURIComponent(reason.toWellFormed())],
-      ]
-    : [['X-Coffer-Approval', 'token']];
+export const approvalHeaders = (reason: string | undefined): NonNullable<ClientSettings['headers']> => [
+  ['X-Coffer-Approval', reason ? 'request' : 'token'],
+];
 
 /** For a request that a command can do without: if it needs approval, it gets a 403 and is not stored. */
 export const NEVER_HELD = { 'X-Coffer-Approval': 'check' };

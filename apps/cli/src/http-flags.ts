@@ -48,7 +48,7 @@ export const HTTP_FLAGS: readonly FlagSpec[] = [
     name: 'reason',
     kind: 'text',
     value: 'string',
-    help: 'Reason for a request that needs approval, or for a rejection.',
+    help: 'Reason for the audit log and for approvers, in at most 500 characters.',
   },
   { name: 'unlock-key', kind: 'text', value: 'string', help: 'Key to unlock a namespace API lock.' },
   {
@@ -108,7 +108,7 @@ export function clientSettings(flags: FlagValues, env: Environment, token: strin
     skipVerify: flags.boolOr('tls-skip-verify') ?? fromEnv.skipVerify,
     timeoutMs: fromEnv.timeoutMs,
     retriesMax: fromEnv.retriesMax,
-    headers: headersOf(flags),
+    headers: [...reasonHeaders(flags.text('reason')), ...headersOf(flags)],
     mfa: flags.has('mfa') ? flags.texts('mfa') : (fromEnvironment(env, 'MFA')?.split(',') ?? []),
     policyOverride: flags.bool('policy-override'),
     disableRedirects: flags.boolOr('disable-redirects') ?? fromEnv.disableRedirects,
@@ -209,6 +209,9 @@ function mistakeInPair(cert: string, key: string): string | undefined {
     return `tls: the client certificate or its key cannot be used: ${message}`;
   }
 }
+
+const reasonHeaders = (text: string | undefined): NonNullable<ClientSettings['headers']> =>
+  text ? [['X-Coffer-Reason', encodeURIComponent(text.toWellFormed())]] : [];
 
 /** @throws SetupError */
 function headersOf(flags: FlagValues): readonly (readonly [string, string])[] {

@@ -47,6 +47,7 @@ export interface AuditEntry {
     readonly path: string;
     readonly namespace: { readonly path?: string };
     readonly remote_address: string;
+    readonly reason?: string;
     readonly headers?: Readonly<Record<string, readonly string[]>>;
   };
 }

@@ -75,7 +75,12 @@ describe('AuditService', () => {
     const named = { policies: texts, metadata: pairs, displayName: long };
     const all = {
       ...known,
-      request: { ...known.request, path: long, data: { plain: texts }, headers: { 'x-audited': texts } },
+      request: {
+        ...known.request,
+        path: long,
+        data: { plain: texts },
+        headers: { 'x-audited': texts, 'x-coffer-reason': long },
+      },
       mount: { ...known.mount, path: long } as unknown as NonNullable<AuditEvent['mount']>,
       token: { ...known.token, ...named } as unknown as NonNullable<AuditEvent['token']>,
       decision: {

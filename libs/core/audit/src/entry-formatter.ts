@@ -1,5 +1,6 @@
 import { runningVersion, shownType } from '@coffer/core-engine-host';
 import { prefixOf } from '@coffer/core-router';
+import { reasonBytesOf, truncateReason } from '@coffer/core-api';
 import type { AuditEvent, AuditedNames, MountEntry } from '@coffer/core-api';
 import { isoTime, onceForEach } from '@coffer/kernel';
 import { isStreamed } from '@coffer/sdk';
@@ -100,10 +101,12 @@ export class EntryFormatter {
     const { request } = event;
     const { auth, inRequest } = this.#callers.of(event, data);
     const fields = data.fields(request.data, shownNames(event.publicRequestKeys, event), event.requestNames);
+    const reason = statedReason(event);
     const own =
       `,"operation":"${event.operation}"${namespaceOf(request.namespace, data)},"path":${inertText(data.path(request.path))}` +
       member('data', fields === '{}' ? undefined : fields) +
       `,"remote_address":${inertText(request.connection.remoteAddress)}` +
+      member('reason', reason === '' ? undefined : inertText(reason)) +
       member('wrap_ttl', request.wrapTtlSeconds?.toString()) +
       member('headers', headersOf(request, headers, data));
     const members = this.#mountOf(event, data).request + inRequest + own;
@@ -134,7 +137,7 @@ export class EntryFormatter {
         entity_id: entityId,
         client_name: data.name(clientName),
       })),
-      reason: data.clear(reason ?? ''),
+      reason: truncateReason(reason ?? ''),
     });
   }
 
@@ -212,6 +215,16 @@ export class EntryFormatter {
       Object.entries(data).map(([key, value]) => [key, key === 'keys' || key === 'key_info' ? lengthOf(value) : value]),
     );
   }
+}
+
+/**
+ * The reason in the header, or else in the field `reason` of a built-in route. A request that was rejected for its
+ * reason is logged too, so this truncates the text and replaces invalid bytes.
+ */
+function statedReason({ request, isBuiltIn, requestNames }: AuditEvent): string {
+  const field = isBuiltIn && requestNames.declared.includes('reason') ? request.data.reason : undefined;
+  const sent = reasonBytesOf(request)?.toString() || field;
+  return typeof sent === 'string' ? truncateReason(sent) : '';
 }
 
 const namespaceOf = ({ id, path }: NamespaceRef, data: ShownData): string =>

@@ -17,8 +17,8 @@ export const ENTRY_MEMBERS: ReadonlyMap<string, readonly string[]> = new Map([
     'request',
     names(
       'client_certificate_serial_number client_id client_token client_token_accessor data headers id mount_accessor ' +
-        'mount_class mount_point mount_running_version mount_type namespace operation path remote_address ' +
-        'remote_port wrap_ttl',
+        'mount_class mount_point mount_running_version mount_type namespace operation path reason ' +
+        'remote_address remote_port wrap_ttl',
     ),
   ],
   [

@@ -39,6 +39,7 @@ export const entryShape = {
       id: schema.string('ID of the request.').optional(),
       operation: schema.string('Its operation.').optional(),
       path: schema.string('Its path.').optional(),
+      reason: schema.string('The reason that the client gave.').optional(),
       remote_address: schema.string('Address of the client.').optional(),
       namespace: schema
         .object('Its namespace.', {

@@ -1,3 +1,4 @@
+import { checkReason } from '@coffer/core-api';
 import type { ConditionInfo } from '@coffer/core-api';
 import { coreContext } from '@coffer/core-authorizer';
 import { conditionShape } from '@coffer/core-system';
@@ -12,8 +13,6 @@ import { CONDITION_TYPES } from './condition-types.ts';
 import { conditionData } from './condition.ts';
 import { isAsked } from './evaluate.ts';
 import { visibleConditions } from './visible-conditions.ts';
-
-const REASON_LENGTH_MAX = 512;
 
 const acknowledgementShape = {
   reason: schema.string('Why the findings are accepted.'),
@@ -108,12 +107,12 @@ const acknowledgementPath = (cluster: ClusterConditions): PathDeclaration<unknow
       summary: 'Acknowledge a production check',
       rejectsUnknown: true,
       response: returns.empty,
-      handler: async (_: unknown, { code, reason = '', ttl }, context): Promise<undefined> => {
+      handler: async (_: unknown, { code, reason: sent, ttl }, context): Promise<undefined> => {
         const { request, nowMs, view } = context;
         const within = request.namespace;
         const type = checkNamed(code, within);
-        if (reason.trim() === '' || reason.length > REASON_LENGTH_MAX)
-          throw badRequest(`reason: must have 1 to ${String(REASON_LENGTH_MAX)} characters`);
+        const reason = checkReason('reason', sent);
+        if (reason === '') throw badRequest('reason: must not be empty');
         if (ttl === 0) throw badRequest('ttl: must be at least one second');
         const reports = await cluster.collect({ kind: 'checks', within });
         const { result, fingerprints, isComplete } = checkResult(type, reports, within);

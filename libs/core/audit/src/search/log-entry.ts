@@ -78,7 +78,17 @@ const CALLER = [
   'actor_entity_id',
   'token_type',
 ];
-const REQUEST = ['id', 'operation', 'mount_point', 'mount_type', 'namespace', 'path', 'remote_address', 'remote_port'];
+const REQUEST = [
+  'id',
+  'operation',
+  'mount_point',
+  'mount_type',
+  'namespace',
+  'path',
+  'reason',
+  'remote_address',
+  'remote_port',
+];
 
 /**
  * What of an entry is shown. A file may have lines of a time when the device had `log_raw`, with tokens and secrets in

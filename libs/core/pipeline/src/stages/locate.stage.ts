@@ -1,5 +1,6 @@
 import { assert, whenReady } from '@coffer/kernel';
 import { isNowhere } from '@coffer/core-router';
+import { reasonOf } from '@coffer/core-api';
 import type { Router } from '@coffer/core-api';
 import type { MaybePromise } from '@coffer/kernel';
 import {
@@ -115,6 +116,8 @@ function refuseListOfOpenPath({ namespace, path }: Request, router: Router): voi
 export function typeFields(run: LocatedRun): void {
   const { path, route, request } = run;
   if (!path || !route) return;
+  // This rejects a reason that the audit log could not keep whole.
+  reasonOf(request);
   const typed = coerceFields(
     path.fields,
     route.captures,
