@@ -60,6 +60,11 @@ export function EntryDetail({ found, close }: EntryDetailProps): ReactElement {
             {address}
           </Link>
         </Fact>
+        {request.reason !== undefined && (
+          <Fact name="Stated reason">
+            <bdi>{request.reason}</bdi>
+          </Fact>
+        )}
         <Fact name="Node">{node}</Fact>
         {error !== undefined && <Fact name="Reason">{auth?.policy_results?.reason ?? error.trim()}</Fact>}
       </dl>
