@@ -1,4 +1,6 @@
 import { workForCore } from '@coffer/core-engine-host';
+import { isPromise, traced } from '@coffer/kernel';
+import type { SpanName } from '@coffer/kernel';
 import type { Backend, WriteBatch, WriteResult } from '@coffer/storage';
 
 /**
@@ -14,15 +16,21 @@ export function coreBackend(
 ): Backend {
   return {
     kind: backend.kind,
-    get: (key) => workForCore(() => backend.get(key)),
-    list: (prefix, options) => workForCore(() => backend.list(prefix, options)),
-    keys: (range) => workForCore(() => backend.keys(range)),
-    write: (batch) => workForCore(() => intercept?.(batch) ?? backend.write(batch)),
+    get: (key) => callStore('storage get', () => backend.get(key)),
+    list: (prefix, options) => callStore('storage list', () => backend.list(prefix, options)),
+    keys: (range) => callStore('storage list', () => backend.keys(range)),
+    write: (batch) => callStore('storage write', () => intercept?.(batch) ?? backend.write(batch)),
     refuseSize: (ops) => backend.refuseSize(ops),
-    readBarrier: (signal) => workForCore(() => backend.readBarrier(signal)),
+    readBarrier: (signal) => callStore('storage read barrier', () => backend.readBarrier(signal)),
     epochForWrite: () => backend.epochForWrite?.(),
     subscribe: (listener) => backend.subscribe(listener),
     appliedIndex: () => backend.appliedIndex(),
     close: () => backend.close(),
   };
+}
+
+/** Only a call that has to be awaited gets a span: most reads are served from memory. */
+function callStore<T>(name: SpanName, work: () => T): T {
+  const result = workForCore(work);
+  return isPromise(result) ? traced(name, () => result) : result;
 }

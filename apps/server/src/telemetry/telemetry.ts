@@ -8,6 +8,7 @@ import { Metrics } from '@coffer/metrics';
 import type { RequestHistory } from '@coffer/metrics';
 import { CofferNode, timeLeads, watchGarbage } from '@coffer/node';
 import { ERRORS } from '@coffer/sdk';
+import type { Request } from '@coffer/sdk';
 import { LOG } from '../logging/logging.module.ts';
 import { RUNTIME } from '../settings/runtime.ts';
 import type { ServerRuntime } from '../settings/runtime.ts';
@@ -71,6 +72,10 @@ export class Telemetry implements RequestObserver, OnModuleInit, OnApplicationBo
     this.#stalls.start();
   }
 
+  around<T>(request: Request, serve: () => Promise<T>): Promise<T> {
+    return this.#otlp?.spans?.around(request, serve) ?? serve();
+  }
+
   answered(answered: AnsweredRequest): void {
     const { isLogin, mount, operation, status, tookMs } = answered;
     // A healthy standby answers health checks with 429, which is no error.
@@ -81,7 +86,7 @@ export class Telemetry implements RequestObserver, OnModuleInit, OnApplicationBo
       this.#metrics.took('route.{operation}.{mount}', tookMs, { operation, mount: path });
       this.#stalls.served(answered, path);
     }
-    this.#otlp?.recordRequest(answered);
+    this.#otlp?.spans?.answered(answered);
   }
 
   async onApplicationShutdown(): Promise<void> {

@@ -87,4 +87,5 @@ export * from './text/visible-text.ts';
 export * from './text/warning-header.ts';
 export * from './time/expiry-date.ts';
 export * from './time/iso-time.ts';
+export * from './tracing/spans.ts';
 export * from './product-version.ts';

@@ -1,5 +1,5 @@
 import { AsyncResource } from 'node:async_hooks';
-import { AssertionFailure, isPromise } from '@coffer/kernel';
+import { AssertionFailure, currentSpan, isPromise, withSpan } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { mountScope } from '@coffer/sdk';
 import type { MountContext } from '@coffer/sdk';
@@ -25,7 +25,9 @@ export function workFor<T>({ context, partOfCore }: Worker, work: () => T): T {
       context,
       (scope = nobody.runInAsyncScope(() => mountScope.run(context, () => new AsyncResource('mount')))),
     );
-  return scope.runInAsyncScope(work);
+  // The scope has no span, so the request's span is carried into it.
+  const span = currentSpan();
+  return scope.runInAsyncScope(span ? () => withSpan(span, work) : work);
 }
 
 /**

@@ -2,7 +2,7 @@ import { workForCore } from '@coffer/core-engine-host';
 import { pauseMessage, pauseName, pauseOf, tenantOf } from '@coffer/core-records';
 import { meterByName } from '@coffer/metrics';
 import type { PartContext } from '@coffer/core-api';
-import { KeyedLock, LogGate, Semaphore, ecdsaFromDer, messageOf, within } from '@coffer/kernel';
+import { KeyedLock, LogGate, Semaphore, ecdsaFromDer, messageOf, traced, within } from '@coffer/kernel';
 import { KeyConfigurationError, ROOT_NAMESPACE, RequestError, badRequest, overloaded } from '@coffer/sdk';
 import type { ConfiguredKey, ManagedSignOptions, ProviderPublicKey, SignatureScheme, SigningHost } from '@coffer/sdk';
 import { clearProgress, progressOf } from './generation-progress.ts';
@@ -146,7 +146,7 @@ export class KeyOperations {
     const permits = (): number => (key.type === 'pkcs11' ? Number(key.settings.max_parallel ?? 1) : CLOUD_CALLS_MAX);
     const options = { key: queue, group: queue, permits, waitMsMax: CALL_MS_MAX };
     // Connections outlive the request and the mount that first use them.
-    return workForCore(() => this.#calls.run(undefined, attempt, options));
+    return traced('managed key', () => workForCore(() => this.#calls.run(undefined, attempt, options)));
   }
 }
 

@@ -1,4 +1,4 @@
-import { AssertionFailure, LogGate, whenReady } from '@coffer/kernel';
+import { AssertionFailure, LogGate, currentSpan, traced, whenReady } from '@coffer/kernel';
 import type { LogFields, MaybePromise, Secret } from '@coffer/kernel';
 import type { BodyForm, Located } from '@coffer/core-api';
 import { wellKnownPath } from '@coffer/core-mounts';
@@ -13,6 +13,7 @@ import type { Outcome, Rendered } from './outcome.ts';
 import { belongsElsewhere, isRetryable } from './retryable.ts';
 import { redirectTo } from './redirect.ts';
 import { render } from './render.ts';
+import { FORWARD_SPAN_HEADER } from './request-observer.ts';
 import type { RequestObserver } from './request-observer.ts';
 import type { RequestsInFlight } from './requests-in-flight.ts';
 import { newRun } from './run.ts';
@@ -90,7 +91,15 @@ export class Pipeline {
   }
 
   /** @param unanswered what is done where no stage answered */
-  async #through<T extends Rendered | undefined>(
+  #through<T extends Rendered | undefined>(
+    request: Request,
+    unanswered: (passage: Unanswered) => T | Promise<T>,
+  ): Promise<Rendered | T> {
+    const serve = (): Promise<Rendered | T> => this.#serve(request, unanswered);
+    return this.#observer?.around(request, serve) ?? serve();
+  }
+
+  async #serve<T extends Rendered | undefined>(
     request: Request,
     unanswered: (passage: Unanswered) => T | Promise<T>,
   ): Promise<Rendered | T> {
@@ -252,7 +261,9 @@ export class Pipeline {
   #forward(request: Request, forwarder = this.#forwarder): Promise<Rendered> {
     const route = this.#context.node.services()?.router.route(request.namespace, request.path);
     const isLogin = route?.path?.login === true || route?.path?.delegatedLogin !== undefined;
-    return this.#forwardPlaces.run(request, isLogin, () => forwarder.forward(request));
+    return traced('forward', () =>
+      this.#forwardPlaces.run(request, isLogin, () => forwarder.forward(withSpanHeader(request))),
+    );
   }
 
   /** @throws ForwardFailure `busy` */
@@ -305,6 +316,11 @@ export class Pipeline {
 /** Those that stages add to whatever the answer is. */
 function withHeaders({ headers }: Run, rendered: Rendered): Rendered {
   return headers ? { ...rendered, headers: { ...rendered.headers, ...headers } } : rendered;
+}
+
+function withSpanHeader(request: Request): Request {
+  const span = currentSpan();
+  return span ? { ...request, headers: { ...request.headers, [FORWARD_SPAN_HEADER]: span.traceparent } } : request;
 }
 
 const isCutOff = (ha: HaState): boolean => ha.role === 'standby' && ha.isCutOff === true;

@@ -1,6 +1,9 @@
 import type { MountEntry } from '@coffer/core-api';
 import type { Operation, Request } from '@coffer/sdk';
 
+/** A node that forwards a request names its own span in this header. The client's `traceparent` stays as it was sent. */
+export const FORWARD_SPAN_HEADER = 'x-coffer-forward-span';
+
 /** A request, and what became of it. */
 export interface AnsweredRequest {
   /** As it came. */
@@ -17,6 +20,8 @@ export interface AnsweredRequest {
 
 /** Hears of what this node has answered. */
 export interface RequestObserver {
+  /** Calls `serve` once, and returns its result. `answered` is called within it. */
+  around<T>(request: Request, serve: () => Promise<T>): Promise<T>;
   /** Right before the answer leaves. */
   answered(answered: AnsweredRequest): void;
 }

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import { Readable } from 'node:stream';
 import { readBody } from '@coffer/http-client';
-import { LONGEST_TIMER_MS, systemClock } from '@coffer/kernel';
+import { LONGEST_TIMER_MS, systemClock, traced } from '@coffer/kernel';
 import { NodeHttpHandler } from '@smithy/node-http-handler';
 import type { NodeHttpHandlerOptions } from '@smithy/node-http-handler';
 
@@ -28,7 +28,11 @@ export class BoundedHandler extends NodeHttpHandler {
     this.#limits = limits;
   }
 
-  override async handle(
+  override handle(...call: Parameters<NodeHttpHandler['handle']>): ReturnType<NodeHttpHandler['handle']> {
+    return traced('http request', () => this.#handleWithinLimits(...call));
+  }
+
+  async #handleWithinLimits(
     ...[request, options]: Parameters<NodeHttpHandler['handle']>
   ): ReturnType<NodeHttpHandler['handle']> {
     const { responseBytesMax, checkPort } = this.#limits;

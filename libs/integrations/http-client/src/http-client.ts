@@ -2,7 +2,7 @@ import type { Agent, IncomingHttpHeaders } from 'node:http';
 import { isIP } from 'node:net';
 import { checkServerIdentity } from 'node:tls';
 import type { PeerCertificate } from 'node:tls';
-import { messageOf } from '@coffer/kernel';
+import { messageOf, traced } from '@coffer/kernel';
 import { DIRECT, bareHost, boundedRequest, tlsClientOptions, withRetries } from '@coffer/outbound';
 import { RequestError, parseUrl } from '@coffer/sdk';
 import { outsideAgent } from './outside-agents.ts';
@@ -104,7 +104,12 @@ export function httpClient(options: HttpClientOptions = {}): HttpClient {
       try {
         const rateLimitOnly = !isIdempotent(request);
         const retries = rateLimitOnly && !request.retriesRateLimit ? 0 : retriesMax;
-        return await withRetries(attempt, { retriesMax: retries, rateLimitOnly, timeoutMs, signal });
+        return await withRetries(() => traced('http request', attempt), {
+          retriesMax: retries,
+          rateLimitOnly,
+          timeoutMs,
+          signal,
+        });
       } catch (error) {
         throw new RequestError('outside-failed', `${url.host}: ${reasonOf(error, signal, timeoutMs)}`, {
           cause: error,

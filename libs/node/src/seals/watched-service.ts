@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { WrappedKey } from '@coffer/barrier';
-import { Secret, equalInConstantTime, sleep, within, wipe } from '@coffer/kernel';
+import { Secret, equalInConstantTime, sleep, traced, wipe, within } from '@coffer/kernel';
 import type { Clock, Log } from '@coffer/kernel';
 import { meterByName, timed } from '@coffer/metrics';
 import type { Meter } from '@coffer/metrics';
@@ -168,7 +168,7 @@ export class WatchedService {
     const meter = this.#meter;
     meter?.count(`seal.${doing}`);
     try {
-      return await timed({ clock: this.#clock, meter }, `seal.${doing}.time`, work);
+      return await timed({ clock: this.#clock, meter }, `seal.${doing}.time`, () => traced(`seal ${doing}`, work));
     } catch (error) {
       meter?.count(`seal.${doing}.error`);
       throw error;

@@ -12,7 +12,7 @@ import {
   TracerProvider,
 } from '@opentelemetry/sdk-trace';
 import type { Sampler } from '@opentelemetry/sdk-trace';
-import type { AnsweredRequest } from '@coffer/core-pipeline';
+import type { RequestObserver } from '@coffer/core-pipeline';
 import { systemClock } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
 import type { Figures } from '@coffer/metrics';
@@ -20,12 +20,13 @@ import { VERSION } from '@coffer/node/version';
 import type { OtlpMetrics, OtlpSettings, OtlpTraces } from '../../settings/otlp-settings.ts';
 import { metricExporter, spanExporter } from './exporters.ts';
 import { metricData } from './metric-data.ts';
-import { recordRequestSpan } from './request-span.ts';
+import { describeRequestSpan, traceRequest } from './request-span.ts';
 
 const SCOPE = 'coffer';
 
 export interface OpenTelemetry {
-  recordRequest(finished: AnsweredRequest): void;
+  /** Gives requests their spans. Undefined if only metrics are exported. */
+  readonly spans: RequestObserver | undefined;
   /** Sends what is left. Never rejects. */
   shutdown(): Promise<void>;
 }
@@ -50,7 +51,10 @@ export async function startOpenTelemetry(
   const metering = metrics && (await meterProvider(metrics, resource, figures, log));
   const tracer = tracing?.getTracer(SCOPE);
   return {
-    recordRequest: (finished) => tracer && recordRequestSpan(tracer, finished, systemClock.nowMs()),
+    spans: tracer && {
+      around: (request, serve) => traceRequest(tracer, request, serve),
+      answered: describeRequestSpan,
+    },
     async shutdown() {
       for (const result of await Promise.allSettled([tracing?.shutdown(), metering?.shutdown()]))
         if (result.status === 'rejected') log.warn('failed to flush telemetry at shutdown', { error: result.reason });

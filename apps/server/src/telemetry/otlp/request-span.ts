@@ -1,30 +1,97 @@
-import { ROOT_CONTEXT, SpanKind, SpanStatusCode, defaultTextMapGetter } from '@opentelemetry/api';
-import type { Tracer } from '@opentelemetry/api';
-import { W3CTraceContextPropagator, millisToHrTime } from '@opentelemetry/core';
+import { ROOT_CONTEXT, SpanKind, SpanStatusCode, defaultTextMapGetter, trace } from '@opentelemetry/api';
+import type { Span, Tracer } from '@opentelemetry/api';
+import { W3CTraceContextPropagator } from '@opentelemetry/core';
 import { prefixOf } from '@coffer/core-router';
+import { FORWARD_SPAN_HEADER } from '@coffer/core-pipeline';
 import type { AnsweredRequest } from '@coffer/core-pipeline';
+import { currentSpan, withSpan } from '@coffer/kernel';
+import type { SpanName, TraceSpan } from '@coffer/kernel';
+import type { Request } from '@coffer/sdk';
+
+/** The limit is for each name, so that thousands of storage reads displace no slow call that follows them. */
+export const SPANS_PER_NAME_MAX = 32;
 
 const propagator = new W3CTraceContextPropagator();
 
-/**
- * Records the span of a finished request. Of what the client sent it holds the trace's IDs only: a path may contain a
- * token or a name, so the span is named by the mount and the pattern that the mount declares.
- *
- * @param endMs when the response was ready, in milliseconds since 1970
- */
-export function recordRequestSpan(tracer: Tracer, finished: AnsweredRequest, endMs: number): void {
-  const { request, operation, mount, pattern, status, tookMs } = finished;
-  const parent = propagator.extract(ROOT_CONTEXT, { traceparent: request.headers.traceparent }, defaultTextMapGetter);
-  const route = mount && `/v1/${mount.namespace.path}${prefixOf(mount)}${pattern ?? ''}`;
-  const attributes = {
-    'coffer.operation': operation,
-    'coffer.request.id': request.id,
-    'http.response.status_code': status,
-    ...(route === undefined ? {} : { 'http.route': route }),
-    ...(mount ? { 'coffer.mount.type': mount.type } : {}),
-  };
-  const options = { kind: SpanKind.SERVER, startTime: millisToHrTime(endMs - tookMs), attributes };
-  const span = tracer.startSpan(route === undefined ? operation : `${operation} ${route}`, options, parent);
-  if (status >= 500) span.setStatus({ code: SpanStatusCode.ERROR });
-  span.end(millisToHrTime(endMs));
+/** Serves a request within its span. Of what the client sent, the span holds only the trace's IDs. */
+export function traceRequest<T>(tracer: Tracer, request: Request, serve: () => Promise<T>): Promise<T> {
+  const { headers, forwardedFrom, operation, id } = request;
+  const forwardSpan = forwardedFrom === undefined ? undefined : headers[FORWARD_SPAN_HEADER];
+  const carrier = { traceparent: forwardSpan ?? headers.traceparent };
+  const parent = propagator.extract(ROOT_CONTEXT, carrier, defaultTextMapGetter);
+  const span = tracer.startSpan(operation, { kind: SpanKind.SERVER, attributes: { 'coffer.request.id': id } }, parent);
+  // A request that has waited in a queue may start in the async context of another.
+  if (!span.isRecording()) return withSpan(undefined, serve);
+  return withSpan(new RequestSpan(tracer, span), serve).finally(() => span.end());
+}
+
+/** Completes the span of the current request, if that is sampled. */
+export function describeRequestSpan(finished: AnsweredRequest): void {
+  const span = currentSpan();
+  if (span instanceof RequestSpan) span.describe(finished);
+}
+
+/** It refers to no request: a connection or a timer that the request starts keeps its span alive. */
+class RequestSpan implements TraceSpan {
+  readonly #tracer: Tracer;
+  readonly #root: Span;
+  readonly #counts = new Map<SpanName, number>();
+  #dropped = 0;
+
+  constructor(tracer: Tracer, root: Span) {
+    this.#tracer = tracer;
+    this.#root = root;
+  }
+
+  get traceparent(): string {
+    return traceparentOf(this.#root);
+  }
+
+  startChild(name: SpanName): TraceSpan | undefined {
+    return this.#startBelow(this.#root, name);
+  }
+
+  end(hasFailed: boolean): void {
+    endSpan(this.#root, hasFailed);
+  }
+
+  /** A path may contain a token or a name, so the span is named by the mount and the pattern that it declares. */
+  describe({ operation, mount, pattern, status }: AnsweredRequest): void {
+    const route = mount && `/v1/${mount.namespace.path}${prefixOf(mount)}${pattern ?? ''}`;
+    this.#root.updateName(route === undefined ? operation : `${operation} ${route}`);
+    this.#root.setAttributes({
+      'coffer.operation': operation,
+      'http.response.status_code': status,
+      ...(mount && { 'http.route': route, 'coffer.mount.type': mount.type }),
+    });
+    if (status >= 500) this.#root.setStatus({ code: SpanStatusCode.ERROR });
+  }
+
+  #startBelow(parent: Span, name: SpanName): TraceSpan | undefined {
+    if (!this.#root.isRecording()) return undefined;
+    const count = this.#counts.get(name) ?? 0;
+    if (count >= SPANS_PER_NAME_MAX) {
+      this.#root.setAttribute('coffer.dropped_spans', ++this.#dropped);
+      return undefined;
+    }
+    this.#counts.set(name, count + 1);
+    const span = this.#tracer.startSpan(name, { kind: SpanKind.CLIENT }, trace.setSpan(ROOT_CONTEXT, parent));
+    return {
+      traceparent: traceparentOf(span),
+      startChild: (childName) => this.#startBelow(span, childName),
+      end: (hasFailed) => endSpan(span, hasFailed),
+    };
+  }
+}
+
+/** An error's text is left out, since it may quote a statement or a response. */
+function endSpan(span: Span, hasFailed: boolean): void {
+  if (hasFailed) span.setStatus({ code: SpanStatusCode.ERROR });
+  span.end();
+}
+
+/** Only sampled spans are asked, so the flags are fixed. */
+function traceparentOf(span: Span): string {
+  const { traceId, spanId } = span.spanContext();
+  return `00-${traceId}-${spanId}-01`;
 }

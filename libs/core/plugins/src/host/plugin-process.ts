@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { sleep, within } from '@coffer/kernel';
+import { sleep, traced, within } from '@coffer/kernel';
 import type { Clock, Log } from '@coffer/kernel';
 import { BROKER, CONTROLLER, MULTIPLEXING, RpcClient, RpcError, STDIO } from '@coffer/plugin-protocol';
 import { handshakeEnvironment, newTlsIdentity, parseHandshake } from '@coffer/plugin-protocol';
@@ -108,7 +108,7 @@ export class PluginProcess {
   readonly call: RpcClient['call'] = async (method, value, options) => {
     if (this.#state === 'exited') throw new PluginExited('the plugin process has exited');
     try {
-      return await this.#client.call(method, value, options);
+      return await traced(`plugin ${method.path}`, () => this.#client.call(method, value, options));
     } catch (error) {
       if (!(error instanceof RpcError) || !error.isUnavailable) throw error;
       // Awaited, so that the caller's next request finds the process gone and starts another.

@@ -1,4 +1,4 @@
-import { urlHost } from '@coffer/kernel';
+import { traced, urlHost } from '@coffer/kernel';
 import { AskedOnce, PasswordSeal } from '@coffer/outside-login';
 import { RequestError, badRequest, loginSemaphore } from '@coffer/sdk';
 import type { MountContext, Request, Semaphore } from '@coffer/sdk';
@@ -57,7 +57,9 @@ export class Radius {
       identifier: random.below(256),
       authenticator: random.bytes(16),
     };
-    const { isAccepted, isSigned } = await askServer(config, packet, this.#signing.has(server), signal);
+    const { isAccepted, isSigned } = await traced('radius request', () =>
+      askServer(config, packet, this.#signing.has(server), signal),
+    );
     if (isSigned) this.#signing.add(server);
     if (!isAccepted) throw refusal();
   }

@@ -2,7 +2,7 @@ import { errorsInAList } from '@coffer/sdk';
 import type { Socket, connect } from 'node:net';
 import { Attribute, Change, Client, FilterParser, PagedResultsControl, SearchRequest } from 'ldapts';
 import type { Entry, Filter, SearchResult } from 'ldapts';
-import { systemClock } from '@coffer/kernel';
+import { systemClock, traced } from '@coffer/kernel';
 import type { CancelTimer } from '@coffer/kernel';
 import { isActiveDirectory } from './active-directory.ts';
 import { OUT_OF_TIME } from './before-deadline.ts';
@@ -112,7 +112,8 @@ export class Directory {
       let directory: Directory | undefined;
       let leave: (() => void) | undefined;
       try {
-        directory = new Directory(url, await openSocket(url, settings, limited), settings);
+        const socket = await traced('ldap connect', () => openSocket(url, settings, limited));
+        directory = new Directory(url, socket, settings);
         leave = directory.follow(url === urls.at(-1) ? signal : limited);
         await greet?.(directory);
         return directory;
@@ -157,7 +158,7 @@ export class Directory {
   /** An empty password is no proof of anything: many directories let anybody in with it, as nobody. */
   async bind(dn: string, password: string): Promise<void> {
     this.#user = undefined;
-    await this.#ask(() => this.#client.bind(dn, password));
+    await this.#ask('bind', () => this.#client.bind(dn, password));
   }
 
   /** Whether a bind succeeds. @throws DirectoryError for all but a wrong name or password */
@@ -207,7 +208,7 @@ export class Directory {
       controls: page ? [page] : [],
     });
     const found: SearchResult = { searchEntries: [], searchReferences: [] };
-    await this.#ask(async () => {
+    await this.#ask('search', async () => {
       // Its own `search` forgets how aliases are to be followed.
       await this.#client['_ensureConnected']();
       await this.#client['_sendSearch'](request, found, page !== undefined, pageSize, page);
@@ -229,27 +230,27 @@ export class Directory {
     const sent = changes.map(
       ({ operation, ...written }) => new Change({ operation, modification: attributeOf(written) }),
     );
-    await this.#ask(() => this.#client.modify(dn, sent));
+    await this.#ask('modify', () => this.#client.modify(dn, sent));
   }
 
   async add(dn: string, attributes: readonly AttributeValues[]): Promise<void> {
-    await this.#ask(() => this.#client.add(dn, attributes.map(attributeOf)));
+    await this.#ask('add', () => this.#client.add(dn, attributes.map(attributeOf)));
   }
 
   async remove(dn: string): Promise<void> {
-    await this.#ask(() => this.#client.del(dn));
+    await this.#ask('delete', () => this.#client.del(dn));
   }
 
   close(): void {
     this.#end(DirectoryError.network('the connection was closed'));
   }
 
-  async #ask<T>(work: () => Promise<T>): Promise<T> {
+  async #ask<T>(operation: 'bind' | 'search' | 'modify' | 'add' | 'delete', work: () => Promise<T>): Promise<T> {
     const seconds = this.#timeoutSeconds;
     const late = `no response within ${String(seconds)} s (request_timeout) from "${this.url}"`;
     const cancel = after(seconds, () => this.#end(DirectoryError.network(late)));
     try {
-      const answer = await work();
+      const answer = await traced(`ldap ${operation}`, work);
       this.#hasAnswered = true;
       return answer;
     } catch (error) {

@@ -1,11 +1,11 @@
-import { assert } from '@coffer/kernel';
+import { assert, traced } from '@coffer/kernel';
 import type { MountContext } from '@coffer/sdk';
 import type { DatabaseDriver } from './database-driver.ts';
 
 /** As Vault's plugins call themselves in metrics. */
 const typeOf = (pluginName: string): string => pluginName.replace(/-.*/, '').replace('postgresql', 'pgx');
 
-/** The same driver, with Vault's metrics of what a database takes and of what it fails to do. */
+/** The same driver, with spans, and with Vault's metrics of what a database takes and of what it fails to do. */
 export function timedDriver(
   driver: DatabaseDriver,
   pluginName: string,
@@ -20,7 +20,7 @@ export function timedDriver(
   const timed = async <T>(name: string, work: () => Promise<T>): Promise<T> => {
     const begunMs = clock.monotonicMs();
     try {
-      return await work();
+      return await traced(`database ${name}`, work);
     } catch (error) {
       meter.count(`database.${name}.error`);
       meter.count(`database.{type}.${name}.error`, 1, labels);
@@ -31,9 +31,9 @@ export function timedDriver(
   };
   return {
     verify: (signal) => timed('Initialize', () => driver.verify(signal)),
-    verifyRights: async (signal) => driver.verifyRights?.(signal),
-    instanceId: async (signal) => driver.instanceId?.(signal),
-    hasUser: (name, signal, database) => driver.hasUser(name, signal, database),
+    verifyRights: (signal) => traced('database VerifyRights', async () => driver.verifyRights?.(signal)),
+    instanceId: (signal) => traced('database InstanceId', async () => driver.instanceId?.(signal)),
+    hasUser: (name, signal, database) => traced('database HasUser', () => driver.hasUser(name, signal, database)),
     createUser: (user, signal) => timed('NewUser', () => driver.createUser(user, signal)),
     createNamedUser: (user, signal) =>
       timed('NewUser', () => {
@@ -48,10 +48,11 @@ export function timedDriver(
     changePassword: (change, signal) => timed('UpdateUser', () => driver.changePassword(change, signal)),
     changeExpiry: (change, signal) => timed('UpdateUser', () => driver.changeExpiry(change, signal)),
     deleteUser: (user, signal) => timed('DeleteUser', () => driver.deleteUser(user, signal)),
-    withSessions(signal, work) {
-      assert(driver.withSessions !== undefined, 'only types with session rights are asked for sessions');
-      return driver.withSessions(signal, work);
-    },
+    withSessions: (signal, work) =>
+      traced('database Sessions', () => {
+        assert(driver.withSessions !== undefined, 'only types with session rights are asked for sessions');
+        return driver.withSessions(signal, work);
+      }),
     close() {
       const begunMs = clock.monotonicMs();
       driver.close();
