@@ -562,6 +562,7 @@ tasks:
   clients/hvac-suite: { tier: rotating, seconds: 236, needs: [consul, hvac-suite, java, netns] }
   clients/manual-programs: { tier: rotating, seconds: 22, needs: [go, maven, python] }
   clients/manual-tools: { tier: rotating, seconds: 6, needs: [curl, mariadb, micromamba, openssl, python] }
+  clients/node-pool: { tier: rotating, seconds: 33, needs: [postgresql] }
   clients/openapi: { tier: rotating, seconds: 9 }
   clients/projects: { tier: rotating, seconds: 25 }
   clients/project-connect: { tier: rotating, seconds: 35, needs: [curl, netns] }
@@ -782,7 +783,7 @@ tasks:
   operations/node-runtime: { tier: rotating, seconds: 60, needs: [curl, openssl] }
   operations/npm-start: { tier: core, seconds: 92 }
   operations/npm-versions: { tier: rotating, seconds: 700, needs: [git] }
-  operations/open-telemetry: { tier: rotating, seconds: 32, needs: [python] }
+  operations/open-telemetry: { tier: rotating, seconds: 44, needs: [postgresql, python, slapd] }
   operations/other-platforms:
     tier: rotating
     seconds: 136
