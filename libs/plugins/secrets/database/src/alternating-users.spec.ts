@@ -288,6 +288,40 @@ describe('a write of alternate_username', () => {
     expect(engine.warnings).toEqual([]);
   });
 
+  it('rejects a user who cannot log in when the role is created, and leaves the first user alone', async () => {
+    await world.run(`ALTER ROLE ${b} NOLOGIN`);
+    await expect(create()).rejects.toThrow(/^alternate_username: .* cannot log in.*skip_import_rotation=true/);
+    expect([await engine.read(ROLE), await hasInitial(a)]).toEqual([undefined, true]);
+    await world.run(`ALTER ROLE ${b} LOGIN`);
+    await create();
+    expect(await works(await rotate())).toBe(true);
+  });
+
+  it('adds a user who is barred like the first one only with skip_import_rotation', async () => {
+    await create({ alternate_username: '' });
+    const first = await served();
+    await world.run(`ALTER ROLE ${a} NOLOGIN; ALTER ROLE ${b} NOLOGIN`);
+    await expect(engine.update(ROLE, { alternate_username: b })).rejects.toThrow('cannot log in');
+    expect((await engine.read(ROLE))?.data).not.toHaveProperty('alternate_username');
+    await engine.update(ROLE, { alternate_username: b, skip_import_rotation: true });
+    expect(await served()).toEqual(first);
+    const second = await rotate();
+    await world.run(`ALTER ROLE ${b} LOGIN`);
+    expect([second.username, await works(second)]).toEqual([b, true]);
+  });
+
+  it('rejects a user whose login the connection cannot try, unless that is skipped', async () => {
+    const { connection_url: url, username, password } = world.connection;
+    const literal = url.replace('{{username}}', username).replace('{{password}}', encodeURIComponent(password));
+    await engine.update('config/literal', { ...world.connection, connection_url: literal });
+    await expect(create({ db_name: 'literal' })).rejects.toThrow(
+      /^alternate_username: .*connection_url.*skip_import_rotation=true/,
+    );
+    expect([await hasInitial(a), await hasInitial(b)]).toEqual([true, true]);
+    await create({ db_name: 'literal', skip_import_rotation: true });
+    expect(await works(await rotate())).toBe(true);
+  });
+
   it('rejects bad input by its field, and leaves the first user alone', async () => {
     const unquoted = `ALTER ROLE {{name}} PASSWORD '{{password}}'`;
     const cases: readonly (readonly [object, RegExp])[] = [
@@ -299,7 +333,22 @@ describe('a write of alternate_username', () => {
     ];
     for (const [sent, message] of cases) await expect(create(sent)).rejects.toThrow(message);
     expect([await engine.read(ROLE), await hasInitial(a), await hasInitial(b)]).toEqual([undefined, true, true]);
-    await expect(create({ username: 'nobody' })).rejects.toThrow(
+  });
+
+  it.each([[[]], [[ALTER]]])('changes nothing if the first user is unknown, with statements %j', async (statements) => {
+    await expect(create({ username: 'nobody', rotation_statements: statements })).rejects.toThrow(
+      /^username: .*"nobody"/,
+    );
+    expect([await engine.read(ROLE), await hasInitial(b)]).toEqual([undefined, true]);
+    await world.run('CREATE ROLE nobody LOGIN');
+    await create({ username: 'nobody', rotation_statements: statements });
+    await engine.delete(ROLE);
+    await world.run('DROP ROLE nobody');
+  });
+
+  it('says that the second password is replaced if only the change of the first one fails', async () => {
+    const failsForFirst = `SELECT 1 / ('{{name}}' <> '${a}')::int`;
+    await expect(create({ rotation_statements: [failsForFirst, ALTER] })).rejects.toThrow(
       /^username \(the password of "b\d+" was already replaced/,
     );
   });

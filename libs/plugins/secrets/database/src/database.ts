@@ -149,8 +149,9 @@ export class Database {
     connection: Connection,
     signal: AbortSignal,
     work: (driver: Required<DatabaseDriver>, signal: AbortSignal) => Promise<void>,
+    overrides?: Partial<ConnectionSettings>,
   ): Promise<void> {
-    const driver = await this.#make(connection);
+    const driver = await this.#make(connection, overrides);
     try {
       await this.#limited(signal, (until) => work(driver, until));
     } catch (error) {
@@ -172,10 +173,22 @@ export class Database {
   }
 
   /** Logs in on a new connection, with this password only. @throws RequestError */
-  logIn(connection: Connection, username: string, password: string, signal: AbortSignal): Promise<void> {
+  async logIn(connection: Connection, username: string, password: string, signal: AbortSignal): Promise<void> {
     const details = { ...connection.details, username, password };
     const other = { ...connection, details, nextPassword: undefined, restartPasswords: undefined };
-    return this.askAnew(other, signal, (driver, until) => driver.verify(until));
+    const isRootUser = username === (connection.details.username ?? '');
+    const authSource = isRootUser ? undefined : this.staticDatabaseOf(connection);
+    await this.askAnew(other, signal, (driver, until) => driver.verify(until), { authSource });
+  }
+
+  /** Where users belong to a database: the one in which the root user rotates static roles. @throws RequestError */
+  staticDatabaseOf(connection: Connection): string | undefined {
+    if (externalSettingsOf(connection) || connection.details.self_managed) return undefined;
+    try {
+      return driverTypeOf(connection).staticDatabaseOf?.(this.#settingsOf(connection));
+    } catch (error) {
+      throw toldToClient(error);
+    }
   }
 
   /** Changes passwords in one session, which outlives a change of its own user's password. @throws RequestError */

@@ -75,6 +75,8 @@ export interface DriverType {
   readonly openAccountFault?: (statements: readonly string[]) => string | undefined;
   /** Where users belong to a database: the one that creation statements name. @throws DatabaseFailure `settings` */
   readonly databaseOf?: (statements: readonly string[]) => string;
+  /** The same for the users of static roles. @throws DatabaseFailure `settings` */
+  readonly staticDatabaseOf?: (settings: ConnectionSettings) => string;
   /** Client libraries are loaded when the first connection of their kind is used. */
   readonly load: () => Promise<OpenDriver>;
 }
@@ -266,6 +268,7 @@ export const DRIVERS: readonly DriverType[] = [
       root_rotation_statements: 0,
     },
     databaseOf: (statements) => creationOf(statements).database,
+    staticDatabaseOf: (settings) => mongodb.deploymentOf(settings).database,
     load: async () => {
       const { MongodbDriver } = await import('./mongodb/mongodb.driver.ts');
       return (settings, world) => new MongodbDriver(settings, world);

@@ -1,5 +1,6 @@
 /* The second user of a static role: what the database engine requires of it. */
 import {
+  SKIP_LOGIN_CHECK,
   authorizeAlternate,
   changeAlternate,
   checkAlternateChange,
@@ -7,7 +8,7 @@ import {
   withErrorPrefix,
 } from '@coffer/schedule';
 import type { AlternatingUsers } from '@coffer/schedule';
-import { badRequest, statementsOf } from '@coffer/sdk';
+import { RequestError, badRequest, statementsOf } from '@coffer/sdk';
 import type { RequestContext } from '@coffer/sdk';
 import { claimRoleAccount, isSameUser } from './account-uses.ts';
 import { connectionForRole, connectionNamed } from './connection.ts';
@@ -42,6 +43,47 @@ function checkAlternating(connection: Connection | undefined, role: StaticRole, 
   const code = statementsOf(role.rotationStatements).map(withoutComments).join('\n');
   if (code.includes('{{password}}') && !NAME.test(code))
     throw badRequest('rotation_statements: with alternate_username, they must name the user as {{name}}');
+}
+
+/**
+ * Rejects a new role whose first user is missing, before the second user's password is replaced. A lookup may be
+ * denied, or search elsewhere than the rotation statements do, so it counts only if it finds the second user.
+ *
+ * @throws RequestError
+ */
+async function checkFirstUser(
+  database: Database,
+  connection: Connection,
+  { dbName, username }: StaticRole,
+  alternateName: string,
+  signal: AbortSignal,
+): Promise<void> {
+  const home = database.staticDatabaseOf(connection);
+  const exists = (name: string): Promise<boolean | undefined> =>
+    database
+      .ask(dbName, connection, signal, (driver, until) => driver.hasUser(name, until, home))
+      .catch((error: unknown) => {
+        if (error instanceof RequestError && error.code === 'bad-request') return undefined;
+        throw error;
+      });
+  if ((await exists(username)) === false && (await exists(alternateName)))
+    throw badRequest(`username: the database has no user "${username}". Correct the name, or create the user first`);
+}
+
+/** Rejects a write that could only fail after it has replaced the second user's password. @throws RequestError */
+async function checkBeforeTakeOver(
+  database: Database,
+  { before, after }: Pick<RoleWrite, 'before' | 'after'>,
+  alternateName: string,
+  { view, request }: RequestContext,
+): Promise<void> {
+  const connection = await connectionNamed(view, after.dbName);
+  if (!canTryPasswords(connection))
+    throw badRequest(
+      `alternate_username: the login of "${alternateName}" cannot be tried without {{username}} and {{password}} in ` +
+        `connection_url. ${SKIP_LOGIN_CHECK}`,
+    );
+  if (!before) await checkFirstUser(database, connection, after, alternateName, request.signal);
 }
 
 interface RoleWrite {
@@ -89,6 +131,7 @@ export async function withAlternate(
   if (alternate) {
     const joined = { ...after, alternation: { idle, servesAlternate: false } };
     await withErrorPrefix('alternate_username', () => claimRoleAccount(context, name, joined, connection));
+    if (!skipsImportRotation) await checkBeforeTakeOver(database, { before, after }, alternateName, context);
   }
   const change = { name, role: after, alternate, keepsPassword: skipsImportRotation };
   return changeAlternate(alternatingUsers, database, change, context);

@@ -102,7 +102,9 @@ export const staticRolePath = definePath('static-roles/:name', {
       deprecated: true,
       newerName: 'password',
     }),
-    skip_import_rotation: field.bool('Do not rotate the password when the role is created.'),
+    skip_import_rotation: field.bool(
+      'Do not rotate the password when the role is created, or of a new alternate_username.',
+    ),
     ...staticCredentialFields,
   },
   help: { synopsis: 'Manages static roles, which rotate the passwords of existing users.' },
@@ -152,7 +154,7 @@ export const staticRolePath = definePath('static-roles/:name', {
         rotation,
         rotationStatements: fields.rotation_statements ?? before?.rotationStatements ?? [],
         credential,
-        // Only the creation acts on it, but Terraform expects to read back what it has sent.
+        // Only a write that names a new user acts on it, but Terraform expects to read back what it has sent.
         skippedImportRotation: fields.skip_import_rotation ?? before?.skippedImportRotation ?? false,
         password: sentPassword ?? before?.password ?? '',
         // A password that is sent ends a change that hung.
@@ -160,7 +162,7 @@ export const staticRolePath = definePath('static-roles/:name', {
         nextChangeMs: before ? nextChangeOf(before, nowMs, rotation) : nextRotationMs(rotation, nowMs),
       };
       rejectCredentialFault(connection, after);
-      const skips = !before && (fields.skip_import_rotation ?? connection?.skipImportRotation ?? false);
+      const skips = fields.skip_import_rotation ?? (!before && connection?.skipImportRotation === true);
       const write = { name, before, after, connection, sent: fields.alternate_username };
       const withUsers = await withAlternate(database, write, skips, context);
       const stored = before

@@ -1,3 +1,4 @@
+import { jest } from '@jest/globals';
 import { Directory, directorySettings } from '@coffer/ldap-client';
 import { NEVER_ABORTED } from '@coffer/sdk';
 import { openEngine } from '@coffer/testing';
@@ -96,6 +97,19 @@ describe('alternating accounts', () => {
     const login = await served();
     await expect(engine.update(ROLE, sent)).rejects.toThrow(message);
     expect([await served(), await works(login)]).toEqual([login, true]);
+  });
+
+  it('include one whose bind fails only with skip_import_rotation', async () => {
+    const binds = jest.spyOn(Directory.prototype, 'letsIn').mockResolvedValue(false);
+    const rejection = /^alternate_username: "b" cannot log in.*skip_import_rotation=true/;
+    await expect(create()).rejects.toThrow(rejection);
+    await create({ alternate_username: '' });
+    await expect(engine.update(ROLE, { alternate_username: 'b' })).rejects.toThrow(rejection);
+    await expect(engine.update(ROLE, { skip_import_rotation: true })).rejects.toThrow('no effect on updates');
+    await engine.update(ROLE, { alternate_username: 'b', skip_import_rotation: true });
+    binds.mockRestore();
+    const login = await rotate();
+    expect([login.username, await works(login)]).toEqual(['b', true]);
   });
 
   it('get another alternate_dn in two writes', async () => {

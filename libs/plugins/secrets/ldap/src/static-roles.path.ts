@@ -36,7 +36,9 @@ const staticRoleFields = {
   rotation_period: field.duration('Interval of password rotation; at least 5 seconds.'),
   rotation_schedule: field.string('Cron schedule (UTC) of password rotation, instead of rotation_period.'),
   rotation_window: field.duration('How long after a scheduled time the rotation may still run; at least 1h.'),
-  skip_import_rotation: field.bool('Do not rotate the password when the role is created.'),
+  skip_import_rotation: field.bool(
+    'Do not rotate the password when the role is created, or of a new alternate_username.',
+  ),
   rotation_policy: field.string('Name of the policy for retries of a rotation.', {
     rejected: 'rotation policies are not available',
   }),
@@ -78,8 +80,9 @@ export const staticRolePath = definePath('static-role/:name+', {
       const { view } = context;
       checkName(name);
       const before = await staticRoles.get(view, name);
+      const keepsPassword = fields.skip_import_rotation ?? false;
       let role = before
-        ? await withAlternate(ldap, { role: changed(before, fields, context.nowMs) }, fields, context)
+        ? await withAlternate(ldap, { role: changed(before, fields, context.nowMs), keepsPassword }, fields, context)
         : await created(ldap, fields, context);
       if (fields.password && !(await configOf(view)).isSelfManaged)
         context.warn('password has no effect unless the mount is self_managed');
@@ -116,7 +119,8 @@ function changed(before: StaticRole, fields: Fields, nowMs: number): StaticRole 
   if (fields.username !== undefined && fields.username !== primary.username)
     throw badRequest('cannot update static account username');
   if (fields.dn && fields.dn !== primary.dn) throw badRequest('cannot update static account distinguished name (dn)');
-  if (fields.skip_import_rotation !== undefined) throw badRequest('skip_import_rotation has no effect on updates');
+  if (fields.skip_import_rotation !== undefined && !fields.alternate_username)
+    throw badRequest('skip_import_rotation has no effect on updates');
   const rotation = rotationOf(fields, before.rotation);
   if (!rotation) throw badRequest('rotation_period must be 5 seconds or more');
   // Forms send an empty dn, by which a role with two accounts must not lose that of the served one.

@@ -13,6 +13,9 @@ export const alternateUsernameField = field.string(
   { sinceFormat: 8 },
 );
 
+/** The way out of each rejection of a second user whose login is not confirmed. */
+export const SKIP_LOGIN_CHECK = 'If you know that your applications can log in as it, add skip_import_rotation=true';
+
 /** How an engine rotates passwords, and what it can tell of a stored one. */
 export interface AlternatingUsers<E, R extends StaticUser<U> & U, U extends RoleUser> extends StaticPassword<E, R, U> {
   /** Whether the server accepts the role's stored password. Undefined if that cannot be tried safely. */
@@ -25,7 +28,7 @@ export interface AlternateChange<R, U> {
   readonly role: R;
   /** With an empty password. Undefined to leave the role with one user. */
   readonly alternate: U | undefined;
-  /** Leaves the new user's password as it is until the first rotation. */
+  /** Leaves the new user's password as it is until the first rotation, and does not try its login. */
   readonly keepsPassword?: boolean;
 }
 
@@ -77,9 +80,13 @@ interface Turn<E, R extends StaticUser<U> & U, U extends RoleUser> {
   readonly warnings: string[];
 }
 
-/** Gives a new user a password that nobody gets, which shows that a rotation could serve that user. */
+/**
+ * Gives a new user a password that nobody gets, and logs in with it, which shows that a rotation could serve that user.
+ *
+ * @throws RequestError `bad-request` unless that login succeeds
+ */
 async function takeOver<E, R extends StaticUser<U> & U, U extends RoleUser>(
-  { users, engine, name, signal, warnings }: Turn<E, R, U>,
+  { users, engine, name, signal }: Turn<E, R, U>,
   role: R,
   alternate: U,
 ): Promise<void> {
@@ -96,10 +103,10 @@ async function takeOver<E, R extends StaticUser<U> & U, U extends RoleUser>(
     },
   );
   if (failure === undefined) return;
-  const fault = `"${alternate.username}" cannot log in from this server (${failure})`;
-  if (role.password !== '' && (await users.acceptsStored(engine, role, signal)))
-    throw badRequest(`${fault}, although "${role.username}" can: give both the same rights`);
-  warnings.push(`alternate_username: ${fault}. Make sure that it can from your applications`);
+  throw badRequest(
+    `"${alternate.username}" cannot log in from this server (${failure}), and its password is already replaced. ` +
+      `Let it log in, and repeat this write. ${SKIP_LOGIN_CHECK}`,
+  );
 }
 
 /** Replaces the idle user's password with one that nobody gets, and stores that it is gone. */

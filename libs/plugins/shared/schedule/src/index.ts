@@ -15,6 +15,7 @@ export {
 } from './static-user.ts';
 export type { RoleUser, StaticUser } from './static-user.ts';
 export {
+  SKIP_LOGIN_CHECK,
   alternateUsernameField,
   authorizeAlternate,
   changeAlternate,

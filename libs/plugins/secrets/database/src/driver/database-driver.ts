@@ -35,6 +35,8 @@ export interface ConnectionSettings {
   readonly needsTls13?: boolean;
   /** MongoDB alone reads it. JSON, or base64 of it. */
   readonly writeConcern?: string;
+  /** MongoDB alone reads it: the database of the user who logs in, in place of the URL's `authSource`. */
+  readonly authSource?: string | undefined;
   /** SQL Server alone reads it: users have passwords of their own, and no logins. */
   readonly isContained?: boolean;
   /** `password`, or how the database is to get hashed ones. */

@@ -69,6 +69,7 @@ export function deploymentOf(settings: ConnectionSettings): Deployment {
     throw invalidUrl('directConnection and loadBalanced take one host');
   const password = withCredentials(percentDecoded(parts.password), settings);
   const tls = tlsOf(options, settings, isSrv);
+  const urlAuthSource = options.text('authSource');
   const ofUrl = options.milliseconds('connectTimeoutMS') ?? TIMEOUT_MS;
   return {
     seeds,
@@ -79,7 +80,7 @@ export function deploymentOf(settings: ConnectionSettings): Deployment {
     user: withCredentials(percentDecoded(parts.user), settings),
     password,
     mechanism: mechanismOf(options, settings.tlsCertificate !== '', parts.password !== '', tls.hasTls),
-    authSource: options.text('authSource'),
+    authSource: settings.authSource ?? urlAuthSource,
     database: percentDecoded(parts.path) || DEFAULT_DATABASE,
     ...tls,
     appName: options.text('appName') ?? 'Coffer',

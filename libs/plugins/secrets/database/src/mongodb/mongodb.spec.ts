@@ -93,6 +93,8 @@ describe('the engine with MongoDB', () => {
     expect(await letsIn(server.port, 'batch', password, 'shop')).toBe(true);
 
     await createUser('shop', 'twin');
+    const unknown = { ...role, username: 'nobody', alternate_username: 'twin' };
+    await expect(engine.update('static-roles/other', unknown)).rejects.toThrow('has no user "nobody"');
     await engine.update('static-roles/batch', { alternate_username: 'twin' });
     await engine.update('rotate-role/batch');
     const next = (await engine.read('static-creds/batch'))?.data;
