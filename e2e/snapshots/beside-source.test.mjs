@@ -173,6 +173,14 @@ it('revokes a restored lease on request', async () => {
   await assertSourceUnharmed();
 });
 
+it('rotates a restored static role on request', async () => {
+  const [former] = issued.splice(0, 1);
+  await copy.must('POST', `${former.database.mount}/rotate-role/app`, {});
+  const rotated = await issue(copy, former.database, former.path);
+  assert.deepEqual([await logsIn(former), await logsIn(rotated)], [false, true]);
+  await assertSourceUnharmed();
+});
+
 it('expires and rotates what it restored after release-hold', async () => {
   assert.match((await snapshotCommand(copy, 'release-hold')).stdout, /Success/);
   for (const credential of issued) await eventually(credential.path, async () => !(await logsIn(credential)));
