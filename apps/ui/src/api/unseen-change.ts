@@ -13,18 +13,19 @@ export function unseenChange(noun: string): ApiError {
 export type FreshRead = Pick<CallOptions, 'onEtag'>;
 
 /**
- * Makes a write conditional on a read at another path, as a version's destruction is on the secret's metadata.
+ * Makes a write conditional on a fresh read, which may be at another path, as a version's destruction is on the secret's metadata.
  *
  * @param check reads with the given options, and throws if the object has changed in a way that matters
+ * @param write gets the headers of its condition, and what `check` has returned
  * @throws ApiError
  */
-export function writeAfterCheck<T>(
-  check: (options: FreshRead) => Promise<void>,
-  write: (headers: Readonly<Record<string, string>>) => Promise<T>,
+export function writeAfterCheck<Read, T>(
+  check: (options: FreshRead) => Promise<Read>,
+  write: (headers: Readonly<Record<string, string>>, read: Read) => Promise<T>,
 ): Promise<T> {
   return retryOnConflict(async () => {
     let etag: string | undefined;
-    await check({ onEtag: (received) => (etag = received) });
-    return write(ifMatch(etag));
+    const read = await check({ onEtag: (received) => (etag = received) });
+    return write(ifMatch(etag), read);
   });
 }

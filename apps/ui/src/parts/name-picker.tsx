@@ -45,17 +45,7 @@ export function NamePicker({ reference, text, type, separator }: NamePickerProps
   };
   return (
     <div className="name-picker">
-      {matches.slice(0, OFFERED_MAX).map((name) => (
-        <button
-          key={name}
-          type="button"
-          className="button small"
-          aria-label={`Choose ${name}`}
-          onClick={({ currentTarget }) => choose(name, currentTarget)}
-        >
-          {name}
-        </button>
-      ))}
+      <NameButtons names={matches.slice(0, OFFERED_MAX)} choose={choose} />
       {matches.length > OFFERED_MAX && <span>and {matches.length - OFFERED_MAX} more: type to search</span>}
       {error && <span className="warn">The names could not be checked. {sentenceOf(error)}</span>}
       {missing.length > 0 && (
@@ -72,3 +62,26 @@ export function NamePicker({ reference, text, type, separator }: NamePickerProps
     </div>
   );
 }
+
+interface NameButtonsProps {
+  readonly names: readonly string[];
+  /** A chosen name is no longer offered, so this has to move the focus away from its button. */
+  readonly choose: (name: string, button: HTMLElement) => void;
+}
+
+/** A button for each name, within an element of the class `name-picker`. */
+export const NameButtons = ({ names, choose }: NameButtonsProps): ReactElement => (
+  <>
+    {names.map((name) => (
+      <button
+        key={name}
+        type="button"
+        className="button small"
+        aria-label={`Choose ${name}`}
+        onClick={({ currentTarget }) => choose(name, currentTarget)}
+      >
+        {name}
+      </button>
+    ))}
+  </>
+);

@@ -3,7 +3,7 @@ import type { ReactElement } from 'react';
 import { ApiError } from '../../api/api-error.ts';
 import { ask } from '../../api/ask.ts';
 import { useCapabilities } from '../../api/capabilities.ts';
-import { ifMatch, retryOnConflict } from '../../api/preconditions.ts';
+import { writeAfterCheck } from '../../api/unseen-change.ts';
 import { Dialog } from './dialogs.tsx';
 import { readGroup, recordPath } from './identity-api.ts';
 import type { Group, Kind, Named } from './identity-api.ts';
@@ -20,14 +20,15 @@ export const hasEditableMembers = (group: Pick<Group, 'type' | 'scim_client_id'>
 
 /** The API replaces the whole list, so the change is applied to a fresh read: that keeps other users' changes. */
 function changeMembers(id: string, kind: Kind, change: (ids: readonly string[]) => readonly string[]): Promise<void> {
-  return retryOnConflict(async () => {
-    let etag: string | undefined;
-    const group = await readGroup(id, { onEtag: (received) => (etag = received) });
-    if (!group) throw new ApiError(409, 'Somebody else deleted this group');
-    const ids = [...new Set(change(membersOf(group, kind)))];
-    const members = kind === 'entity' ? { member_entity_ids: ids } : { member_group_ids: ids };
-    await ask('POST identity/group/id/{id}', { id, ...members }, { headers: ifMatch(etag) });
-  });
+  return writeAfterCheck(
+    (options) => readGroup(id, options),
+    async (headers, group) => {
+      if (!group) throw new ApiError(409, 'Somebody else deleted this group');
+      const ids = [...new Set(change(membersOf(group, kind)))];
+      const members = kind === 'entity' ? { member_entity_ids: ids } : { member_group_ids: ids };
+      await ask('POST identity/group/id/{id}', { id, ...members }, { headers });
+    },
+  );
 }
 
 export function AddMembers({ kind, group }: { readonly kind: Kind; readonly group: Group }): ReactElement {

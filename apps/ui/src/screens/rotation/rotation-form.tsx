@@ -4,6 +4,7 @@ import { ask } from '../../api/ask.ts';
 import { checkedWrite, confirmBlindWrite } from '../../api/preconditions.ts';
 import { useFormDraft } from '../../editor/use-form-draft.ts';
 import type { Bound } from '../../editor/use-form-draft.ts';
+import { NameButtons } from '../../parts/name-picker.tsx';
 import { Question } from '../../parts/question.tsx';
 import { FormField } from '../admin/form-field.tsx';
 import type { Field } from '../admin/form-field.tsx';
@@ -68,17 +69,7 @@ function KeyChoices({ keys, text }: { readonly keys: readonly string[]; readonly
   };
   return (
     <div className="name-picker">
-      {others.slice(0, OFFERED_KEYS_MAX).map((key) => (
-        <button
-          key={key}
-          type="button"
-          className="button small"
-          aria-label={`Choose ${key}`}
-          onClick={({ currentTarget }) => choose(key, currentTarget)}
-        >
-          {key}
-        </button>
-      ))}
+      <NameButtons names={others.slice(0, OFFERED_KEYS_MAX)} choose={choose} />
       {others.length > OFFERED_KEYS_MAX && <span>and {others.length - OFFERED_KEYS_MAX} more</span>}
     </div>
   );
