@@ -55,26 +55,44 @@ function checkLength(name: string, text: string, max: number): void {
 export async function checkId(store: RotationStore, rotation: Rotation, name: string, id: string): Promise<void> {
   checkLength(name, id, ID_LENGTH_MAX);
   if (!/^[!-~]+$/.test(id)) throw badRequest(`${name}: expected printable ASCII characters, without spaces`);
-  const { url, secret } = rotation.endpoint;
+  await rejectOthersIds(store, rotation, [{ name, id }]);
+}
+
+interface NamedId {
+  /** What an error calls it. */
+  readonly name: string;
+  readonly id: string;
+}
+
+/** Scans the other rotations once for all IDs. @throws RequestError `bad-request` */
+async function rejectOthersIds(store: RotationStore, rotation: Rotation, ids: readonly NamedId[]): Promise<void> {
   for await (const other of store.all()) {
-    if (other.id === rotation.id || !knowsId(other, id)) continue;
-    const credential = [other.current, ...other.formerValues].find((each) => each?.id === id);
-    const endpoint = credential?.endpoint ?? other.endpoint;
-    if (endpoint.url === url || equalInConstantTime(endpoint.secret, secret))
-      throw badRequest(`${name}: it belongs to the rotation of another secret: check the path`);
+    if (other.id === rotation.id) continue;
+    const taken = ids.find(
+      ({ id }) => knowsId(other, id) && isSharedEndpoint(endpointOfId(other, id), rotation.endpoint),
+    );
+    if (taken) throw badRequest(`${taken.name}: it belongs to the rotation of another secret: check the path`);
   }
+}
+
+const isSharedEndpoint = (one: Endpoint, other: Endpoint): boolean =>
+  one.url === other.url || equalInConstantTime(one.secret, other.secret);
+
+function endpointOfId({ current, formerValues, endpoint }: Rotation, id: string): Endpoint {
+  return [current, ...formerValues].find((each) => each?.id === id)?.endpoint ?? endpoint;
 }
 
 /** Checks the IDs that clients have named again, if they get another endpoint. @throws RequestError `bad-request` */
 export async function checkMovedIds(store: RotationStore, before: Rotation, after: Rotation): Promise<void> {
   const { url, secret } = after.endpoint;
-  const earlier = [before.current, ...before.formerValues];
+  const moved: NamedId[] = [];
   for (const credential of [after.current, ...after.formerValues]) {
     if (!credential || credential.version > 0 || credential.endpoint) continue;
-    const endpoint = earlier.find((each) => each?.id === credential.id)?.endpoint ?? before.endpoint;
-    if (endpoint.url !== url || !equalInConstantTime(endpoint.secret, secret))
-      await checkId(store, after, `the ID ${credential.id}`, credential.id);
+    const { id } = credential;
+    const endpoint = endpointOfId(before, id);
+    if (endpoint.url !== url || !equalInConstantTime(endpoint.secret, secret)) moved.push({ name: `the ID ${id}`, id });
   }
+  if (moved.length > 0) await rejectOthersIds(store, after, moved);
 }
 
 /** @throws RequestError `bad-request` */
