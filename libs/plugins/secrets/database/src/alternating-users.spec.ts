@@ -311,7 +311,11 @@ describe('a write of alternate_username', () => {
   });
 
   it('rejects a user whose login the connection cannot try, unless that is skipped', async () => {
-    const { connection_url: url, username, password } = world.connection;
+    const {
+      connection_url: url,
+      username,
+      password,
+    } = world.connection as unknown as Login & { connection_url: string };
     const literal = url.replace('{{username}}', username).replace('{{password}}', encodeURIComponent(password));
     await engine.update('config/literal', { ...world.connection, connection_url: literal });
     await expect(create({ db_name: 'literal' })).rejects.toThrow(
