@@ -13,7 +13,8 @@ export function unseenChange(noun: string): ApiError {
 export type FreshRead = Pick<CallOptions, 'onEtag'>;
 
 /**
- * Makes a write conditional on a fresh read, which may be at another path, as a version's destruction is on the secret's metadata.
+ * Makes a write conditional on a fresh read, which may be at another path, as a version's destruction is on
+ * the secret's metadata.
  *
  * @param check reads with the given options, and throws if the object has changed in a way that matters
  * @param write gets the headers of its condition, and what `check` has returned

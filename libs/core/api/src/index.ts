@@ -13,7 +13,6 @@ export * from './policies.ts';
 export * from './approvals.ts';
 export * from './step-up-mfa.ts';
 export * from './audit.ts';
-export * from './reason.ts';
 export * from './audit-coverage.ts';
 export * from './audit-usage.ts';
 export type * from './sites.ts';

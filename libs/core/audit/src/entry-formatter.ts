@@ -1,6 +1,6 @@
 import { runningVersion, shownType } from '@coffer/core-engine-host';
 import { prefixOf } from '@coffer/core-router';
-import { reasonBytesOf, truncateReason } from '@coffer/core-api';
+import { reasonBytesOf, truncateReason } from '@coffer/core-authorizer';
 import type { AuditEvent, AuditedNames, MountEntry } from '@coffer/core-api';
 import { isoTime, onceForEach } from '@coffer/kernel';
 import { isStreamed } from '@coffer/sdk';

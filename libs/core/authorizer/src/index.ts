@@ -21,3 +21,4 @@ export * from './writer.ts';
 export { isRoleAlias, publicAliasNames } from './alias-names.ts';
 export * from './token-type.ts';
 export * from './shown-value.ts';
+export * from './reason.ts';

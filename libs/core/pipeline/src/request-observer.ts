@@ -1,7 +1,7 @@
 import type { MountEntry } from '@coffer/core-api';
 import type { Operation, Request } from '@coffer/sdk';
 
-/** A node that forwards a request names its own span in this header. The client's `traceparent` stays as it was sent. */
+/** A node that forwards a request names its own span in this header. The client's `traceparent` is not changed. */
 export const FORWARD_SPAN_HEADER = 'x-coffer-forward-span';
 
 /** A request, and what became of it. */

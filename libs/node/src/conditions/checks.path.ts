@@ -1,6 +1,5 @@
-import { checkReason } from '@coffer/core-api';
 import type { ConditionInfo } from '@coffer/core-api';
-import { coreContext } from '@coffer/core-authorizer';
+import { checkReason, coreContext } from '@coffer/core-authorizer';
 import { conditionShape } from '@coffer/core-system';
 import { isCorrupt } from '@coffer/kernel';
 import { RequestError, badRequest, definePath, field, returns, schema } from '@coffer/sdk';

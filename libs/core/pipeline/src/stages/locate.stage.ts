@@ -1,6 +1,6 @@
 import { assert, whenReady } from '@coffer/kernel';
 import { isNowhere } from '@coffer/core-router';
-import { reasonOf } from '@coffer/core-api';
+import { reasonOf } from '@coffer/core-authorizer';
 import type { Router } from '@coffer/core-api';
 import type { MaybePromise } from '@coffer/kernel';
 import {
