@@ -7,6 +7,13 @@ import assert from 'node:assert/strict';
 export const SURFACE_CORRECTIONS = {
   '62e2d1fa': [
     {
+      reason: 'Each had the name of a global flag, which the command still takes. The filter could never match.',
+      changes: [
+        'command audit search: -address:text removed or retyped',
+        'command operator check acknowledge: -reason:text removed or retyped',
+      ],
+    },
+    {
       reason:
         'Both accept more: the default of tlsDisable is a string, and the added member of the context is optional.',
       changes: [

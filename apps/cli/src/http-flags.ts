@@ -48,7 +48,7 @@ export const HTTP_FLAGS: readonly FlagSpec[] = [
     name: 'reason',
     kind: 'text',
     value: 'string',
-    help: 'Reason for the audit log and for approvers, in at most 500 characters.',
+    help: 'Reason for the audit log, for approvers or for an acknowledgement, in at most 500 characters.',
   },
   { name: 'unlock-key', kind: 'text', value: 'string', help: 'Key to unlock a namespace API lock.' },
   {

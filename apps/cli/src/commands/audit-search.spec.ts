@@ -1,6 +1,7 @@
 import type { ApiRequest } from '@coffer/api-client';
 import type { CommandContext } from '../command.ts';
 import { parseFlags } from '../flags.ts';
+import { flagsOf } from '../help.ts';
 import { auditSearch } from './audit-search.ts';
 
 const entryOf = (path: string) => ({
@@ -16,11 +17,21 @@ async function run(argv: readonly string[], pages: readonly object[], input = ''
   const client = {
     send: ({ body }: ApiRequest) => Promise.resolve({ data: pages[asked.push(body) - 1] }),
   };
-  const flags = Array.isArray(auditSearch.flags) ? auditSearch.flags : [];
-  const print = { value: () => false, line: (text: string) => lines.push(text) };
-  const context = { client, print, readInput: () => input, ...parseFlags(argv, flags) } as unknown as CommandContext;
-  await auditSearch.run(context);
-  return { asked, text: lines.join('\n') };
+  const notes: string[] = [];
+  const print = {
+    value: () => false,
+    line: (text: string) => lines.push(text),
+    error: (text: string) => notes.push(text),
+  };
+  const context = {
+    client,
+    print,
+    program: 'coffer',
+    readInput: () => input,
+    ...parseFlags(argv, flagsOf(auditSearch)),
+  };
+  await auditSearch.run(context as unknown as CommandContext);
+  return { asked, notes, text: lines.join('\n') };
 }
 
 it('asks page by page until it has enough', async () => {
@@ -48,6 +59,22 @@ it('reads a found token from standard input, and takes durations for times', asy
 
 it('says what a time looks like, and that nothing was found', async () => {
   await expect(run(['-since=yesterday'], [])).rejects.toThrow('-since: expected a time such as 2026-01-31T12:00:00Z');
+  await expect(run(['-name=ann'], [{ entries: [] }])).rejects.toThrow(/^No entry found for -name="ann"$/);
+});
+
+it('says that -value matches whole values only, whether or not it finds one', async () => {
+  const note = /whole values only[^]*coffer incident report -value -$/;
   const search = run(['-name=ann', '-value=hvs.x'], [{ entries: [] }]);
-  await expect(search).rejects.toThrow(/^No entry found for -name="ann" -value$/);
+  await expect(search).rejects.toThrow(/^No entry found for -name="ann" -value\n/);
+  await expect(search).rejects.toThrow(note);
+  expect((await run(['-value=hvs.x'], [{ entries: [entryOf('a')] }])).notes).toEqual([expect.stringMatching(note)]);
+  expect((await run([], [{ entries: [entryOf('a')] }])).notes).toEqual([]);
+});
+
+it('filters by -client-address, and takes -address for the server', async () => {
+  const { asked } = await run(
+    ['-address=http://server:8200', '-client-address=10.0.0.1'],
+    [{ entries: [entryOf('a')] }],
+  );
+  expect(asked).toEqual([{ remote_address: '10.0.0.1', limit: 100 }]);
 });

@@ -18,7 +18,7 @@ const FILTERS: readonly (readonly [flag: string, field: string, help: string, co
   ['name', 'name', 'The caller, by any of its names, such as ann, userpass/ann or "ann (userpass)".'],
   ['client-name', 'client_name', 'Exact name of the caller, such as "worker (AppRole)".'],
   ['entity-id', 'entity_id', 'Entity ID of the caller.'],
-  ['address', 'remote_address', 'Client address.'],
+  ['client-address', 'remote_address', 'IP address of the caller.'],
   ['outcome', 'outcome', 'Outcome: "fine" (succeeded), "refused" (denied, including failed logins) or "failed".'],
   ['request-id', 'request_id', 'Request ID.'],
   ['type', 'type', 'Entry type: "response" (the default), or "request" to include requests that got no response.'],
@@ -27,7 +27,7 @@ const FILTERS: readonly (readonly [flag: string, field: string, help: string, co
 /** Their values are no matter of the shell's history, nor of who lists processes. */
 const SECRETS: readonly (readonly [flag: string, field: string, help: string])[] = [
   ['accessor', 'accessor', 'Accessor of the caller\'s token; "-" reads it from standard input.'],
-  ['value', 'value', 'A value to find in entries, such as a leaked token; "-" reads it from standard input.'],
+  ['value', 'value', 'A whole value to find in entries, such as a leaked token; "-" reads it from standard input.'],
 ];
 const TIMES: readonly (readonly [flag: string, field: string, help: string])[] = [
   ['since', 'start_time', 'Start of the time range: an RFC 3339 time, or a duration before now ("24h").'],
@@ -43,7 +43,7 @@ export const auditSearch: Command = {
   name: 'audit search',
   synopsis: 'Searches the audit log',
   usage: '[options]',
-  help: 'Searches the files of an audit device on all nodes, newest entries first. An entry must match all filters.\n\n    $ vault audit search -outcome=refused -since=24h\n    $ vault audit search -name=ann -path="secret/billing/*" -operation=read\n    $ pbpaste | vault audit search -value=-',
+  help: 'Searches the files of an audit device on all nodes, newest entries first. An entry must match all filters.\n\n    $ vault audit search -outcome=refused -since=24h\n    $ vault audit search -name=ann -path="secret/billing/*" -operation=read\n    $ pbpaste | vault audit search -value=-\n\n-value matches whole values only. To also find a leaked value inside longer or encoded secrets:\n\n    $ pbpaste | vault incident report -value -',
   http: true,
   output: 'format',
   flags: [
@@ -53,7 +53,7 @@ export const auditSearch: Command = {
     { name: 'limit', kind: 'int', value: 'int', help: 'Maximum number of entries. The default is 100.' },
   ],
   arguments: { min: 0, max: 0 },
-  async run({ client, flags, print, readInput }) {
+  async run({ client, flags, print, program, readInput }) {
     const limit = flags.int('limit') ?? 100;
     if (limit < 1) throw new CommandError('-limit must be 1 or more', 1);
     const question = questionOf(flags, readInput);
@@ -70,13 +70,22 @@ export const auditSearch: Command = {
     }
     // A warning names each node whose log could not be searched.
     const code = silentNodes.size > 0 ? 2 : 0;
-    if (print.value(entries)) return code;
-    if (entries.length === 0)
-      throw new CommandError(noMatch('entry', flags, namesOf([...FILTERS, ...TIMES]), namesOf(SECRETS)), 2);
-    print.line(titledTable(['Time', 'Who', 'Operation', 'Path', 'From', 'Outcome', 'Node'], entries.map(rowOf)));
+    const notes = flags.text('value') ? [wholeValuesOnly(program)] : [];
+    if (!print.value(entries)) {
+      const filters = namesOf([...FILTERS, ...TIMES]);
+      if (entries.length === 0)
+        throw new CommandError([noMatch('entry', flags, filters, namesOf(SECRETS)), ...notes].join('\n'), 2);
+      print.line(titledTable(['Time', 'Who', 'Operation', 'Path', 'From', 'Outcome', 'Node'], entries.map(rowOf)));
+    }
+    for (const note of notes) print.error(note);
     return code;
   },
 };
+
+/** The log has an HMAC of each value, in which no part of it can be found. */
+const wholeValuesOnly = (program: string): string =>
+  '-value matches whole values only, so it misses a password inside a URL. ' +
+  `To find all copies of a leaked value, and who read them, run: ${program} incident report -value -`;
 
 function rowOf({
   node_id: node,

@@ -5,7 +5,7 @@ import type { AuditQuestion } from './audit-log.ts';
 
 /** Flags of the command that are called otherwise than the API's fields. */
 const FLAGS: Readonly<Record<string, string>> = {
-  remote_address: 'address',
+  remote_address: 'client-address',
   start_time: 'since',
   end_time: 'until',
 };

@@ -6,13 +6,11 @@ const acknowledge: Command = {
   synopsis: 'Accepts the current findings of a production check',
   usage: '[options] CODE',
   help:
-    'The check no longer affects the exit code, until it has a new finding.\n\n' +
+    'The check no longer affects the exit code, until it has a new finding. -reason is required, and says why the ' +
+    'findings are accepted.\n\n' +
     '    $ vault operator check acknowledge -reason="PostgreSQL has its own backups" backup',
   http: true,
-  flags: [
-    { name: 'reason', kind: 'text', help: 'Why the findings are accepted. Required.' },
-    { name: 'ttl', kind: 'duration', help: 'How long the acknowledgement lasts. Default: until it is removed.' },
-  ],
+  flags: [{ name: 'ttl', kind: 'duration', help: 'How long the acknowledgement lasts. Default: until it is removed.' }],
   arguments: { min: 1, max: 1 },
   async run({ client, flags, args: [code = ''], print }) {
     const body = { reason: flags.text('reason'), ttl: flags.text('ttl') };
