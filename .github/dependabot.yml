@@ -14,7 +14,8 @@ updates:
     directories: [/, /.github/actions/*]
     schedule: { interval: monthly }
   - package-ecosystem: gomod
-    directories: [/e2e/clients/go, /e2e/agent/go-templates, /e2e/pki/go-zlint, /e2e/plugins/go]
+    directories:
+      [/e2e/clients/go, /e2e/agent/go-templates, /e2e/pki/go-zlint, /e2e/plugins/go, /e2e/security/go-gitleaks]
     schedule: { interval: monthly }
   - package-ecosystem: pip
     directories: [/e2e/clients/python, /e2e/document, /e2e/operations, /e2e/pki/python, /e2e/security]

@@ -1,4 +1,5 @@
 import type { INestApplicationContext } from '@nestjs/common';
+import { drawServiceToken } from '@coffer/core-records';
 import type { Log } from '@coffer/kernel';
 import { CofferNode } from '@coffer/node';
 import { devBanner, devSettings, prepareDevServer } from './dev/dev-mode.ts';
@@ -44,7 +45,7 @@ async function startDev(flags: ServerFlags, runtime: ServerRuntime, print: Print
   const tls = flags.devTls ? await devTls(flags, runtime) : undefined;
   const configured = await devConfigOf(flags.configPaths);
   const options: DevOptions = {
-    rootTokenId: flags.devRootTokenId ?? `hvs.${runtime.random.base62(24)}`,
+    rootTokenId: flags.devRootTokenId ?? drawServiceToken(runtime.random),
     host,
     port,
     noStoreToken: flags.devNoStoreToken,

@@ -8,6 +8,8 @@ import type { ParsingReader } from './mount-view.ts';
 export const FEATURE_FORMATS = {
   /** Every new token records the generations of its user and roles. */
   tokenSources: 8,
+  /** Service tokens have the form of `drawServiceToken`. An older node would not see their namespace in it. */
+  longServiceTokens: 8,
   /** An entity that is deleted while disabled leaves a record of that. */
   disabledEntityMarks: 8,
   /** Every node rejects a request whose protections would be ignored. */

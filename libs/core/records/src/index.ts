@@ -17,6 +17,7 @@ export * from './pauses/pause-messages.ts';
 export * from './pauses/pause-table.ts';
 export * from './pauses/restored-work.ts';
 export * from './row-form.ts';
+export * from './service-token.ts';
 export * from './storage-layout.ts';
 export * from './tenant-cache.ts';
 export * from './entry-revision.ts';

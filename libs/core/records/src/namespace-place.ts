@@ -1,4 +1,5 @@
 import { ROOT_NAMESPACE } from '@coffer/sdk';
+import { namespaceEndingOfToken } from './service-token.ts';
 
 /** Below this and its id lies all that a namespace has: what deletes it deletes one range. */
 const PLACES = 'ns/';
@@ -15,7 +16,8 @@ export const idIn = (namespaceId: string, id: string): string =>
   namespaceId === ROOT_NAMESPACE.id ? id : `${id}.${namespaceId}`;
 
 /** The id of the namespace that an id says it is from. Whoever sent the id may have made it up. */
-export const namespaceIdOf = (id: string): string => ENDING.exec(id)?.[1] ?? ROOT_NAMESPACE.id;
+export const namespaceIdOf = (id: string): string =>
+  ENDING.exec(id)?.[1] ?? namespaceEndingOfToken(id) ?? ROOT_NAMESPACE.id;
 
 /** The place of what an id is of. */
 export const placeOfId = (id: string): string => placeOf(namespaceIdOf(id));

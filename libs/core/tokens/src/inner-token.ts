@@ -1,7 +1,8 @@
+import { isDrawnServiceToken } from '@coffer/core-records';
 import { MalformedMessageError, message, text } from '@coffer/protobuf';
 
 const PREFIX = 'hvs.';
-/** Tokens of this program are shorter. */
+/** No envelope is as short. */
 const PLAIN_LENGTH_MAX = 64;
 
 const envelope = message({ signed: [3, message({ token: [1, text] })] });
@@ -11,7 +12,7 @@ const envelope = message({ signed: [3, message({ token: [1, text] })] });
  * such an envelope, in base64url. Tokens that were imported from Vault are known by what is inside.
  */
 export function innerToken(sent: string): string {
-  if (sent.length <= PLAIN_LENGTH_MAX || !sent.startsWith(PREFIX)) return sent;
+  if (sent.length <= PLAIN_LENGTH_MAX || !sent.startsWith(PREFIX) || isDrawnServiceToken(sent)) return sent;
   try {
     const inner = envelope.decode(Buffer.from(sent.slice(PREFIX.length), 'base64url')).signed?.token;
     return inner?.startsWith(PREFIX) ? inner : sent;

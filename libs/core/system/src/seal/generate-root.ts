@@ -1,6 +1,7 @@
 import type { Clock, Random, Secret } from '@coffer/kernel';
 import { ShareCollector, encryptFor } from '@coffer/barrier';
 import { JudgedTurns } from '@coffer/core-authorizer';
+import { SERVICE_TOKEN_LENGTH, drawServiceToken } from '@coffer/core-records';
 import { badRequest } from '@coffer/sdk';
 import { AttemptOwner } from './attempt-owner.ts';
 import type { Beginning, Participant } from './attempt-owner.ts';
@@ -8,11 +9,11 @@ import { fingerprintsOf, givePresentShare } from './present-shares.ts';
 import type { PresentSeal } from './present-shares.ts';
 import { checkShareSize } from './seal.path.ts';
 
-/** The first is Vault's. The second is made for clients that bring a one-time password of its length, as to OpenBao. */
-const ROOT_TOKENS: TokenForms = [
-  { prefix: 'hvs.', length: 28 },
-  { prefix: 's.', length: 26 },
-];
+/** The form of all other service tokens, which secret scanners find. */
+const SERVICE_TOKEN: TokenForm = { prefix: 'hvs.', length: SERVICE_TOKEN_LENGTH };
+
+/** The first is Vault's, and the second OpenBao's. A client chooses one by the length of its one-time password. */
+const ROOT_TOKENS: TokenForms = [{ prefix: 'hvs.', length: 28 }, { prefix: 's.', length: 26 }, SERVICE_TOKEN];
 
 type TokenForms = readonly [usual: TokenForm, ...others: TokenForm[]];
 
@@ -170,8 +171,10 @@ export class GenerateRoot {
   }
 
   async #makeToken({ cover, form }: Attempt): Promise<string> {
-    const { prefix, length } = form;
-    const token = prefix + this.#deps.random.base62(length - prefix.length);
+    const { random } = this.#deps;
+    // A PGP key hides a token of any length.
+    const isLong = cover.kind === 'pgp' ? this.#forms.includes(SERVICE_TOKEN) : form === SERVICE_TOKEN;
+    const token = isLong ? drawServiceToken(random) : form.prefix + random.base62(form.length - form.prefix.length);
     // First hidden, then made: a token that cannot be handed out must not live.
     const hidden =
       cover.kind === 'otp'

@@ -289,6 +289,7 @@ describe('sys/generate-root-token', () => {
   it.each([
     [28, /^hvs\.\w{24}$/],
     [26, /^s\.\w{24}$/],
+    [94, /^hvs\.1\w{89}$/],
   ])('makes a token as long as a password of %i characters', async (length, form) => {
     const { call, seal, created } = world();
     const otp = 'p'.repeat(length);

@@ -1,6 +1,6 @@
 import { Secret } from '@coffer/kernel';
 import { coreContext, hasSudo } from '@coffer/core-authorizer';
-import { namespaceIdOf } from '@coffer/core-records';
+import { isDrawnServiceToken, namespaceIdOf } from '@coffer/core-records';
 import type { RevokedTokens, TokenEntry } from '@coffer/core-api';
 import { ROOT_NAMESPACE, RequestError, badRequest, definePath, field, returns, wantsConfirmation } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, ResponseWith } from '@coffer/sdk';
@@ -21,9 +21,11 @@ const NO_TOKEN: ResponseWith = { warnings: ['No token found with this accessor']
 const isHere = (entry: TokenEntry | undefined, id: string, context: RequestContext): boolean =>
   entry ? isOfNamespace(entry, context) : namespaceIdOf(id) === context.request.namespace.id;
 
+const showsNamespace = (id: string): boolean => isDrawnServiceToken(id) || /^(?:hvs\.)?\w{24}(?:\.|$)/.test(id);
+
 /** Decides by the form of a token or accessor, so that a tenant does not learn whether another's token exists. */
 const isForeign = (id: string, { request: { namespace } }: RequestContext): boolean =>
-  namespace.id !== ROOT_NAMESPACE.id && /^(?:hvs\.)?\w{24}(?:\.|$)/.test(id) && namespaceIdOf(id) !== namespace.id;
+  namespace.id !== ROOT_NAMESPACE.id && showsNamespace(id) && namespaceIdOf(id) !== namespace.id;
 
 /** Opt-in: programs that revoke their token on exit may rely on Vault's 400 to keep a shared batch token valid. */
 const batch = field.bool('Revoke the token even if it is a batch token.', { default: false });
