@@ -560,6 +560,7 @@ tasks:
   clients/held-commands: { tier: rotating, seconds: 30 }
   clients/env-files: { tier: rotating, seconds: 18, needs: [docker-client, micromamba, python] }
   clients/hvac-suite: { tier: rotating, seconds: 236, needs: [consul, hvac-suite, java, netns] }
+  clients/leaks: { tier: rotating, seconds: 12, needs: [git] }
   clients/manual-programs: { tier: rotating, seconds: 22, needs: [go, maven, python] }
   clients/manual-tools: { tier: rotating, seconds: 6, needs: [curl, mariadb, micromamba, openssl, python] }
   clients/node-pool: { tier: rotating, seconds: 33, needs: [postgresql] }
@@ -879,6 +880,7 @@ tasks:
   security/false-servers: { tier: rotating, seconds: 5 }
   security/fips: { tier: rotating, seconds: 28, needs: [debootstrap, micromamba, openssl, root] }
   security/fuzz: { tier: rotating, seconds: 26 }
+  security/gitleaks: { tier: rotating, seconds: 15, needs: [go] }
   security/handshakes: { tier: rotating, seconds: 4, needs: [openssl] }
   security/ignored-protections: { tier: rotating, seconds: 25, needs: [releases] }
   security/input-sweep: { tier: core, seconds: 55, needs: [netns, releases], run: e2e/security/input-sweep/run.mjs }

@@ -36,6 +36,7 @@ export const CASES: readonly Case[] = [
   ...plain('patch secret/metadata/app max_versions=7', 'kv metadata get secret/app'),
   ...plain('kv set-expiry secret/app 2200-01-01', 'kv expiring secret', 'kv export -target=json secret/app'),
   ...plain('kv import secret/app <values>', 'kv diff secret/app secret/new'),
+  ...plain('kv leaks -path=secret/ <policy>'),
   { line: 'kv promote -all secret/app secret/new', advice: /^GET secret\/metadata\/new$/ },
   ...plain('kv copy secret/app secret/copy', 'kv move secret/copy secret/moved', 'kv delete secret/moved'),
   ...plain('kv undelete -versions=1 secret/moved', 'kv destroy -versions=1 secret/moved'),

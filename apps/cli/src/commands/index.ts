@@ -14,6 +14,7 @@ import { tokenListCommands } from './token-list.ts';
 import { versionHistoryCommands } from './version-history.ts';
 import { genericCommands } from './generic.ts';
 import { kvExpiryCommands } from './kv/kv-expiry.ts';
+import { kvLeaksCommand } from './kv/kv-leaks.ts';
 import { kvMetadataCommands } from './kv/kv-metadata.ts';
 import { kvRestoreCommands } from './kv/kv-restore.ts';
 import { kvRotationCommands } from './kv/kv-rotation.ts';
@@ -71,6 +72,7 @@ export const COMMANDS: readonly Command[] = [
   ...kvCommands,
   ...kvMetadataCommands,
   ...kvExpiryCommands,
+  kvLeaksCommand,
   ...kvRestoreCommands,
   ...kvRotationCommands,
   ...kvSearchCommands,

@@ -85,6 +85,19 @@ export const rows = [
     },
   },
   {
+    name: 'cli-kv-leaks-1000-secrets',
+    runs: 3,
+    goalMs: 1000,
+    cofferOnly: NOT_IN_VAULT,
+    async prepare(server) {
+      const values = await server.once(settingsFolder);
+      return async () => {
+        const output = await server.command(['kv', 'leaks', '-format=json', '-path=kv/settings', import.meta.filename]);
+        assert.equal(JSON.parse(output).compared_secrets, values.length);
+      };
+    },
+  },
+  {
     name: 'cli-kv-search-10000',
     runs: 3,
     cofferOnly: NOT_IN_VAULT,

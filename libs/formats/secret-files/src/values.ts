@@ -8,7 +8,7 @@ export const isObject = (value: unknown): value is Values => value instanceof Ob
 const UNSAFE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]|#(?=#\[)/gu;
 
 /** A line with nothing that a terminal or a CI runner would act on, and nothing invisible. */
-const displayLine = (line: string): string =>
+export const displayLine = (line: string): string =>
   line.replaceAll(UNSAFE, (char) =>
     char.replaceAll(/[^]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`),
   );

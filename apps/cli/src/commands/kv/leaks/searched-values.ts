@@ -1,0 +1,54 @@
+/* Decides which texts of a secret would be a leak in a file. */
+import { MIN_SEARCHED_LENGTH, credentialsIn, formsOf, leavesOf, secretValuesOf } from '@coffer/byte-tools';
+import type { Leaf } from '@coffer/byte-tools';
+import { jsonObjectIn } from '@coffer/kernel';
+import { REFERENCE } from '@coffer/secret-files';
+import type { Values } from '@coffer/secret-files';
+
+/** Its body, which a file may have without the lines around it. */
+const PRIVATE_KEY = /-----BEGIN [A-Z ]*PRIVATE KEY[A-Z ]*-----([^]*?)-----END /g;
+const PUBLIC_BLOCK = /-----BEGIN (CERTIFICATE|[A-Z ]*PUBLIC KEY)-----[\w+/=\s]*-----END \1-----/g;
+const PUBLIC_SSH_KEY = /^(?:ssh|ecdsa)-[\w-]+ AAAA[\w+/=]+(?: .*)?$/gm;
+/** The host of a URL, or a whole text that is a host name or an email address. */
+const HOST =
+  /(?<=^[a-z][a-z\d+.:-]{0,30}:\/\/)[^\s/?#@]+(?=[/?#]|$)|^(?:[\w.+-]+@)?(?:[a-z\d-]+\.)+[a-z]{2,}(?::\d+)?$/;
+
+const isPublic = (text: string): boolean => text.replace(PUBLIC_BLOCK, '').replace(PUBLIC_SSH_KEY, '').trim() === '';
+/** `${DB_PASSWORD}` stands for a value, in a secret as in a file. */
+const isOnlyReferences = (text: string): boolean => text.replace(REFERENCE, '') === '';
+
+/** The credentials and private keys within a text. */
+function partsOf(text: string): readonly string[] {
+  const privateKeys = text.matchAll(PRIVATE_KEY).map(([, body = '']) => body.trim());
+  return [...credentialsIn(text), ...privateKeys].filter((part) => !isOnlyReferences(part));
+}
+
+/** Whether a value as a whole is more than a setting. Clouds give hosts random names, which are no secret. */
+function isSecret(leaf: Leaf): boolean {
+  if (isPublic(leaf.text) || isOnlyReferences(leaf.text)) return false;
+  if (partsOf(leaf.text).length > 0) return true;
+  const text = leaf.text.replaceAll('\r\n', '\n').replace(HOST, 'host');
+  return secretValuesOf({ ...leaf, text }).includes(text);
+}
+
+function textsOf(leaf: Leaf): readonly string[] {
+  if (leaf.text.length < MIN_SEARCHED_LENGTH) return [];
+  const [text = '', ...decoded] = formsOf(leaf.text);
+  const plain = decoded.find((form) => Buffer.from(form).toString('base64') === text)?.trim();
+  const members = leavesOf(jsonObjectIn(text) ?? {});
+  return [
+    ...(isSecret(leaf) ? [text] : []),
+    ...partsOf(text),
+    ...members.flatMap(textsOf),
+    ...(plain === undefined ? [] : textsOf({ ...leaf, text: plain })),
+  ];
+}
+
+/** The texts to search for, by the key of the secret that holds them. Their lines end with a line feed alone. */
+export function searchedValuesOf(values: Values): readonly (readonly [key: string, text: string])[] {
+  return leavesOf(values).flatMap((leaf) =>
+    textsOf(leaf)
+      .filter((text) => text.length >= MIN_SEARCHED_LENGTH)
+      .map((text) => [leaf.key, text] as const),
+  );
+}
