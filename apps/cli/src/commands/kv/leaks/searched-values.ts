@@ -1,5 +1,5 @@
 /* Decides which texts of a secret would be a leak in a file. */
-import { MIN_SEARCHED_LENGTH, credentialsIn, formsOf, leavesOf, secretValuesOf } from '@coffer/byte-tools';
+import { MIN_SEARCHED_LENGTH, credentialsIn, leavesOf, secretValuesOf, withLineFeeds } from '@coffer/byte-tools';
 import type { Leaf } from '@coffer/byte-tools';
 import { jsonObjectIn } from '@coffer/kernel';
 import { REFERENCE } from '@coffer/secret-files';
@@ -27,20 +27,27 @@ function partsOf(text: string): readonly string[] {
 function isSecret(leaf: Leaf): boolean {
   if (isPublic(leaf.text) || isOnlyReferences(leaf.text)) return false;
   if (partsOf(leaf.text).length > 0) return true;
-  const text = leaf.text.replaceAll('\r\n', '\n').replace(HOST, 'host');
+  const text = leaf.text.replace(HOST, 'host');
   return secretValuesOf({ ...leaf, text }).includes(text);
 }
 
-function textsOf(leaf: Leaf): readonly string[] {
-  if (leaf.text.length < MIN_SEARCHED_LENGTH) return [];
-  const [text = '', ...decoded] = formsOf(leaf.text);
-  const plain = decoded.find((form) => Buffer.from(form).toString('base64') === text)?.trim();
-  const members = leavesOf(jsonObjectIn(text) ?? {});
+/** The text that a value is the base64 of, if it is. */
+function base64Decoded(value: string): string | undefined {
+  const decoded = Buffer.from(value, 'base64').toString();
+  return Buffer.from(decoded).toString('base64') === value ? decoded.trim() : undefined;
+}
+
+function textsOf(stored: Leaf): readonly string[] {
+  if (stored.text.length < MIN_SEARCHED_LENGTH) return [];
+  const text = withLineFeeds(stored.text);
+  const leaf = { ...stored, text };
+  const members = text.startsWith('{') ? leavesOf(jsonObjectIn(text)) : [];
+  const decoded = base64Decoded(text);
   return [
     ...(isSecret(leaf) ? [text] : []),
     ...partsOf(text),
     ...members.flatMap(textsOf),
-    ...(plain === undefined ? [] : textsOf({ ...leaf, text: plain })),
+    ...(decoded === undefined ? [] : textsOf({ ...leaf, text: decoded })),
   ];
 }
 

@@ -47,6 +47,15 @@ describe('a password', () => {
     expect(linesOf({ A: PASSWORD }, content)).toEqual([2]);
   });
 
+  it('is found across the windows of a long line, and after binary noise', () => {
+    expect(linesOf({ A: PASSWORD }, `a\n${' '.repeat(1024 * 1024 - 10)}${PASSWORD}`)).toEqual([2]);
+    expect(linesOf({ A: PASSWORD }, `\0a\n\u0001\nsome text in between\0\n\0${PASSWORD}\0`)).toEqual([4]);
+  });
+
+  it('with other letters is found in UTF-16', () => {
+    expect(linesOf({ PASSWORD: 'пароль-x7Kq2aZp' }, utf16('\uFEFFa\nпароль-x7Kq2aZp'))).toEqual([2]);
+  });
+
   it('is found on each of its lines', () => {
     expect(linesOf({ A: PASSWORD }, `${PASSWORD}\n\n${btoa(PASSWORD)}`)).toEqual([1, 3]);
   });

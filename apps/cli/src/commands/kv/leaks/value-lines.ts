@@ -1,8 +1,13 @@
 /* Finds the lines of a file that hold known values. */
 import { ValueFinder, formsOf } from '@coffer/byte-tools';
+import { textsOf } from './file-texts.ts';
 
 /** Fewer letters and digits say too little once their punctuation is gone. */
 const ALPHANUMERIC_LENGTH_MIN = 32;
+/** A text is searched in windows, since all forms of a window are in memory at once. */
+const WINDOW_LENGTH = 1024 * 1024;
+/** Windows overlap by this many times the longest value, which leaves room for its encodings. */
+const OVERLAP_FACTOR = 16;
 
 export interface Occurrence {
   readonly value: string;
@@ -11,13 +16,7 @@ export interface Occurrence {
 }
 
 /** What stays of a value of several lines when it is indented, quoted line by line, commented out or joined. */
-const alphanumeric = (text: string): string => text.replace(/\\[nr]|[^\p{L}\d]/gu, '');
-
-/** Text in UTF-16 has zero bytes, with or without a byte order mark, and may be part of a binary file. */
-function textsOf(content: Buffer): readonly string[] {
-  const encodings = content.includes(0) ? ['utf-8', 'utf-16le', 'utf-16be'] : ['utf-8'];
-  return encodings.map((encoding) => new TextDecoder(encoding).decode(content));
-}
+const alphanumeric = (text: string): string => text.replace(/\\[nr]|[^A-Za-z\d\\]+|\\/g, '');
 
 /** The least number from 1 to `max` that passes the test. `max` does, and so do all that follow one that does. */
 function leastPassing(max: number, passes: (count: number) => boolean): number {
@@ -32,12 +31,15 @@ function leastPassing(max: number, passes: (count: number) => boolean): number {
 
 export class ValueLines {
   readonly #finder: ValueFinder;
+  readonly #overlap: number;
   /** The values of several lines, each with its letters and digits. */
   readonly #multiline: readonly (readonly [value: string, alphanumeric: string])[];
 
   /** @param values as for `ValueFinder` */
   constructor(values: readonly string[]) {
     this.#finder = new ValueFinder(values);
+    const longest = values.reduce((max, { length }) => Math.max(max, length), 0);
+    this.#overlap = Math.min(longest * OVERLAP_FACTOR, WINDOW_LENGTH + longest);
     this.#multiline = values
       .filter((value) => value.includes('\n'))
       .map((value) => [value, alphanumeric(value)] as const)
@@ -46,13 +48,20 @@ export class ValueLines {
 
   /** The values that a text holds in any form. */
   valuesIn(text: string): ReadonlySet<string> {
-    const found = new Set(this.#finder.valuesIn(text));
-    if (this.#multiline.length === 0) return found;
-    for (const form of formsOf(text)) {
-      const formLetters = alphanumeric(form);
-      for (const [value, letters] of this.#multiline) if (formLetters.includes(letters)) found.add(value);
+    const found = new Set<string>();
+    for (let start = 0; start < text.length; start += WINDOW_LENGTH) {
+      const window = text.slice(start, start + WINDOW_LENGTH + this.#overlap);
+      for (const value of [...this.#finder.valuesIn(window), ...this.#reformattedIn(window)]) found.add(value);
     }
     return found;
+  }
+
+  *#reformattedIn(text: string): Generator<string> {
+    if (this.#multiline.length === 0) return;
+    for (const form of formsOf(text)) {
+      const formLetters = alphanumeric(form);
+      for (const [value, letters] of this.#multiline) if (formLetters.includes(letters)) yield value;
+    }
   }
 
   /** Each line with a value. Of a value that always spans several lines, only the first occurrence is returned. */
