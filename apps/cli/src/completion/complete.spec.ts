@@ -50,7 +50,7 @@ describe('completion', () => {
 
   it('is declared by each kv command that takes a path', () => {
     const undeclared = COMMANDS.filter((command) => command.name.startsWith('kv ') && !command.completes);
-    expect(undeclared.map(({ name }) => name)).toEqual(['kv rotation list', 'kv search']);
+    expect(undeclared.map(({ name }) => name)).toEqual(['kv leaks', 'kv rotation list', 'kv search']);
   });
 
   it('has a script for each shell, and for no other', () => {

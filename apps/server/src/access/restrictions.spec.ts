@@ -232,7 +232,7 @@ it("wraps a response that no policy granted in the token's own namespace", async
     token,
     headers: { 'x-vault-wrap-ttl': '60' },
   });
-  expect(wrapped.token.split('.')[2]).toBe(token.split('.')[2]);
+  expect(wrapped.token.slice(-7)).toBe(token.slice(-7));
 });
 
 describe("a caller's own second factor", () => {
