@@ -7,13 +7,10 @@ import type { Values } from '@coffer/secret-files';
 
 /** Its body, which a file may have without the lines around it. */
 const PRIVATE_KEY = /-----BEGIN [A-Z ]*PRIVATE KEY[A-Z ]*-----([^]*?)-----END /g;
-const PUBLIC_BLOCK = /-----BEGIN (CERTIFICATE|[A-Z ]*PUBLIC KEY)-----[\w+/=\s]*-----END \1-----/g;
-const PUBLIC_SSH_KEY = /^(?:ssh|ecdsa)-[\w-]+ AAAA[\w+/=]+(?: .*)?$/gm;
 /** The host of a URL, or a whole text that is a host name or an email address. */
 const HOST =
   /(?<=^[a-z][a-z\d+.:-]{0,30}:\/\/)[^\s/?#@]+(?=[/?#]|$)|^(?:[\w.+-]+@)?(?:[a-z\d-]+\.)+[a-z]{2,}(?::\d+)?$/;
 
-const isPublic = (text: string): boolean => text.replace(PUBLIC_BLOCK, '').replace(PUBLIC_SSH_KEY, '').trim() === '';
 /** `${DB_PASSWORD}` stands for a value, in a secret as in a file. */
 const isOnlyReferences = (text: string): boolean => text.replace(REFERENCE, '') === '';
 
@@ -25,7 +22,7 @@ function partsOf(text: string): readonly string[] {
 
 /** Whether a value as a whole is more than a setting. Clouds give hosts random names, which are no secret. */
 function isSecret(leaf: Leaf): boolean {
-  if (isPublic(leaf.text) || isOnlyReferences(leaf.text)) return false;
+  if (isOnlyReferences(leaf.text)) return false;
   if (partsOf(leaf.text).length > 0) return true;
   const text = leaf.text.replace(HOST, 'host');
   return secretValuesOf({ ...leaf, text }).includes(text);
