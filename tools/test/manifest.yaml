@@ -560,7 +560,7 @@ tasks:
   clients/held-commands: { tier: rotating, seconds: 30 }
   clients/env-files: { tier: rotating, seconds: 18, needs: [docker-client, micromamba, python] }
   clients/hvac-suite: { tier: rotating, seconds: 236, needs: [consul, hvac-suite, java, netns] }
-  clients/leaks: { tier: rotating, seconds: 12, needs: [git] }
+  clients/leaks: { tier: rotating, seconds: 6, needs: [git] }
   clients/manual-programs: { tier: rotating, seconds: 22, needs: [go, maven, python] }
   clients/manual-tools: { tier: rotating, seconds: 6, needs: [curl, mariadb, micromamba, openssl, python] }
   clients/node-pool: { tier: rotating, seconds: 33, needs: [postgresql] }
