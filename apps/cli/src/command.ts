@@ -46,6 +46,8 @@ export interface Command {
   readonly output?: 'format' | 'field';
   /** Takes `-format=raw`. */
   readonly raw?: boolean;
+  /** Further values of `-format`, which the command reads itself. It then prints as for `table`. */
+  readonly ownFormats?: readonly string[];
   /** Goes without the token of the last login: that may be what is wrong. */
   readonly withoutStoredToken?: boolean;
   /** Ignores the project file. */

@@ -62,7 +62,7 @@ export async function main(argv: readonly string[], called: string): Promise<num
   if (losses.length > 0) streams.err(`WARNING! ${lossWarning(losses)}\n`);
   const { format, dry } = globalWords(argv);
   const asked = format || fromEnvironment(process.env, 'FORMAT');
-  const shape = formatOf(asked);
+  const shape = isOwnFormat(argv, format) ? 'table' : formatOf(asked);
   if (shape === undefined) {
     streams.err(`Invalid output format: ${(asked || '').toLowerCase()}\n`);
     return 1;
@@ -236,6 +236,11 @@ function parse(
   if (session.format === 'raw' && command.raw !== true)
     throw new UsageError('This command does not support the -format=raw option.');
   return parsed;
+}
+
+function isOwnFormat(argv: readonly string[], format: string | undefined): boolean {
+  const { name } = commandWords(argv, EVERYTHING);
+  return COMMANDS.some((one) => one.name === name && one.ownFormats?.includes(format?.toLowerCase() ?? ''));
 }
 
 function formatOf(text: string | undefined): Format | undefined {

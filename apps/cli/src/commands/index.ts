@@ -9,6 +9,7 @@ import { incidentCommands } from './incident.ts';
 import { mcpCommands } from './mcp.ts';
 import { monitorCommands } from './monitor.ts';
 import { upgradeCheck, upgradeFinalize, upgradeStatus } from './operator/operator-upgrade.ts';
+import { operatorExportCommands } from './operator/export.ts';
 import { operatorUsageCommands } from './operator/operator-usage.ts';
 import { tokenListCommands } from './token-list.ts';
 import { versionHistoryCommands } from './version-history.ts';
@@ -117,6 +118,7 @@ export const COMMANDS: readonly Command[] = [
   upgradeCheck,
   upgradeFinalize,
   upgradeStatus,
+  ...operatorExportCommands,
   ...operatorUsageCommands,
   ...operatorRaftCommands,
   raftStatusCommand,

@@ -34,6 +34,7 @@ const TOKENS: MountKinds = {
   kinds: [
     each('roles', { omitted: ['token_bound_cidrs', 'token_num_uses'] }),
     each('accessors', {
+      isState: true,
       lookup: { path: 'lookup-accessor', body: (accessor) => ({ accessor }) },
       // `issue_time` is the lease's copy of `creation_time`. Entities and groups are compared themselves.
       ignore: ['ttl', 'issue_time', 'identity_policies', 'external_namespace_policies'],
@@ -73,8 +74,8 @@ export const AUTH_OBJECTS: ReadonlyMap<string, MountKinds> = new Map(
         each('config/certificates', { path: 'config/certificate/' }),
         each('config/sts'),
         each('roles', { path: 'role/' }),
-        each('identity-accesslist'),
-        each('roletag-denylist', { tree: true }),
+        each('identity-accesslist', { isState: true }),
+        each('roletag-denylist', { tree: true, isState: true }),
       ],
       unreadable: 'the secret key, and the keys of role tags',
     },

@@ -7,10 +7,13 @@ const versionsOf = (name: string, { versions }: Data): readonly Kind[] =>
     .filter(([, version]) => isData(version) && version.destroyed !== true)
     .map(([version]) => ({ path: `data/${name}`, version, only: ['data'], secret: true }));
 
-const KV1: MountKinds = { kinds: [{ path: '', list: '', tree: true, secret: true }] };
+const KV1: MountKinds = { kinds: [{ path: '', list: '', tree: true, secret: true, isState: true }] };
 
 export const KV2: MountKinds = {
-  kinds: [one('config'), each('metadata', { tree: true, privateFields: ['custom_metadata'], children: versionsOf })],
+  kinds: [
+    one('config'),
+    each('metadata', { tree: true, isState: true, privateFields: ['custom_metadata'], children: versionsOf }),
+  ],
   unreadable: 'the data of deleted versions',
 };
 
@@ -37,10 +40,10 @@ const PKI: MountKinds = {
     each('issuers', { path: 'issuer/' }),
     each('keys', { path: 'key/' }),
     each('roles'),
-    each('certs', { path: 'cert/', only: ['certificate', 'revocation_time'] }),
-    each('certs/revoked', { nameOnly: true }),
-    each('eab', { nameOnly: true }),
-    each('acme/mgmt/account/keyid', { only: ['status', 'contacts', 'directory'] }),
+    each('certs', { path: 'cert/', isState: true, only: ['certificate', 'revocation_time'] }),
+    each('certs/revoked', { isState: true, nameOnly: true }),
+    each('eab', { isState: true, nameOnly: true }),
+    each('acme/mgmt/account/keyid', { isState: true, only: ['status', 'contacts', 'directory'] }),
   ],
   // Reading a CRL can make a server rebuild it.
   unreadable: 'private keys and CRLs (certificates and revocations are compared)',

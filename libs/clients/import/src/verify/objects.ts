@@ -1,4 +1,4 @@
-/** What is read from both servers. Only the paths that are named here are read: a read may issue credentials. */
+/** What is read from both servers, and by an export. Only the paths that are named here are read: a read may issue credentials. */
 export interface Kind {
   /** Below the mount. With `list`, the name of each object is appended. */
   readonly path: string;
@@ -12,6 +12,8 @@ export interface Kind {
   readonly lookup?: Lookup;
   /** The object has a name only: it is not read. */
   readonly nameOnly?: boolean;
+  /** Coffer issued or recorded these objects. They are no configuration, so an export leaves them out. */
+  readonly isState?: boolean;
   /** Fields that differ between any two servers, at any depth. */
   readonly ignore?: readonly string[];
   /** Fields that Vault leaves out where they are not set: they count even if only Coffer returns them. */

@@ -4,6 +4,15 @@ import type { Data, Kind, MountKinds } from './objects.ts';
 /** Of entities, groups and aliases, which show the time of the import. */
 const IMPORT_TIMES = ['last_update_time'];
 
+/** Of the identity store, besides entities, groups and their aliases. */
+export const IDENTITY_SETTINGS: readonly Kind[] = [
+  each('mfa/method'),
+  each('mfa/login-enforcement'),
+  one('oidc/config'),
+  ...['key', 'role', 'assignment', 'client', 'scope'].map((name) => each(`oidc/${name}`)),
+  each('oidc/provider', { ownAddressIn: 'issuer' }),
+];
+
 export const IDENTITY: MountKinds = {
   kinds: [
     ...['entity', 'entity-alias', 'group', 'group-alias'].map((name) =>
@@ -15,11 +24,7 @@ export const IDENTITY: MountKinds = {
         isLeftover: (data) => name.endsWith('-alias') && data.mount_type === undefined,
       }),
     ),
-    each('mfa/method'),
-    each('mfa/login-enforcement'),
-    one('oidc/config'),
-    ...['key', 'role', 'assignment', 'client', 'scope'].map((name) => each(`oidc/${name}`)),
-    each('oidc/provider', { ownAddressIn: 'issuer' }),
+    ...IDENTITY_SETTINGS,
   ],
   unreadable: "users' TOTP keys, the credentials of MFA methods, and OIDC signing keys",
 };

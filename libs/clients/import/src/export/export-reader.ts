@@ -1,0 +1,114 @@
+import { ApiError } from '@coffer/api-client';
+import type { ApiClient, RawAnswer } from '@coffer/api-client';
+import { jsonObjectIn } from '@coffer/kernel';
+import { PatientClient } from '../client/patient-client.ts';
+import { hasDotSegment } from '../source/dot-segments.ts';
+import { isData } from '../verify/objects.ts';
+import type { Data } from '../verify/objects.ts';
+
+/** What could not be read, and why. The reason has no text of the server, which may quote a secret. */
+export interface Unread {
+  readonly path: string;
+  readonly reason: string;
+}
+
+export interface ReadOptions {
+  readonly query?: Readonly<Record<string, string>>;
+  /** The status by which this route says that it has no object, besides 404. */
+  readonly absentStatus?: number | undefined;
+  /** The route always has an object, so its absence is a failure. */
+  readonly isRequired?: boolean;
+  /** A warning of this route means that the response leaves something out. */
+  readonly failsOnWarning?: boolean;
+}
+
+/** The result of a read that failed or was ignored. */
+export const UNKNOWN = Symbol('unknown');
+
+/** A request that needs approval is denied, and is not stored for the approvers. */
+const NEVER_HELD = { 'X-Coffer-Approval': 'check' };
+
+function reasonOf(error: ApiError): string {
+  const status = `status ${String(error.status)}`;
+  if (!error.isFromServer) return `${status}, from a proxy or a redirect`;
+  if (error.has('mfa-required', 'mfa-failed', 'mfa-unavailable')) return 'it needs MFA';
+  return error.status === 403 ? 'permission denied, or it needs approval' : status;
+}
+
+/**
+ * Sends only reads, waits for rate limits, and collects what it could not read. Its methods throw ConnectionError, and
+ * ApiError if the token is invalid.
+ */
+export class ExportReader {
+  readonly #client: ApiClient;
+  readonly #ignored: readonly string[];
+  readonly #unread = new Map<string, string>();
+
+  /** @param ignored beginnings of paths that are neither read nor reported */
+  constructor(client: ApiClient, ignored: readonly string[] = []) {
+    // A wrapped response would create a token.
+    this.#client = new PatientClient(client, { wrapTtl: undefined, onWarnings: undefined });
+    this.#ignored = ignored;
+  }
+
+  /** Sorted by path. */
+  get unread(): readonly Unread[] {
+    return [...this.#unread.keys()].sort().map((path) => ({ path, reason: this.#unread.get(path) ?? '' }));
+  }
+
+  isIgnored(path: string): boolean {
+    return this.#ignored.some((prefix) => path.startsWith(prefix));
+  }
+
+  /** Reports a path as unread, unless it is ignored. */
+  fail(path: string, reason: string): typeof UNKNOWN {
+    if (!this.isIgnored(path)) this.#unread.set(path, reason);
+    return UNKNOWN;
+  }
+
+  /** @param path a folder's ends with a slash @returns undefined if there is no such object */
+  async read(path: string, options: ReadOptions = {}): Promise<Data | undefined | typeof UNKNOWN> {
+    if (this.isIgnored(path)) return UNKNOWN;
+    // The client would resolve these, and read another path.
+    if (hasDotSegment(path) || path.includes('//'))
+      return this.fail(path, 'its name has an empty, "." or ".." segment');
+    const { query = {}, absentStatus, isRequired } = options;
+    try {
+      const response = await this.#client.transfer({ method: 'GET', path, query, headers: NEVER_HELD });
+      return this.#dataOf(path, response, options);
+    } catch (error) {
+      if (!(error instanceof ApiError) || error.has('invalid-token', 'sealed')) throw error;
+      const isAbsent = error.isMissing || (error.isFromServer && error.status === absentStatus);
+      return isAbsent && !isRequired ? undefined : this.fail(path, reasonOf(error));
+    }
+  }
+
+  /**
+   * @param folder ends with a slash
+   * @param isTree whether names that end with a slash are folders, whose names are listed in their place
+   * @returns the names, and whether they are all
+   */
+  async list(folder: string, isTree = false): Promise<{ readonly names: string[]; readonly isComplete: boolean }> {
+    const names: string[] = [];
+    const subfolders = [''];
+    let isComplete = true;
+    for (const subfolder of subfolders) {
+      const data = await this.read(folder + subfolder, { query: { list: 'true' } });
+      if (data === UNKNOWN) isComplete = false;
+      else
+        for (const key of Array.isArray(data?.keys) ? data.keys.map(String) : [])
+          (isTree && key.endsWith('/') ? subfolders : names).push(subfolder + key);
+    }
+    return { names, isComplete };
+  }
+
+  #dataOf(path: string, { status, body }: RawAnswer, options: ReadOptions): Data | undefined | typeof UNKNOWN {
+    if (status === 204 && !options.isRequired) return undefined;
+    const response = jsonObjectIn(body.toString('utf8'));
+    if (response?.wrap_info) return this.fail(path, 'it needs approval, or its response is wrapped');
+    if (!isData(response?.data)) return this.fail(path, 'the response has no data');
+    if (options.failsOnWarning && Array.isArray(response.warnings) && response.warnings.length > 0)
+      return this.fail(path, 'the token may not see all of it');
+    return response.data;
+  }
+}

@@ -1,0 +1,34 @@
+import { createHash } from 'node:crypto';
+import type { ExportedObject } from './read-configuration.ts';
+
+/** The file of one object. */
+export interface ExportFile {
+  /** Of the object. */
+  readonly path: string;
+  readonly text: string;
+}
+
+/**
+ * Each file names its object, and the object's path decides the file's name. That is how an export recognizes its own
+ * files: there is no index that could be out of date.
+ */
+export interface FileFormat {
+  readonly extension: string;
+  /** Relative to the directory, with slashes. Two paths get two names, also where case does not count. */
+  readonly fileNameOf: (path: string) => string;
+  /** @returns the path of the object that a text of this format names */
+  readonly pathIn: (text: string) => string | undefined;
+  /** @returns also the paths of the objects that this format cannot hold */
+  readonly filesOf: (objects: readonly ExportedObject[]) => {
+    readonly files: readonly ExportFile[];
+    readonly unsupported: readonly string[];
+  };
+}
+
+/** Makes any text a short name of lowercase letters, digits, `_`, `-` and the separator. It ends with the text's hash. */
+export function hashedName(text: string, separator: string): string {
+  const readable = text.toLowerCase().replaceAll(/[^a-z0-9-]+/g, '_');
+  // JSON keeps unpaired surrogates apart, which UTF-8 would not.
+  const hash = createHash('sha256').update(JSON.stringify(text)).digest('hex');
+  return readable.slice(0, 80) + separator + hash.slice(0, 16);
+}
