@@ -1006,5 +1006,6 @@ tasks:
     cores: all
     needs: [influxdb, mariadb, moto, netns, openssl, postgresql, rabbitmq, redis, slapd, softhsm, vault]
   vault/terraform-destroy: { tier: rotating, seconds: 40, needs: [netns, postgresql, vault] }
+  vault/terraform-export: { tier: rotating, seconds: 50, needs: [netns, vault] }
   vault/terraform-scep: { tier: rotating, seconds: 15, needs: [netns, vault] }
   vault/typescript-plugin: { tier: rotating, seconds: 94, needs: [netns, root, vault] }

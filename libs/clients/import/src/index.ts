@@ -15,7 +15,7 @@ export { evaluateAuditLog } from './verify/evaluate-audit-log.ts';
 export { auditReport, comparisonReport, worstResult } from './verify/report.ts';
 export type { VerificationReport, VerificationResult } from './verify/report.ts';
 export { sourceRequests } from './verify/source-requests.ts';
-export { ExportReader } from './export/export-reader.ts';
+export { ExportReader, UNKNOWN } from './export/export-reader.ts';
 export type { Unread } from './export/export-reader.ts';
 export { JSON_FILES } from './export/json-files.ts';
 export { readConfiguration } from './export/read-configuration.ts';

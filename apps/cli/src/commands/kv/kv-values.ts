@@ -35,7 +35,7 @@ export const kvValuesCommands: readonly Command[] = [
     name: 'kv import',
     synopsis: 'Merges a .env, JSON or YAML file into a secret',
     usage: '[options] PATH FILE',
-    help: 'Merges the keys of a file into a secret, as one new version with check-and-set. Nothing is written if nothing changes. With "-" as the file, it reads standard input.\n\n    $ vault kv import secret/shop/dev .env',
+    help: 'Merges the keys of a file into a secret, as one new version with check-and-set. Nothing is written if nothing changes. With "-" as the file, it reads standard input.\n\n    $ vault kv import secret/shop/dev .env\n\nWith a mount as PATH, it merges each secret of a file that "kv export" wrote for a whole mount.',
     http: true,
     output: 'format',
     flags: [
@@ -56,7 +56,7 @@ export const kvValuesCommands: readonly Command[] = [
     name: 'kv export',
     synopsis: 'Writes a secret as environment variables, JSON or YAML',
     usage: '[options] -target=TARGET [PATH...]',
-    help: 'Prints a secret in plaintext, quoted for the program that will read it. If that target cannot hold a key or its value, the key is named and nothing is exported.\n\n    $ vault kv export -target=node -output=.env secret/shop/dev\n\nWith a folder, several paths or -env, it exports the variables that "run" would set.\n\nThe target "github-actions" masks the values in the log, and appends them to the file that GITHUB_ENV names.',
+    help: 'Prints a secret in plaintext, quoted for the program that will read it. If that target cannot hold a key or its value, the key is named and nothing is exported.\n\n    $ vault kv export -target=node -output=.env secret/shop/dev\n\nWith a folder, several paths or -env, it exports the variables that "run" would set.\n\nWith a mount and the target "json" or "yaml", it exports the current version of each secret. What it cannot read is named, and the exit code is then 2.\n\nThe target "github-actions" masks the values in the log, and appends them to the file that GITHUB_ENV names.',
     http: true,
     output: 'format',
     flags: [

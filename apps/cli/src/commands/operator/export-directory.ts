@@ -1,20 +1,16 @@
 import { JSON_FILES, TERRAFORM_FILES, readConfiguration, updateDirectory } from '@coffer/import';
-import type { Unread } from '@coffer/import';
 import { visibleLine } from '@coffer/kernel';
 import type { CommandContext } from '../../command.ts';
 import { CommandError, withErrorPrefix } from '../../command-error.ts';
 import { DryClient } from '../../dry-run.ts';
 import { UsageError } from '../../flags.ts';
+import { unreadLines } from '../../output/unread-lines.ts';
 import { concurrentReads } from '../../run/environment-path.ts';
 
 const FORMATS = new Map([
   ['json', JSON_FILES],
   ['terraform', TERRAFORM_FILES],
 ]);
-
-/** A line for each path and its reason. */
-export const unreadLines = (unread: readonly Unread[]): string =>
-  unread.map(({ path, reason }) => `  * ${visibleLine(`${path}: ${reason}`)}`).join('\n');
 
 /** @throws CommandError in place of an error of the file system */
 function inDirectory<T>(directory: string, work: () => T): T {
@@ -45,7 +41,9 @@ export async function runExport({ args, client, flags, print }: CommandContext):
 
   if (unsupported.length > 0) {
     const lines = unsupported.map((path) => `  * ${visibleLine(path)}`);
-    print.line(`The provider cannot import these objects, so they have no file:\n\n${lines.join('\n')}\n`);
+    print.line(
+      `These objects have no import block. The provider has no resource for them, or none that is safe to import:\n\n${lines.join('\n')}\n`,
+    );
   }
   const count = objects.length - unsupported.length - blocked.length;
   print.line(

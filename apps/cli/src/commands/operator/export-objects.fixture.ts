@@ -64,7 +64,7 @@ const system = (host: string): Writes => ({
 
 const methods = (host: string): Writes => ({
   'auth/token/roles/ci': { allowed_policies: ['reader'], orphan: true },
-  'auth/approle/role/web': { token_policies: ['reader'], token_ttl: 600 },
+  'auth/approle/role/web': { token_policies: ['reader'], token_ttl: 600, alias_metadata: { team: 'shop' } },
   'auth/approle/role/web/role-id': { role_id: SECRET },
   'auth/approle/role/web/custom-secret-id': { secret_id: SECRET },
   'auth/userpass/users/ann': { password: SECRET, token_policies: ['reader'] },

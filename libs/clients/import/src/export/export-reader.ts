@@ -1,6 +1,6 @@
 import { ApiError } from '@coffer/api-client';
 import type { ApiClient, RawAnswer } from '@coffer/api-client';
-import { jsonObjectIn } from '@coffer/kernel';
+import { Semaphore, inParallel, jsonObjectIn, systemClock } from '@coffer/kernel';
 import { PatientClient } from '../client/patient-client.ts';
 import { hasDotSegment } from '../source/dot-segments.ts';
 import { isData } from '../verify/objects.ts';
@@ -10,6 +10,13 @@ import type { Data } from '../verify/objects.ts';
 export interface Unread {
   readonly path: string;
   readonly reason: string;
+}
+
+export interface ExportOptions {
+  /** Beginnings of paths that are neither read nor reported. */
+  readonly ignored?: readonly string[];
+  /** How many requests are sent side by side. */
+  readonly readsMax: number;
 }
 
 export interface ReadOptions {
@@ -42,13 +49,19 @@ function reasonOf(error: ApiError): string {
 export class ExportReader {
   readonly #client: ApiClient;
   readonly #ignored: readonly string[];
+  readonly #reads: Semaphore;
   readonly #unread = new Map<string, string>();
 
-  /** @param ignored beginnings of paths that are neither read nor reported */
-  constructor(client: ApiClient, ignored: readonly string[] = []) {
+  constructor(client: ApiClient, { ignored = [], readsMax }: ExportOptions) {
     // A wrapped response would create a token.
     this.#client = new PatientClient(client, { wrapTtl: undefined, onWarnings: undefined });
     this.#ignored = ignored;
+    this.#reads = new Semaphore({
+      permits: readsMax,
+      lengthMax: Infinity,
+      clock: systemClock,
+      error: (failure) => new Error(failure),
+    });
   }
 
   /** Sorted by path. */
@@ -73,8 +86,9 @@ export class ExportReader {
     if (hasDotSegment(path) || path.includes('//'))
       return this.fail(path, 'its name has an empty, "." or ".." segment');
     const { query = {}, absentStatus, isRequired } = options;
+    const request = { method: 'GET', path, query, headers: NEVER_HELD } as const;
     try {
-      const response = await this.#client.transfer({ method: 'GET', path, query, headers: NEVER_HELD });
+      const response = await this.#reads.run(undefined, () => this.#client.transfer(request));
       return this.#dataOf(path, response, options);
     } catch (error) {
       if (!(error instanceof ApiError) || error.has('invalid-token', 'sealed')) throw error;
@@ -86,19 +100,21 @@ export class ExportReader {
   /**
    * @param folder ends with a slash
    * @param isTree whether names that end with a slash are folders, whose names are listed in their place
-   * @returns the names, and whether they are all
+   * @returns the names in any order, and whether they are all
    */
   async list(folder: string, isTree = false): Promise<{ readonly names: string[]; readonly isComplete: boolean }> {
     const names: string[] = [];
-    const subfolders = [''];
     let isComplete = true;
-    for (const subfolder of subfolders) {
+    const listBelow = async (subfolder: string): Promise<void> => {
       const data = await this.read(folder + subfolder, { query: { list: 'true' } });
       if (data === UNKNOWN) isComplete = false;
-      else
-        for (const key of Array.isArray(data?.keys) ? data.keys.map(String) : [])
-          (isTree && key.endsWith('/') ? subfolders : names).push(subfolder + key);
-    }
+      const keys = data !== UNKNOWN && Array.isArray(data?.keys) ? data.keys.map(String) : [];
+      await inParallel(keys, async (key) => {
+        if (isTree && key.endsWith('/')) await listBelow(subfolder + key);
+        else names.push(subfolder + key);
+      });
+    };
+    await listBelow('');
     return { names, isComplete };
   }
 

@@ -9,7 +9,7 @@ const SECRET_FIELD = new RegExp(`(?:^|[_.-]|(?<=bind|user|client|access|auth|db)
 /** Each pattern matches only the secret. `{{password}}` is a placeholder, and stays. */
 const SECRET_PARTS: readonly RegExp[] = [
   // The password of a URL, or a user name that stands alone and so may be a token.
-  /(?<=:\/\/[^\s"/:@]{0,256}:)(?!\{\{|\d+\/)[^\s"]+(?=@)/g,
+  /(?<=:\/\/[^\s"/:@]{0,256}:)(?!\{\{|\d+\/)(?:(?!:\/\/)[^\s"])+(?=@)/g,
   /(?<=:\/\/)(?!\{\{)[^\s"/:@]+(?=@)/g,
   // A setting in a connection string.
   new RegExp(`(?<=${SECRET_WORD}=)(?!['"]?\\{\\{)(?:'[^']*'|"[^"]*"|[^\\s&;"']+)`, 'gi'),
@@ -19,7 +19,8 @@ const SECRET_PARTS: readonly RegExp[] = [
 ];
 
 /** Names in a query are free, so each value may be a credential. */
-const withoutQueryValues = (url: string): string => url.replaceAll(/(?<=[?&][^=&]{0,256}=)[^&]+/g, HIDDEN);
+const withoutQueryValues = (url: string): string =>
+  url.replace(/(?<=\?).+/, (query) => query.replaceAll(/([^=&]*=)?[^&]+/g, `$1${HIDDEN}`));
 
 /** Returns the text of a field with `HIDDEN` in place of each secret. */
 export function withoutSecrets(text: string, field: string): string {

@@ -22,7 +22,8 @@ const ID_FIELDS: ReadonlySet<string> = new Set([
 /** Fields whose text may have IDs in it, such as the accessor in `{{identity.entity.aliases.ACCESSOR.name}}`. */
 const TEXT_FIELD = /^(policy|allowed_\w+|default_\w+|username_format|\w*template)$/;
 
-const ID = /\b(?:[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|auth_[\w-]+_[0-9a-f]{8})\b/g;
+/** In a child namespace, an ID ends with a dot and the ID of the namespace. In a template, a dot may also begin a field. */
+const ID = /\b([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|auth_[\w-]+_[0-9a-f]{8})\b(\.\w+)?/g;
 
 /** An object's settings, with names. */
 export interface Named {
@@ -61,9 +62,10 @@ export class Names {
       if (ID_FIELDS.has(field)) return pathOf(text) ?? text;
       if (!TEXT_FIELD.test(field)) return text;
       // A text that only looks like a name must not hide the removal of an ID.
-      return text.replaceAll('<id of ', '<<id of ').replaceAll(ID, (id) => {
-        const path = pathOf(id);
-        return path === undefined ? id : `<id of ${path}>`;
+      return text.replaceAll('<id of ', '<<id of ').replaceAll(ID, (whole, id: string, suffix: string = '') => {
+        const isWhole = this.#paths.has(whole);
+        const path = pathOf(isWhole ? whole : id);
+        return path === undefined ? whole : `<id of ${path}>${isWhole ? '' : suffix}`;
       });
     }) as Data;
     return { settings: withSortedSets(named), references, hasUnknownId };

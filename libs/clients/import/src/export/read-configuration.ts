@@ -1,12 +1,12 @@
 import { withoutSlashes } from '@coffer/kernel';
 import type { ApiClient } from '@coffer/api-client';
-import { isData } from '../verify/objects.ts';
 import type { Data } from '../verify/objects.ts';
 import { PatientClient } from '../client/patient-client.ts';
 import { ExportReader, UNKNOWN } from './export-reader.ts';
-import type { Unread } from './export-reader.ts';
+import type { ExportOptions, Unread } from './export-reader.ts';
 import { withoutSecrets } from './hide-secrets.ts';
 import { settingsOf } from './kinds.ts';
+import { entitiesFromLogins } from './login-entities.ts';
 import { mapTexts } from './map-texts.ts';
 import { Names } from './names.ts';
 import { readObjects } from './read-objects.ts';
@@ -26,24 +26,7 @@ export interface Configuration {
   readonly covers: (path: string) => boolean;
 }
 
-export interface ExportOptions {
-  /** Beginnings of paths that are not read. */
-  readonly ignored: readonly string[];
-  /** How many requests are sent side by side. */
-  readonly readsMax: number;
-}
-
 const OIDC_PROVIDER = 'identity/oidc/provider/';
-
-const isEmpty = (value: unknown): boolean => Object.keys(value ?? {}).length === 0;
-
-/** A first login creates such an entity. It is no configuration until it is changed, or another object refers to it. */
-function isFromLogin({ kind, data }: FoundObject): boolean {
-  if (kind !== 'identity/entity/id/' || !/^entity[_-][0-9a-f]{8}/.test(String(data.name))) return false;
-  const [alias, ...others] = itemsOf(data.aliases);
-  const hasPlainAlias = isData(alias) && others.length === 0 && isEmpty(alias.custom_metadata) && !alias.external_id;
-  return hasPlainAlias && isEmpty(data.policies) && isEmpty(data.metadata) && !data.disabled && !data.external_id;
-}
 
 /** The API addresses of the nodes. An OIDC provider without an issuer shows that of the node which responds. */
 async function nodeAddresses(reader: ExportReader, namespace: string): Promise<readonly unknown[] | undefined> {
@@ -68,14 +51,15 @@ const isAmong = (paths: readonly string[], path: string): boolean =>
 export async function readConfiguration(client: ApiClient, options: ExportOptions): Promise<Configuration> {
   const given = withoutSlashes(client.settings.namespace ?? '');
   const namespace = given === '' || given === 'root' ? '' : `${given}/`;
-  const reader = new ExportReader(new PatientClient(client, { namespace: undefined }), options.ignored);
-  const found = await readObjects(reader, namespace, options.readsMax);
+  const reader = new ExportReader(new PatientClient(client, { namespace: undefined }), options);
+  const found = await readObjects(reader, namespace);
   const addresses = await nodeAddresses(reader, namespace);
   const names = new Names(found.objects);
   const named = found.objects.map((object) => {
     const settings = settingsOf(object.kind, withoutNodeAddress(object, addresses ?? []));
     return { object, ...names.apply(object.namespace, mapTexts(settings, withoutSecrets) as Data) };
   });
+  const fromLogins = entitiesFromLogins(found.objects);
   const referenced = new Set(named.flatMap(({ references }) => references));
   // What is ignored stays so from run to run, so an ID in its place is no drift.
   const hasFailures = reader.unread.length > 0;
@@ -84,7 +68,7 @@ export async function readConfiguration(client: ApiClient, options: ExportOption
   for (const { object, settings, hasUnknownId } of named) {
     const { kind, path } = object;
     if (reader.isIgnored(path)) continue;
-    if (isFromLogin(object) && !referenced.has(path)) {
+    if (fromLogins.has(object) && !referenced.has(path)) {
       // The object that refers to it may be among those that were not read.
       if (hasFailures) skipped.add(path);
     } else if ((hasUnknownId && hasFailures) || (kind === OIDC_PROVIDER && !addresses)) {

@@ -1,4 +1,4 @@
-/* Walks namespaces, mounts and their sources. */
+/* Walks namespaces, mounts and their sources side by side. The reader limits how many requests that sends. */
 import { inParallel, withoutEndSlashes } from '@coffer/kernel';
 import { isData } from '../verify/objects.ts';
 import type { Data } from '../verify/objects.ts';
@@ -51,11 +51,9 @@ class Walk {
   readonly objects: FoundObject[] = [];
   readonly unknown: string[] = [];
   readonly #reader: ExportReader;
-  readonly #readsMax: number;
 
-  constructor(reader: ExportReader, readsMax: number) {
+  constructor(reader: ExportReader) {
     this.#reader = reader;
-    this.#readsMax = readsMax;
   }
 
   async readNamespace(namespace: string): Promise<void> {
@@ -65,10 +63,10 @@ class Walk {
     await this.#readSources(system, [...NAMESPACE_SOURCES, ...(namespace === '' ? CLUSTER_SOURCES : [])]);
     const { names, isComplete } = await this.#reader.list(folderOf(system, NAMESPACES));
     if (!isComplete) this.unknown.push(namespace);
-    for (const child of names.map(withoutEndSlashes)) {
+    await inParallel(names.map(withoutEndSlashes), async (child) => {
       await this.#readObject(system, NAMESPACES, child);
       await this.readNamespace(`${namespace}${child}/`);
-    }
+    });
   }
 
   async #readMounts(system: Place, tableName: keyof typeof MOUNT_TABLES): Promise<void> {
@@ -76,7 +74,7 @@ class Walk {
     const prefix = tableName === 'auth' ? 'auth/' : '';
     const entries = await this.#readTable(system, MOUNT_TABLES[tableName]);
     if (!entries) this.unknown.push(namespace + prefix);
-    for (const { name, data } of entries ?? []) {
+    await inParallel(entries ?? [], async ({ name, data }) => {
       const type = mountTypeOf(tableName, data);
       const mount = `${prefix}${name}/`;
       const sources = MOUNT_SOURCES.get(type);
@@ -85,15 +83,15 @@ class Walk {
         this.#reader.fail(namespace + mount, `the export does not know the paths of the plugin "${String(data.type)}"`);
         this.unknown.push(namespace + mount);
       }
-    }
+    });
   }
 
-  /** Objects that are alone of their kind are read side by side. So are those of one list. */
-  async #readSources(place: Place, sources: readonly Source[]): Promise<void> {
-    const single = sources.filter(({ list }) => list === undefined);
-    await inParallel(single, (source) => this.#readObject(place, source, ''), this.#readsMax);
-    for (const source of sources.filter(({ list }) => list !== undefined))
-      await (source.objectsIn ? this.#readTable(place, source) : this.#readList(place, source));
+  #readSources(place: Place, sources: readonly Source[]): Promise<void> {
+    return inParallel(sources, async (source) => {
+      if (source.list === undefined) await this.#readObject(place, source, '');
+      else if (source.objectsIn) await this.#readTable(place, source);
+      else await this.#readList(place, source);
+    });
   }
 
   /** @returns undefined if it could not be read */
@@ -126,9 +124,9 @@ class Walk {
     const readOne = async (name: string): Promise<void> => {
       await this.#readObject(place, source, name);
       const below = { ...place, mount: `${place.mount}${source.path}${name}/`, type: place.type + source.path };
-      await this.#readSources(below, source.below ?? []);
+      if (source.below) await this.#readSources(below, source.below);
     };
-    await inParallel(names, readOne, this.#readsMax);
+    await inParallel(names, readOne);
   }
 
   async #readObject(place: Place, source: Source, name: string): Promise<void> {
@@ -164,8 +162,8 @@ function withDistinctPaths(objects: readonly FoundObject[]): readonly FoundObjec
  * @param reader must have no namespace of its own
  * @throws what the reader throws
  */
-export async function readObjects(reader: ExportReader, namespace: string, readsMax: number): Promise<FoundObjects> {
-  const walk = new Walk(reader, readsMax);
+export async function readObjects(reader: ExportReader, namespace: string): Promise<FoundObjects> {
+  const walk = new Walk(reader);
   await walk.readNamespace(namespace);
   const objects = withDistinctPaths(walk.objects).toSorted((a, b) => (a.path < b.path ? -1 : 1));
   return { objects, unknown: walk.unknown };

@@ -1,5 +1,5 @@
 /* A file of `import` blocks for each object. Terraform reads no folders, so all are in the directory itself. */
-import { jsonObjectIn, visibleText } from '@coffer/kernel';
+import { jsonEscape, jsonObjectIn, visibleText } from '@coffer/kernel';
 import { hashedName } from './file-format.ts';
 import type { ExportFile, FileFormat } from './file-format.ts';
 import type { ExportedObject } from './read-configuration.ts';
@@ -20,10 +20,10 @@ function labelOf(path: string): string {
 
 /** A string of HCL, which has no `\b` and `\f`, and in which `${` and `%{` would begin a template. */
 function quoted(text: string): string {
-  const escaped = text.replaceAll(
-    /["\\\p{Cc}]|[$%](?=[$%]*\{)/gu,
-    (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`,
-  );
+  const escaped = text
+    .toWellFormed()
+    .replaceAll(/["\\\p{Cc}]/gu, jsonEscape)
+    .replaceAll(/([$%])\{/g, '$1$1{');
   return `"${visibleText(escaped)}"`;
 }
 

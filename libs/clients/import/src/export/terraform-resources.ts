@@ -1,7 +1,11 @@
-/* The resources of Terraform's Vault provider 5.9 that can be imported, by the kind of an object. */
+/*
+ * The resources of Terraform's Vault provider 5.9, by the kind of an object. A type is listed only if its import leaves
+ * the object intact: for most that hold a credential, the first apply would erase it.
+ */
 import { isData } from '../verify/objects.ts';
 import type { Data } from '../verify/objects.ts';
-import type { FoundObject } from './read-objects.ts';
+import { HIDDEN } from './hide-secrets.ts';
+import type { ExportedObject } from './read-configuration.ts';
 import { itemsOf } from './sources.ts';
 
 export interface Resource {
@@ -14,7 +18,7 @@ export interface Resource {
   readonly attributes?: Data;
 }
 
-type Importer = (object: FoundObject) => readonly Resource[];
+type Importer = (object: ExportedObject) => readonly Resource[];
 
 /** The ID is the object's API path within its namespace. */
 const byPath =
@@ -52,6 +56,17 @@ const tokenRole: Importer = ({ name, data }) => [
     attributes: { role_name: name, ...Object.fromEntries(TOKEN_ROLE_FIELDS.map((field) => [field, data[field]])) },
   },
 ];
+
+/**
+ * Other plugins require a password in Terraform's configuration. A URL whose password the server has masked would be
+ * written back in that form.
+ */
+const connection: Importer = (object) => {
+  const { plugin_name: plugin, connection_details: details } = object.settings;
+  const isImportable =
+    /^(postgresql|mysql)-database-plugin$/.test(String(plugin)) && !JSON.stringify(details).includes(HIDDEN);
+  return isImportable ? byPath('database_secret_backend_connection')(object) : [];
+};
 
 const entity: Importer = ({ name, data }) => [
   { type: 'identity_entity', id: name },
@@ -109,14 +124,13 @@ export const IMPORTERS: Readonly<Record<string, Importer>> = {
   'auth/spiffe/role/': byPath('spiffe_auth_backend_role'),
   'auth/token/roles/': tokenRole,
 
-  'database/config/': byPath('database_secret_backend_connection'),
+  'database/config/': connection,
   'pki/config/est': byPath('pki_secret_backend_config_est'),
   'pki/config/scep': byPath('pki_secret_backend_config_scep'),
   'sys/sync/config': () => [{ type: 'secrets_sync_config', id: 'global_config' }],
   'sys/sync/destinations/gh/': byName('secrets_sync_gh_destination'),
   'aws/roles/': byPath('aws_secret_backend_role'),
   'aws/static-roles/': byPath('aws_secret_backend_static_role'),
-  'azure/roles/': byPath('azure_secret_backend_role'),
   'consul/roles/': byPath('consul_secret_backend_role'),
   'database/roles/': byPath('database_secret_backend_role'),
   'database/static-roles/': byPath('database_secret_backend_static_role'),

@@ -1,12 +1,15 @@
 import { appendFileSync, chmodSync, fstatSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import type { Unread } from '@coffer/import';
 import { TARGETS, exportValues, githubMasks, variableText } from '@coffer/secret-files';
 import type { Target, Values } from '@coffer/secret-files';
 import type { CommandContext } from '../../../command.ts';
 import { CommandError } from '../../../command-error.ts';
 import { UsageError } from '../../../flags.ts';
+import { unreadLines } from '../../../output/unread-lines.ts';
 import { checkVariables } from '../../../run/protected-variables.ts';
 import { variableRules } from '../../../run/run-options.ts';
 import { exportedValues } from './exported-values.ts';
+import { IsMount } from './mount-file.ts';
 
 const OWNER_ONLY = 0o600;
 
@@ -49,12 +52,25 @@ async function readValues(context: CommandContext, target: Target): Promise<Valu
   return Object.fromEntries(exported.map(({ name, value }) => [name, value]));
 }
 
+/** Reads a whole mount if the only argument names one. @throws CommandError, UsageError */
+async function readExport(
+  context: CommandContext,
+  target: Target,
+): Promise<{ readonly values: Values; readonly unread: readonly Unread[] }> {
+  try {
+    return { values: await readValues(context, target), unread: [] };
+  } catch (error) {
+    if (!(error instanceof IsMount) || context.args.length > 1) throw error;
+    return (await import('./export-mount.ts')).readMount(context, error.at, target);
+  }
+}
+
 /** `kv export`. @returns the exit code */
 export async function runExport(context: CommandContext): Promise<number> {
   const { flags, print } = context;
   const target = targetOf(context);
   const githubEnv = target === 'github-actions' ? githubEnvFile(context) : undefined;
-  const values = await readValues(context, target);
+  const { values, unread } = await readExport(context, target);
   const { text, errors, warnings } = exportValues(values, target);
   if (text === undefined)
     throw new CommandError(
@@ -64,11 +80,15 @@ export async function runExport(context: CommandContext): Promise<number> {
     );
   for (const warning of warnings) print.error(`WARNING! ${warning}`);
   const file = flags.text('output') ?? '-';
+  const incomplete = `These paths could not be read:\n\n${unreadLines(unread)}`;
+  if (unread.length > 0 && file !== '-' && statSync(file, { throwIfNoEntry: false })?.size)
+    throw new CommandError(`An incomplete export does not replace ${file}: give a new file. ${incomplete}`);
   if (githubEnv !== undefined) {
     // Commands and variables count only at the start of a line, and the step may have left one unfinished.
     print.text(`\n${githubMasks(values)}`);
     appendFileSync(githubEnv, `\n${text}`, { mode: OWNER_ONLY });
   } else if (file === '-') print.text(text);
   else writePrivateFile(file, text, flags.bool('force'));
+  if (unread.length > 0) throw new CommandError(`The export is incomplete. ${incomplete}`);
   return 0;
 }

@@ -1,4 +1,5 @@
 import { createReadStream } from 'node:fs';
+import { NotTextError, decodeText } from '@coffer/kernel';
 import {
   IMPORT_BYTES_MAX,
   ImportError,
@@ -12,6 +13,10 @@ import {
 import type { Format, Values } from '@coffer/secret-files';
 import type { CommandContext } from '../../../command.ts';
 import { UsageError } from '../../../flags.ts';
+import type { KvPath } from '../kv-mount.ts';
+import { importMount } from './import-mount.ts';
+import { IsMount, asMountFile, checkWholeMount } from './mount-file.ts';
+import { locateSecret } from './read-secret.ts';
 import { updateSecret } from './update-secret.ts';
 
 const INPUT_FORMATS = new Map<string, Format>([
@@ -20,37 +25,75 @@ const INPUT_FORMATS = new Map<string, Format>([
   ['yaml', 'YAML'],
 ]);
 
-/** Stops one byte past the limit. */
-const readFileText = async (file: string): Promise<string> =>
-  decodeFile(Buffer.concat(await createReadStream(file, { end: IMPORT_BYTES_MAX }).toArray()));
-
-function checkValues({ print }: CommandContext, values: Values, format: Format): void {
-  for (const [key, value] of Object.entries(values)) {
-    const name = displayJson(key);
-    if (!stringsIn([key, value]).every((text) => text.isWellFormed()))
-      throw new ImportError(`${name} has invalid Unicode, which the server would replace.`);
-  }
-  for (const warning of importWarnings(values, format)) print.error(`WARNING! ${warning}`);
+interface Limit {
+  readonly bytesMax: number;
+  /** @throws ImportError for more bytes */
+  readonly decode: (bytes: Uint8Array) => string;
 }
 
-async function readValues(context: CommandContext, file: string): Promise<Values> {
+const SECRET_LIMIT: Limit = { bytesMax: IMPORT_BYTES_MAX, decode: decodeFile };
+const MOUNT_LIMIT: Limit = {
+  bytesMax: 256 << 20,
+  decode(bytes) {
+    if (bytes.length > MOUNT_LIMIT.bytesMax) throw new ImportError('The file is larger than 256 MiB. Split it.');
+    return decodeText(bytes);
+  },
+};
+
+/** Stops one byte past the limit. */
+const readBytes = async (file: string, bytesMax: number): Promise<Buffer> =>
+  Buffer.concat(await createReadStream(file, { end: bytesMax }).toArray());
+
+function checkUnicode(values: Values): void {
+  for (const [key, value] of Object.entries(values))
+    if (!stringsIn([key, value]).every((text) => text.isWellFormed()))
+      throw new ImportError(`${displayJson(key)} has invalid Unicode, which the server would replace.`);
+}
+
+/** @param check throws ImportError @throws UsageError */
+async function readFile<T>(
+  context: CommandContext,
+  { bytesMax, decode }: Limit,
+  check: (values: Values, format: Format) => T,
+): Promise<T> {
+  const [, file = ''] = context.args;
   const chosen = context.flags.text('input-format')?.toLowerCase();
   if (chosen !== undefined && !INPUT_FORMATS.has(chosen))
     throw new UsageError('-input-format must be env, json or yaml.');
   try {
-    const text = file === '-' ? context.readInput(decodeFile) : await readFileText(file);
+    const text = file === '-' ? context.readInput(decode) : decode(await readBytes(file, bytesMax));
     const format = INPUT_FORMATS.get(chosen ?? '') ?? detectFormat(text, file);
-    const values = parseImport(text, format);
-    checkValues(context, values, format);
-    return values;
+    return check(parseImport(text, format), format);
   } catch (error) {
-    if (!(error instanceof ImportError || (error instanceof Error && 'syscall' in error))) throw error;
+    const isOfFile = error instanceof ImportError || error instanceof NotTextError;
+    if (!(isOfFile || (error instanceof Error && 'syscall' in error))) throw error;
     throw new UsageError(`Error importing ${file === '-' ? 'standard input' : file}: ${error.message}`);
   }
 }
 
+async function importWholeMount(context: CommandContext, at: KvPath): Promise<number> {
+  await checkWholeMount(context, at, ['cas']);
+  const file = await readFile(context, MOUNT_LIMIT, (values) => {
+    const found = asMountFile(values);
+    checkUnicode(found.secrets);
+    return found;
+  });
+  return importMount(context, at, file);
+}
+
 /** `kv import`. @returns the exit code */
 export async function runImport(context: CommandContext): Promise<number> {
-  const [path = '', file = ''] = context.args;
-  return updateSecret(context, path, await readValues(context, file));
+  let at: KvPath;
+  try {
+    at = await locateSecret(context, context.args[0] ?? '', 'write');
+  } catch (error) {
+    if (!(error instanceof IsMount)) throw error;
+    return importWholeMount(context, error.at);
+  }
+  const incoming = await readFile(context, SECRET_LIMIT, (values, format) => {
+    checkUnicode(values);
+    for (const warning of importWarnings(values, format)) context.print.error(`WARNING! ${warning}`);
+    return values;
+  });
+  return updateSecret(context, at, incoming);
 }

@@ -11,6 +11,7 @@ import { NoSecret, readFailure } from '../../../run/environment-path.ts';
 import type { Secret } from '../../../run/references.ts';
 import { kvApiPath, locateKv } from '../kv-mount.ts';
 import type { KvPath } from '../kv-mount.ts';
+import { IsMount } from './mount-file.ts';
 
 /** What is known of a secret. */
 export interface StoredSecret {
@@ -53,7 +54,7 @@ export async function locateSecret(context: CommandContext, argument: string, us
   if (context.flags.commaTexts('keys').includes(''))
     throw new UsageError('-keys has an empty name. Write it as -keys=A,B.');
   const at = await locateKv(context, argument, use);
-  if (`${at.path}/` === at.mount) throw new UsageError(`${at.mount} is a mount. Give the path of a secret in it.`);
+  if (`${at.path}/` === at.mount) throw new IsMount(at);
   return at;
 }
 

@@ -11,12 +11,14 @@ import type { KvPath } from '../kv-mount.ts';
 import { inspectSecret, mayPatch } from './inspect-secret.ts';
 import { printKeys, reportKeys } from './key-report.ts';
 import type { KeyReport } from './key-report.ts';
-import { asSecret, locateSecret, readSecret } from './read-secret.ts';
+import { asSecret, readSecret } from './read-secret.ts';
 import type { StoredSecret } from './read-secret.ts';
 
 export interface Update {
   readonly stored: StoredSecret;
   readonly incoming: Values;
+  /** An absent secret is written even without keys. */
+  readonly createsEmpty?: boolean;
 }
 
 interface Plan extends Update {
@@ -92,7 +94,7 @@ async function warnOfRounding(
 }
 
 /** @throws CommandError, UsageError */
-function planUpdate(context: CommandContext, { stored, incoming }: Update): Plan {
+function planUpdate(context: CommandContext, { stored, incoming, createsEmpty = false }: Update): Plan {
   const { flags, print } = context;
   const { path } = stored;
   checkVersion(stored, flags.int('cas'));
@@ -102,7 +104,7 @@ function planUpdate(context: CommandContext, { stored, incoming }: Update): Plan
   const before = Object.fromEntries(asSecret({ ...stored, keys: stored.keys ?? Object.keys(incoming) }).values);
   const { data, changes } = mergeKeys(before, incoming, flags.bool('replace'));
   const keys = reportKeys(context, before, data, changes);
-  const isChanged = keys.some(({ change }) => change !== 'unchanged');
+  const isChanged = (createsEmpty && stored.state !== 'present') || keys.some(({ change }) => change !== 'unchanged');
   if (isChanged && stored.state === 'deleted')
     print.error(`WARNING! Version ${String(stored.version)} of ${path} is deleted, so its keys are not carried over.`);
   if (isChanged && stored.version === null && stored.etag === undefined)
@@ -166,9 +168,9 @@ export async function updateSecrets(
   );
 }
 
-/** As `updateSecrets`, for the secret that an argument names. */
-export async function updateSecret(context: CommandContext, argument: string, incoming: Values): Promise<number> {
-  const stored = await inspectSecret(context, await locateSecret(context, argument, 'write'), 'write');
+/** As `updateSecrets`, for one secret. */
+export async function updateSecret(context: CommandContext, at: KvPath, incoming: Values): Promise<number> {
+  const stored = await inspectSecret(context, at, 'write');
   try {
     return await updateSecrets(context, [{ stored, incoming }], false);
   } finally {

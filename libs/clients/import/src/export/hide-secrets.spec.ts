@@ -1,0 +1,34 @@
+import { withoutSecrets } from './hide-secrets.ts';
+
+it.each([
+  ['url', 'ldaps://admin:X@dc1,ldaps://admin:X@dc2', 'ldaps://admin:[hidden]@dc1,ldaps://admin:[hidden]@dc2'],
+  ['address', 'https://ann:X/X@X@host/a', 'https://ann:[hidden]@host/a'],
+  ['jwks_url', 'https://X@host/keys?sig=X&v=X', 'https://[hidden]@host/keys?sig=[hidden]&v=[hidden]'],
+  ['jwks_url', 'https://host/keys?X', 'https://host/keys?[hidden]'],
+  ['connection_url', 'db://host/a?sslmode=disable&password=X', 'db://host/a?sslmode=disable&password=[hidden]'],
+  ['connection_url', "host=a password='X X' user=b", 'host=a password=[hidden] user=b'],
+  ['connection_url', 'server=a;Pwd=X;user=b', 'server=a;Pwd=[hidden];user=b'],
+  ['creation_statements', "CREATE USER a PASSWORD 'X''X';", "CREATE USER a PASSWORD '[hidden]';"],
+  ['creation_statements', "CREATE USER a IDENTIFIED BY 'X'", "CREATE USER a IDENTIFIED BY '[hidden]'"],
+  ['creation_ldif', 'dn: a\nuserPassword: X\ncn: a', 'dn: a\nuserPassword: [hidden]\ncn: a'],
+  ['certificate', '-----BEGIN EC PRIVATE KEY-----\nX', '[hidden]'],
+  ...['password', 'bindpass', 'client_secret', 'API-Key', 'apiKey', 'Authorization', 'github_token'].map((field) => [
+    field,
+    'X',
+    '[hidden]',
+  ]),
+])('hides the secret in %s: %s', (field, text, shown) => {
+  expect(withoutSecrets(text, field)).toBe(shown);
+});
+
+it.each([
+  ['connection_url', 'postgres://{{username}}:{{password}}@db:5432/shop?sslmode=require'],
+  ['connection_url', 'user={{username}} password={{password}}'],
+  ['creation_statements', "CREATE ROLE a PASSWORD '{{password}}'"],
+  ['allowed_redirect_uris', 'http://localhost:8250/users/ann@example.com'],
+  ['password_policy', 'digits'],
+  ['token_policies', 'secret'],
+  ['password', ''],
+])('keeps %s: %s', (field, text) => {
+  expect(withoutSecrets(text, field)).toBe(text);
+});
