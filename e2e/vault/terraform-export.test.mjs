@@ -62,10 +62,10 @@ describe('an export of mixed objects', { skip: skipWithout(terraform, providerMi
     assert.deepEqual(await workspace.plan(), []);
     assert.equal(workspace.attributes('vault_auth_backend.sys_auth_odd').description, NAMES.join());
 
-    // The provider stores this default, and changes no other setting.
+    // The provider adds its defaults to a PostgreSQL connection, and changes no other object.
     const ledger = 'database/config/ledger.json';
     const { files } = await exportTo(active);
-    files[ledger] = files[ledger].replace(/ +"password_authentication": "password",\n/, '');
-    assert.deepEqual(files, first);
+    assert.partialDeepStrictEqual(JSON.parse(files[ledger]), JSON.parse(first[ledger]));
+    assert.deepEqual({ ...files, [ledger]: first[ledger] }, first);
   });
 });

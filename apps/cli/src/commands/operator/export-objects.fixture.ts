@@ -24,6 +24,7 @@ const mounts = (table: string, types: string): Writes =>
 
 const system = (host: string): Writes => ({
   'sys/mounts/apps/kv': { type: 'kv', options: { version: '2' }, config: { max_lease_ttl: '2h' }, description: 'Apps' },
+  'sys/auth/noted': { type: 'userpass', description: `See https://ann:${SECRET}@wiki.example.com` },
   'sys/policies/acl/reader': { policy: 'path "apps/kv/data/${x}/*" {\n  capabilities = ["read"]\n}\n' },
   'sys/policies/acl/team/writer': { policy: 'path "apps/kv/data/*" { capabilities = ["update"] }' },
   'sys/policies/password/digits': { policy: 'length = 20\nrule "charset" { charset = "0123456789" }' },

@@ -126,6 +126,13 @@ it.each([
   expect(files()).toMatchObject(before);
 });
 
+it("reads the system and an AppRole mount with the manual's policy", async () => {
+  const manual = fs.readFileSync(new URL('../../../../../docs/operations/export.md', import.meta.url), 'utf8');
+  const { err } = await run('', await server.callerWith(/```hcl\n([^`]+)/.exec(manual)?.[1] ?? ''));
+  expect(err).toContain('  * pki/roles/: permission denied');
+  expect(err).not.toMatch(/\* (sys|identity|auth\/(token|approle))\/.*permission denied/);
+});
+
 it('opens no approval request, and succeeds once that path is ignored', async () => {
   const approval = 'control_group = { factor "a" { identity { group_names = ["staff"], approvals = 1 } } }';
   const env = await server.callerWith(`${READS_ALL}\npath "ssh/roles/admin" { capabilities = ["read"]\n${approval} }`);

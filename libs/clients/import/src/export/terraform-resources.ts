@@ -37,10 +37,11 @@ const secretsEngine: Importer = ({ name, data }) =>
   BUILT_IN.test(String(data.type)) ? [] : [{ type: 'mount', id: name }];
 
 /** Terraform would generate an invalid `listing_visibility`. Without `tune`, it leaves the tuning as it is. */
-const authMethod: Importer = ({ name, data: { type, description, local } }) =>
-  BUILT_IN.test(String(type))
-    ? []
-    : [{ type: 'auth_backend', id: name, attributes: { type, path: name, description, local } }];
+const authMethod: Importer = ({ name, data: { type, description, local }, settings }) => {
+  const hasSecret = settings.description !== description;
+  if (hasSecret || BUILT_IN.test(String(type))) return [];
+  return [{ type: 'auth_backend', id: name, attributes: { type, path: name, description, local } }];
+};
 
 const TOKEN_ROLE_FIELDS = [
   ...['allowed_entity_aliases', 'allowed_policies', 'allowed_policies_glob', 'disallowed_policies'],
