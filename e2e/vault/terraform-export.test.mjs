@@ -50,6 +50,19 @@ describe('an export of mixed objects', { skip: skipWithout(terraform, providerMi
     assert.deepEqual((await exportTo(former)).files, first);
   });
 
+  it('has the same bytes after a restore', async () => {
+    const active = await cluster.active();
+    const snapshot = join(cluster.folder, 'export.snap');
+    const raft = (...args) => cluster.cli(active, ['operator', 'raft', 'snapshot', ...args, snapshot]);
+    assert.equal((await raft('save')).code, 0);
+    await cluster.must('POST', 'auth/approle/role/later', { token_ttl: 60 });
+    assert.ok('auth/approle/role/later.json' in (await exportTo(active)).files);
+    const restored = await raft('restore');
+    assert.equal(restored.code, 0, restored.stderr);
+    await cluster.ready();
+    assert.deepEqual((await exportTo(await cluster.active())).files, first);
+  });
+
   it('is imported by Terraform, whose next plan is empty', async () => {
     const active = await cluster.active();
     const { directory, stdout } = await exportTo(active, '-format=terraform');

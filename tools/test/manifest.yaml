@@ -252,6 +252,7 @@ tasks:
       - libs/encryption/seals/src/pkcs11/cryptoki.spec.ts
       - libs/encryption/seals/src/pkcs11/pkcs11.spec.ts
       - libs/encryption/seals/src/pkcs11/token-login.spec.ts
+  specs/export: { tier: core, seconds: 15, specs: [apps/cli/src/commands/operator/export.spec.ts] }
   specs/gcp-contract: { tier: rotating, seconds: 6, specs: [libs/plugins/secrets/gcp/src/contract.spec.ts] }
   specs/hsm-opencryptoki:
     tier: rotating
@@ -1006,6 +1007,6 @@ tasks:
     cores: all
     needs: [influxdb, mariadb, moto, netns, openssl, postgresql, rabbitmq, redis, slapd, softhsm, vault]
   vault/terraform-destroy: { tier: rotating, seconds: 40, needs: [netns, postgresql, vault] }
-  vault/terraform-export: { tier: rotating, seconds: 50, needs: [netns, vault] }
+  vault/terraform-export: { tier: rotating, seconds: 60, needs: [netns, vault] }
   vault/terraform-scep: { tier: rotating, seconds: 15, needs: [netns, vault] }
   vault/typescript-plugin: { tier: rotating, seconds: 94, needs: [netns, root, vault] }
