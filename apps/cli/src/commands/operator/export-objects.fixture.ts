@@ -1,4 +1,4 @@
-/* A cluster with objects of many kinds, for the specs and the Terraform test of `operator export`. It needs no other server. */
+/* Objects of many kinds, for the specs and the Terraform test of `operator export`. They need no other server. */
 import { generateKeyPairSync } from 'node:crypto';
 
 type Data = Readonly<Record<string, unknown>>;

@@ -25,7 +25,7 @@ export interface FileFormat {
   };
 }
 
-/** Makes any text a short name of lowercase letters, digits, `_`, `-` and the separator. It ends with the text's hash. */
+/** Makes any text a short name of lowercase letters, digits, `_` and `-`, followed by the separator and a hash. */
 export function hashedName(text: string, separator: string): string {
   const readable = text.toLowerCase().replaceAll(/[^a-z0-9-]+/g, '_');
   // JSON keeps unpaired surrogates apart, which UTF-8 would not.

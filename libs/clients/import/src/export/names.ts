@@ -22,7 +22,7 @@ const ID_FIELDS: ReadonlySet<string> = new Set([
 /** Fields whose text may have IDs in it, such as the accessor in `{{identity.entity.aliases.ACCESSOR.name}}`. */
 const TEXT_FIELD = /^(policy|allowed_\w+|default_\w+|username_format|\w*template)$/;
 
-/** In a child namespace, an ID ends with a dot and the ID of the namespace. In a template, a dot may also begin a field. */
+/** What follows the dot is the ID of a child namespace, which belongs to the ID, or a field in a template. */
 const ID = /\b([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|auth_[\w-]+_[0-9a-f]{8})\b(\.\w+)?/g;
 
 /** An object's settings, with names. */

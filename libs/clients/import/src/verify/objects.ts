@@ -1,4 +1,4 @@
-/** What is read from both servers, and by an export. Only the paths that are named here are read: a read may issue credentials. */
+/** What a comparison and an export read. Only the paths that are named here are read: a read may issue credentials. */
 export interface Kind {
   /** Below the mount. With `list`, the name of each object is appended. */
   readonly path: string;

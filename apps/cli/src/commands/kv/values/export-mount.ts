@@ -35,7 +35,7 @@ async function readSecrets(context: CommandContext, reader: ExportReader, at: Kv
   return Object.fromEntries(secrets.sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-/** The current version of each secret that the token may read. It opens no approval request. @throws CommandError, UsageError */
+/** The current version of each readable secret. It opens no approval request. @throws CommandError, UsageError */
 export async function readMount(
   context: CommandContext,
   at: KvPath,

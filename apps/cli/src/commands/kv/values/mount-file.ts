@@ -31,7 +31,7 @@ export class IsMount extends UsageError {
   }
 }
 
-/** @throws UsageError if one of these flags is given, or it is no KV mount: a read of another could issue credentials */
+/** @throws UsageError for one of these flags, or for another engine's mount, where a read could issue credentials */
 export async function checkWholeMount(context: CommandContext, at: KvPath, flags: readonly string[]): Promise<void> {
   const stray = flags.find((name) => context.flags.has(name));
   if (stray)
