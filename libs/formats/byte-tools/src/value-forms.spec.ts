@@ -25,6 +25,11 @@ describe.each(['Zq81xw0Lm4Tb', 'ab/cd+e "f"?é>>>9100==', 'first line\nsecond li
   });
 });
 
+it('finds a value at the end of megabytes of base64', () => {
+  const text = base64(`${'. '.repeat(4_000_000)}Zq81xw0Lm4Tb`);
+  expect(new ValueFinder(['Zq81xw0Lm4Tb']).valuesIn(text).size).toBe(1);
+});
+
 describe('secretValuesOf', () => {
   const valuesOf = (data: unknown) => leavesOf(data).flatMap(secretValuesOf);
 

@@ -8,10 +8,10 @@ export const MIN_SEARCHED_LENGTH = 12;
 const DECODINGS_MAX = 3;
 const HASHES = 1 << 18;
 const LINE_BREAK = /\r?\n[ \t]*/g;
-/** Both alphabets. 16 characters encode `MIN_SEARCHED_LENGTH` bytes. */
-const BASE64_RUN = /[\w+/-]{16,}/g;
+/** Both alphabets. 16 characters encode `MIN_SEARCHED_LENGTH` bytes. `{16,}` would overflow the stack in a long run. */
+const BASE64_RUN = /[\w+/-]{16}[\w+/-]*/g;
 /** What is left of decoded bytes without invalid UTF-8. Random bytes seldom have such a run. */
-const READABLE_RUN = /[^\uFFFD]{12,}/g;
+const READABLE_RUN = /[^\uFFFD]{12}[^\uFFFD]*/g;
 const PERCENT_ESCAPE = /%[\da-f]{2}/i;
 const JSON_ESCAPE = /\\(?:["\\/bfnrt]|u[\da-fA-F]{4})/g;
 
