@@ -3193,6 +3193,7 @@ type SysWriteInternalAuditSearchResult = Envelope & {
           readonly id?: string;
           readonly operation?: string;
           readonly path?: string;
+          readonly reason?: string;
           readonly remote_address?: string;
           readonly namespace?: { readonly id?: string; readonly path?: string };
           readonly [name: string]: unknown;
