@@ -7,6 +7,7 @@ export type ErrorDetail =
   | { readonly type: 'role-not-found' | 'audience-mismatch' | 'account-not-authorized' }
   | { readonly type: 'wrong-password' }
   | { readonly type: 'cas-mismatch' }
+  | { readonly type: 'temporary-access-denied' }
   | { readonly type: 'invalid-field'; readonly field: string; readonly reason: string }
   | { readonly type: 'approval-required'; readonly approvers: string }
   | { readonly type: 'mfa-required'; readonly methods: readonly { readonly name: string; readonly type: string }[] }

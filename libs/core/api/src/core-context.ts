@@ -68,6 +68,8 @@ export interface CoreRequestContext extends RequestContext {
   /** The MFA methods that the request has passed, and its approvals. */
   readonly verifiedMfa?: Access['verifiedMfa'];
   readonly authorizations?: Access['authorizations'];
+  /** The caller's reason, or '' for none. An approved request has the one that its approvers saw. */
+  readonly reason?: () => string;
   /** The request has `X-Vault-MFA`, which engines do not see. */
   readonly hasMfaHeader?: boolean;
   /** Validates further MFA methods by that header. @throws RequestError as `StepUpMfa.stepUp` */

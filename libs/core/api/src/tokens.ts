@@ -90,6 +90,8 @@ export interface TokenEntry {
   readonly sources?: readonly TokenSource[];
   /** The entities of its ancestors, where a token role gave it another one. It is denied while one is barred. */
   readonly ancestorEntityIds?: readonly string[];
+  /** Of a token for temporary access: it is valid only while its entity is in this group, and creates no tokens. */
+  readonly temporaryGroupId?: string;
   readonly noIdentityPolicies: boolean;
   readonly internal?: Readonly<Record<string, unknown>>;
   /** Of an agent that shows a token of another issuer: each of them has to allow a request as well. */
@@ -130,6 +132,7 @@ export interface NewToken {
   /** The token store sets these two. */
   readonly sources?: readonly TokenSource[];
   readonly ancestorEntityIds?: readonly string[];
+  readonly temporaryGroupId?: string;
   readonly noIdentityPolicies?: boolean;
   readonly internal?: Readonly<Record<string, unknown>>;
   readonly wrapping?: boolean;

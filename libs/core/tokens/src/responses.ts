@@ -48,6 +48,7 @@ export const roleResponse = returns.data({
   orphan: schema.bool('Whether its tokens have no parent.'),
   renewable: schema.bool('Whether they can be renewed.'),
   path_suffix: schema.string('Suffix of their path.'),
+  temporary_access_group: schema.string('The group whose members get temporary access by it.').optional(),
   token_ttl: schema.int('Their default TTL, in seconds.').optional(),
   token_max_ttl: schema.int('Their maximum TTL, in seconds.').optional(),
   token_explicit_max_ttl: schema.int('Hard limit on their lifetime, in seconds.'),
@@ -60,6 +61,16 @@ export const roleResponse = returns.data({
   explicit_max_ttl: schema.int('Deprecated: see `token_explicit_max_ttl`.'),
   bound_cidrs: schema.strings('Deprecated: see `token_bound_cidrs`.').optional(),
 });
+
+export const temporaryTokenShape = {
+  entity_id: schema.string('ID of its entity.'),
+  client_name: schema.string('Name of its requester, for display.'),
+  reason: schema.string("The requester's reason."),
+  approved_by: schema.strings('Names of the approvers; empty for emergency access.'),
+  issue_time: schema.string('When it was issued (RFC 3339).'),
+  expire_time: schema.string('When it expires, or the login that requested it if that is earlier (RFC 3339).'),
+  valid: schema.bool('False once it has ended, while its leases may still be valid.'),
+};
 
 export const batchKeysResponse = returns.data({
   version: schema.int('Version of the key for new batch tokens.'),

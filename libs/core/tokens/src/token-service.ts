@@ -62,6 +62,7 @@ import type { CleanUp } from './revocations.ts';
 import { RevokedTokens } from './revoked-tokens.ts';
 import { findRootTokens, rootToken } from './root-token.ts';
 import { Salts, TOKEN_LENGTH_MAX } from './salts.ts';
+import { TemporaryAccess } from './temporary-access.ts';
 import { tidyTokens } from './tidy.ts';
 import type { TidyResult } from './tidy.ts';
 import { TokenTasks } from './token-tasks.ts';
@@ -94,7 +95,7 @@ export interface TokenServiceDeps extends BatchKeyDeps {
   readonly quotas: () => Pick<Quotas, 'refuseFull'>;
   readonly identity: () => Pick<
     Identity,
-    'agentToken' | 'entityForLogin' | 'followLogin' | 'isBarred' | 'linkedIds' | 'policiesOf'
+    'agentToken' | 'entity' | 'entityForLogin' | 'followLogin' | 'isBarred' | 'linkedIds' | 'policiesOf'
   >;
   readonly secondFactor: () => SecondFactor;
   readonly router: () => Router;
@@ -131,6 +132,7 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer, Tok
   readonly batchKeys: BatchKeys;
   readonly batchRevocations: BatchRevocations;
   readonly lineage: Lineage;
+  readonly temporaryAccess: TemporaryAccess;
   readonly uiSessions: UiSessions;
   readonly withdrawals: WithdrawalRecords;
   readonly revocable: TokenWithdrawals['revocable'] = {
@@ -186,6 +188,12 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer, Tok
       storedToken: (saltedId) => this.#stored(saltedId),
       revokeTree: (saltedId) => this.revokeTree(saltedId),
     });
+    this.temporaryAccess = new TemporaryAccess({
+      ...deps,
+      storedToken: (saltedId) => this.#stored(saltedId),
+      validToken: (saltedId) => this.bySaltedId(saltedId),
+      revokeTree: (saltedId) => this.revokeTree(saltedId),
+    });
   }
 
   get #salts(): Salts {
@@ -200,6 +208,7 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer, Tok
     this.#unsubscribe = this.#deps.backend.subscribe((batch) => {
       this.#tasks.queue.applied(batch);
       this.#cleanup.queue.applied(batch);
+      this.temporaryAccess.applied(batch);
       for (const key of changedBelow(batch.keys, REVOKING_KEYS)) {
         const saltedId = key.slice(REVOKING_KEYS.length);
         this.#revocations.recorded(saltedId);
@@ -223,6 +232,7 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer, Tok
     this.#revocations.activate();
     this.#tasks.queue.start();
     this.#cleanup.queue.start();
+    this.temporaryAccess.activate();
     // Now, so that secondaries have a promoted cluster's key before any token depends on it.
     transactor
       .run((tx) => this.batchKeys.current(tx))
@@ -233,6 +243,7 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer, Tok
     this.#revocations.deactivate();
     this.#tasks.queue.stop();
     this.#cleanup.queue.stop();
+    this.temporaryAccess.deactivate();
   }
 
   /**
@@ -281,15 +292,15 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer, Tok
 
   /** The state of a token's own entity is not asked here: the authorizer denies its requests. */
   #isWithdrawn(reader: Pick<Transaction, 'getParsed'>, entry: TokenEntry): MaybePromise<boolean> {
-    const { ancestorEntityIds } = entry;
+    const { ancestorEntityIds, temporaryGroupId } = entry;
     const hasLostSource = this.withdrawals.isWithdrawn(reader, entry);
-    if (!ancestorEntityIds) return hasLostSource;
-    return whenReady(hasLostSource, (hasLost) => hasLost || this.#isAnyBarred(ancestorEntityIds));
+    if (!ancestorEntityIds && !temporaryGroupId) return hasLostSource;
+    return whenReady(hasLostSource, (hasLost) => hasLost || this.#isWithdrawnByIdentity(entry));
   }
 
-  async #isAnyBarred(entityIds: readonly string[]): Promise<boolean> {
-    for (const id of entityIds) if (await this.#deps.identity().isBarred(id)) return true;
-    return false;
+  async #isWithdrawnByIdentity({ ancestorEntityIds = [], temporaryGroupId, entityId }: TokenEntry): Promise<boolean> {
+    for (const id of ancestorEntityIds) if (await this.#deps.identity().isBarred(id)) return true;
+    return temporaryGroupId !== undefined && !(await this.temporaryAccess.isMember(entityId, temporaryGroupId));
   }
 
   readonly #ifGranted = (entry: TokenEntry | undefined): MaybePromise<TokenEntry | undefined> => {

@@ -10,7 +10,7 @@ import {
 import type { Clock, MaybePromise } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';
 import type { NamespaceRef, Request, Response, WrapInfo } from '@coffer/sdk';
-import { isApproved } from '@coffer/core-authorizer';
+import { isApproved, writerOf } from '@coffer/core-authorizer';
 import { encodeJson, placeOfId } from '@coffer/core-records';
 import { EMPTY } from '@coffer/core-scheduler';
 import type {
@@ -132,14 +132,16 @@ export class WrappingService implements Wrapping, WrappingImport, TokenBelonging
     wantedTtlSeconds: number,
     wrappedAccessor: string | undefined,
   ): MaybePromise<WrapInfo> {
-    const ttlSeconds = Math.min(wantedTtlSeconds, this.#deps.ttlSecondsMax);
-    return this.#store(tx, request, {
+    const wrapped = {
       response,
       createdMs: this.#deps.clock.nowMs(),
       creationPath: creationPathOf(request),
-      ttlSeconds,
+      ttlSeconds: Math.min(wantedTtlSeconds, this.#deps.ttlSecondsMax),
       ...(wrappedAccessor === undefined ? {} : { wrappedAccessor }),
-    });
+    };
+    const caller = writerOf(tx)?.token;
+    if (!caller?.temporaryGroupId) return this.#store(tx, request, wrapped);
+    return this.#storeAsChild(tx, request, wrapped, caller.saltedId);
   }
 
   /**
@@ -279,7 +281,9 @@ export class WrappingService implements Wrapping, WrappingImport, TokenBelonging
     if (wrapped.held) throw badRequest('a pending control group request cannot be rewrapped');
     this.#take(tx, found);
     const ttlSeconds = Math.min(wrapped.ttlSeconds, request.wrapTtlSeconds || wrapped.ttlSeconds);
-    return this.#store(tx, request, { ...wrapped, ttlSeconds, createdMs: this.#deps.clock.nowMs() });
+    const rewrapped = { ...wrapped, ttlSeconds, createdMs: this.#deps.clock.nowMs() };
+    const { parent } = found.entry;
+    return parent === '' ? this.#store(tx, request, rewrapped) : this.#storeAsChild(tx, request, rewrapped, parent);
   }
 
   adopt(
@@ -303,12 +307,26 @@ export class WrappingService implements Wrapping, WrappingImport, TokenBelonging
     if (wrapped?.held) await this.history.closeRevoked(tx, { ...wrapped, held: wrapped.held, accessor });
   };
 
-  async #store(tx: Transaction, request: Request, wrapped: WrappedResponse): Promise<WrapInfo> {
+  /** What a token for temporary access has wrapped ends with that token. @throws RequestError `invalid-token` */
+  async #storeAsChild(
+    tx: Transaction,
+    request: Request,
+    wrapped: WrappedResponse,
+    parentId: string,
+  ): Promise<WrapInfo> {
+    const parent = await this.#deps.tokens.inTransaction(tx, parentId);
+    if (!parent) throw new RequestError('invalid-token');
+    const secondsLeft = Math.max(1, Math.floor((parent.expiresMs - wrapped.createdMs) / 1000));
+    return this.#store(tx, request, { ...wrapped, ttlSeconds: Math.min(wrapped.ttlSeconds, secondsLeft) }, parent);
+  }
+
+  async #store(tx: Transaction, request: Request, wrapped: WrappedResponse, parent?: TokenEntry): Promise<WrapInfo> {
     const { ttlSeconds, createdMs, creationPath, wrappedAccessor = '' } = wrapped;
     refuseRaw(wrapped.response);
     if (!Number.isSafeInteger(ttlSeconds) || ttlSeconds <= 0) throw badRequest('the wrapping TTL must be positive');
     const { token, entry } = await this.#deps.tokens.create(tx, {
       namespace: this.#takenFrom.get(tx) ?? request.namespace,
+      ...(parent && { parent }),
       policies: [wrapped.held ? HOLDING_POLICY : WRAPPING_POLICY],
       path: withoutEndSlashes(request.path),
       metadata: null,

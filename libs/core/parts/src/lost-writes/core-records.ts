@@ -17,6 +17,7 @@ import { lostTokensAndLeases } from './tokens-and-leases.ts';
 const DERIVED = [
   ...['parent', 'elsewhere', 'revoking', 'created', 'summary', 'due', 'cleanup'].map((index) => `sys/token/${index}/`),
   'sys/token/expiry-watermarks',
+  'sys/token/temporary/',
   ...['due', 'away', 'token', 'failing', 'irrevocable', 'batch-owner', 'awaited', 'unconfirmed'].map(
     (index) => `sys/expire/${index}/`,
   ),

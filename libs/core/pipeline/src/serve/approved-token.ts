@@ -5,12 +5,18 @@ import type { Transaction } from '@coffer/storage';
 import type { ServingRun } from '../run.ts';
 import { rehearseRead } from './rehearsed-read.ts';
 
-/** See `HeldRequest.token`. Has no effects. */
+/**
+ * See `HeldRequest.token`. Has no effects.
+ *
+ * @throws RequestError for temporary access that no approval could grant: its requester should not wait for one
+ */
 export async function previewToken(run: ServingRun, tx: Transaction): Promise<TokenPreview | null | undefined> {
   const { path, route } = run;
   if (!path.previewToken || route.mount.entry.external) return undefined;
   const preview = await rehearseRead(run, tx, path.previewToken);
-  return preview instanceof RequestError ? null : preview;
+  if (!(preview instanceof RequestError)) return preview;
+  if (preview.detail?.type === 'temporary-access-denied') throw preview;
+  return null;
 }
 
 const isSubset = (names: readonly string[], all: readonly string[]): boolean =>

@@ -1,6 +1,7 @@
 import { clientName } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { Caller, LeaseEnd, OffLoopWork, Operation, Request } from '@coffer/sdk';
+import { reasonOf } from '@coffer/core-api';
 import type { Access, CoreRequestContext, HeldRequest, LiveMount, TokenEntry } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
 import { isHiddenFromScan, permits } from '@coffer/core-authorizer';
@@ -49,6 +50,7 @@ export function contextFor(run: RoutedRun, transaction: Transaction, warnings: s
     decision: run.decision,
     verifiedMfa: run.verifiedMfa,
     authorizations: run.authorizations,
+    reason: () => (run.held ? (run.held.reason ?? '') : reasonOf(run.request)),
     hasMfaHeader: run.request.headers['x-vault-mfa'] !== undefined,
     stepUp: (required) => validateMfa(run, required),
     reauthorize: () => reauthorize(run),

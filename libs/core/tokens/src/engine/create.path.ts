@@ -23,6 +23,12 @@ import { callerOf } from './caller.ts';
 import type { TokenEngineDeps } from './deps.ts';
 import { roles } from './role.ts';
 import type { TokenRole } from './role.ts';
+import {
+  recordTemporaryAccess,
+  rejectTemporaryCreator,
+  requireApprovalOrMfa,
+  temporaryGroupIdOf,
+} from './temporary-roles.ts';
 import { policiesForToken } from './token-policies.ts';
 
 /** What cannot be read is refused in Vault's words: so the handler reads it itself. */
@@ -216,6 +222,8 @@ function refuseFromAbove({ sent, sudo }: TokenRequest): void {
 async function newToken(deps: TokenEngineDeps, asked: TokenRequest): Promise<NewToken> {
   const { sent, context, parent, sudo, role } = asked;
   const { namespace } = context.request;
+  const groupName = role?.temporaryAccessGroup;
+  const temporaryGroupId = groupName && (await temporaryGroupIdOf(deps, groupName, parent, context));
   const fromAbove = namespace.id !== parent.namespace.id;
   if (fromAbove) refuseFromAbove(asked);
   const type = tokenType(asked);
@@ -263,6 +271,7 @@ async function newToken(deps: TokenEngineDeps, asked: TokenRequest): Promise<New
     numUses: batch ? 0 : fewestUses(sent.num_uses, role),
     boundCidrs: endless ? [] : boundCidrs,
     role: asked.roleName,
+    ...(temporaryGroupId && { temporaryGroupId }),
     ...(sent.entity_alias !== '' && { internal: { entity_alias: foldName(sent.entity_alias) } }),
     ...entityOf(explicitEntity, orphan, parent),
   };
@@ -302,6 +311,7 @@ async function parentOf(deps: TokenEngineDeps, context: RequestContext): Promise
   const parent = await deps.tokens().inTransaction(coreContext(context).transaction, caller.saltedId);
   if (!parent) throw new RequestError('invalid-token');
   if (parent.numUses !== 0) throw badRequest('restricted use token cannot generate child tokens');
+  rejectTemporaryCreator(parent);
   return parent;
 }
 
@@ -356,6 +366,7 @@ async function create(deps: TokenEngineDeps, asked: RoutedRequest): Promise<Resp
   const parent = await parentOf(deps, context);
   const sudo = sudoDecision(context);
   const token = await newToken(deps, { ...asked, parent, sudo: sudo !== undefined });
+  if (token.temporaryGroupId) requireApprovalOrMfa(context);
   if (sent.id !== '') {
     context.warn('Supplying a custom ID for the token makes it only as hard to guess as that ID is.');
     if (token.id !== undefined) {
@@ -367,6 +378,7 @@ async function create(deps: TokenEngineDeps, asked: RoutedRequest): Promise<Resp
     transaction,
     await withCreators(tokens, deps.policies(), token, parent, { ...coreContext(context), decision: sudo }),
   );
+  if (token.temporaryGroupId) await recordTemporaryAccess(deps, created.entry, parent, context);
   for (const name of token.policies) {
     if (name !== 'root' && !(await deps.policies().get(token.namespace, name)))
       context.warn(`Policy "${name}" does not exist`);

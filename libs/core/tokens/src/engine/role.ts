@@ -12,6 +12,8 @@ export interface TokenRole {
   readonly orphan: boolean;
   readonly renewable: boolean;
   readonly pathSuffix: string;
+  /** The name of the group whose members get temporary access by this role. Absent for an ordinary role. */
+  readonly temporaryAccessGroup?: string | undefined;
   readonly parameters: TokenParameters;
   /** Set by the older names of the fields, and shown under them. */
   readonly legacyPeriodSeconds: number;

@@ -15,6 +15,7 @@ import { coreContext } from '@coffer/core-authorizer';
 import type { DataOf, FieldValues, PathDeclaration, RequestContext, TokenParameters } from '@coffer/sdk';
 import { roles } from './role.ts';
 import type { TokenRole } from './role.ts';
+import { checkTemporaryRole } from './temporary-roles.ts';
 import { roleResponse } from '../responses.ts';
 
 /** Each is compared with every policy of a new token. */
@@ -40,6 +41,11 @@ const roleFields = {
   orphan: field.bool('Create orphan tokens, which have no parent.'),
   renewable: field.bool('Whether tokens may be renewed.'),
   path_suffix: field.string('Suffix for the path of the tokens, so that they can be revoked by prefix.'),
+  temporary_access_group: field.string(
+    'Makes this a role for temporary access by the members of this group. Each token needs a reason, and an ' +
+      'approval or MFA. It creates no tokens, and ends when its entity leaves the group.',
+    { sinceFormat: 8 },
+  ),
   period: field.duration('Deprecated alias of token_period.', { deprecated: true, newerName: 'token_period' }),
   explicit_max_ttl: field.duration('Deprecated alias of token_explicit_max_ttl.', {
     deprecated: true,
@@ -113,6 +119,7 @@ function apply(sent: RoleFields, before: TokenRole): TokenRole {
     orphan: sent.orphan ?? before.orphan,
     renewable: sent.renewable ?? before.renewable,
     pathSuffix,
+    temporaryAccessGroup: (sent.temporary_access_group ?? before.temporaryAccessGroup) || undefined,
     parameters,
     legacyPeriodSeconds: sent.token_period === undefined ? (sent.period ?? before.legacyPeriodSeconds) : 0,
     legacyExplicitMaxTtlSeconds:
@@ -121,6 +128,7 @@ function apply(sent: RoleFields, before: TokenRole): TokenRole {
       sent.token_bound_cidrs === undefined ? (sent.bound_cidrs?.map(shortCidr) ?? before.legacyBoundCidrs ?? []) : [],
   };
   refuseBatch(after);
+  checkTemporaryRole(after);
   return after;
 }
 
@@ -176,6 +184,7 @@ function describe(name: string, role: TokenRole): DataOf<typeof roleResponse> {
     orphan: role.orphan,
     renewable: role.renewable,
     path_suffix: role.pathSuffix,
+    ...(role.temporaryAccessGroup && { temporary_access_group: role.temporaryAccessGroup }),
     period: role.legacyPeriodSeconds,
     explicit_max_ttl: role.legacyExplicitMaxTtlSeconds,
     ...(role.legacyBoundCidrs?.length ? { bound_cidrs: role.legacyBoundCidrs } : {}),

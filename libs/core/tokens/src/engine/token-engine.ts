@@ -9,6 +9,7 @@ import { revokeBatchPath } from './revoke-batch.path.ts';
 import { revokePaths } from './revoke.path.ts';
 import { roles } from './role.ts';
 import { rolePath, rolesPath } from './roles.path.ts';
+import { temporaryTokenPaths } from './temporary-tokens.path.ts';
 import { allowedPatternsOf } from './token-policies.ts';
 
 function tidyPath(deps: TokenEngineDeps): PathDeclaration<null> {
@@ -63,6 +64,7 @@ export function createTokenEngine(deps: TokenEngineDeps): EngineType<null> {
       revokeBatchPath(deps),
       rolesPath,
       rolePath,
+      ...temporaryTokenPaths(deps),
       tidyPath(deps),
     ],
     create: () => null,
