@@ -26,6 +26,26 @@ const WRAPPING_KEY = generateKeyPairSync('rsa', { modulusLength: 2048 }).publicK
 const SEAL_STATUS = { type: 'shamir', initialized: true, sealed: false, t: 1, n: 1, progress: 0 };
 const PLUGIN_CHECK = { status: 'ok', type: 'secret', version: '', registered: false, changed_fields: [], nodes: [] };
 
+const ON_CALL_ROLE = 'project.shop.prod.on-call';
+const ON_CALL_TOKEN = {
+  entity_id: 'e',
+  client_name: 'ann',
+  reason: 'r',
+  approved_by: [],
+  expire_time: '',
+  valid: true,
+};
+/** The root token has no entity, so it cannot be on call. */
+const TEMPORARY_ACCESS = {
+  'GET identity/group/name/project.shop': {
+    data: { metadata: { coffer_project: '2', mount: 'secret/', environments: 'prod', on_call: 'prod=60' } },
+  },
+  'GET auth/token/lookup-self': { data: { identity_policies: ['project.shop.on-call'] } },
+  [`POST auth/token/create/${ON_CALL_ROLE}`]: { auth: { client_token: 't', lease_duration: 60 } },
+  [`LIST auth/token/roles/${ON_CALL_ROLE}/tokens`]: { data: { key_info: { a: ON_CALL_TOKEN } } },
+  [`DELETE auth/token/roles/${ON_CALL_ROLE}/tokens/e/a`]: null,
+};
+
 /** In order: a case may need what an earlier one has done. */
 export const CASES: readonly Case[] = [
   ...plain('write cubbyhole/a k=1', 'read cubbyhole/a', 'list cubbyhole', 'delete cubbyhole/a', 'path-help sys/auth'),
@@ -78,6 +98,9 @@ export const CASES: readonly Case[] = [
     'remove shop userpass/ann',
     'delete -yes shop',
   ].map((words) => ({ line: `project ${words}`, advice: /^GET|^LIST|dependents|trial|capabilities/ })),
+  { line: 'access request -env=prod -reason=r shop', scripted: TEMPORARY_ACCESS },
+  { line: 'access end shop a', scripted: TEMPORARY_ACCESS },
+  { line: 'access list shop', scripted: TEMPORARY_ACCESS },
 
   ...plain('access who secret/data/app', 'access of userpass/ann', 'access remove -yes userpass/ann'),
   ...plain('incident report <leaked>', 'incident respond -yes <leaked>', 'incident exposed'),

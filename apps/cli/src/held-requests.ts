@@ -20,6 +20,8 @@ const SELF_REPORTING: readonly string[] = [
     'mcp',
     'run',
     'access remove',
+    'access request',
+    'access end',
     'incident report',
     'incident respond',
     'incident dismiss',

@@ -1,5 +1,6 @@
 import type { Data, KeyInfo } from '@coffer/api-types';
 import { formatDuration, visibleLine } from '@coffer/kernel';
+import { requestedAccessOf } from '@coffer/projects';
 import { HIDES_FOLDER, displayJson, displayKey, displayLines } from '@coffer/secret-files';
 import { titledTable } from '../output/table.ts';
 import { dependentLines } from './dependents.ts';
@@ -7,8 +8,12 @@ import { dependentLines } from './dependents.ts';
 export type Summary = KeyInfo<'LIST sys/control-group/reviews'>;
 export type Review = Data<'POST sys/control-group/review'>;
 
-const subjectOf = ({ secret, namespace_path: namespace, request_operation, request_path }: Summary): string =>
-  secret ? `${secret.action} ${namespace}${secret.mount}${secret.name}` : `${request_operation} ${request_path}`;
+function subjectOf({ secret, namespace_path: namespace, request_operation, request_path: path }: Summary): string {
+  if (secret) return `${secret.action} ${namespace}${secret.mount}${secret.name}`;
+  const access = requestedAccessOf(path.slice(namespace.length));
+  if (access) return `temporary access to ${access.environment} of the project ${namespace}${access.project}`;
+  return `${request_operation} ${path}`;
+}
 
 const STATES = {
   pending: 'Waiting for approval',

@@ -5,6 +5,7 @@ import { approvalCommands } from './approval.ts';
 import { debugCommands } from './debug.ts';
 import { eventsCommands } from './events.ts';
 import { accessRemove } from './access-remove.ts';
+import { temporaryAccessCommands } from './access-temporary.ts';
 import { incidentCommands } from './incident.ts';
 import { mcpCommands } from './mcp.ts';
 import { monitorCommands } from './monitor.ts';
@@ -94,6 +95,7 @@ export const COMMANDS: readonly Command[] = [
   ...auditCommands,
   ...incidentCommands,
   accessRemove,
+  ...temporaryAccessCommands,
   ...pathHelpCommands,
   ...namespaceCommands,
   ...completionCommands,
@@ -148,7 +150,7 @@ const group = (name: string, synopsis: string): CommandGroup => ({
 
 /** Words with commands below them. */
 export const GROUPS: readonly CommandGroup[] = [
-  group('access', 'Review and remove access'),
+  group('access', 'Request, review and remove access'),
   group('approval', 'Review and collect requests that need approval'),
   group('audit', 'Interact with audit devices'),
   group('auth', 'Interact with auth methods'),

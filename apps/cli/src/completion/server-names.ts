@@ -42,7 +42,7 @@ export async function serverNames(command: Command, name: PartialName, env: Envi
 async function namesOf(client: ApiClient, { kind, text, flags }: PartialName): Promise<readonly string[]> {
   if (kind === 'policy') return list(client, 'sys/policies/acl');
   if (kind === 'project') return (await listProjects(senderOf(client))).map(({ name }) => name);
-  if (kind === 'project-role') return [...TEAM_ROLES, 'reader'];
+  if (kind === 'project-role') return [...TEAM_ROLES, 'reader', 'on-call'];
   if (kind === 'namespace') return list(client, 'sys/namespaces');
   if (kind === 'audit-device')
     return Object.keys((await client.send({ method: 'GET', path: 'sys/audit' }))?.data ?? {});

@@ -1,25 +1,30 @@
 import { visibleLine } from '@coffer/kernel';
-import { TEAM_ROLES, addMembers, readProject, readerRole, removeMembers } from '@coffer/projects';
+import { TEAM_ROLES, addMembers, describeAccess, readProject, readerRole, removeMembers } from '@coffer/projects';
 import type { MemberChanges, Role, SendRequest } from '@coffer/projects';
+import { accessJson } from '../access/manage-access.ts';
 import type { CommandContext } from '../command.ts';
 import { UsageError } from '../flags.ts';
 import { printWarnings } from './project-requests.ts';
 
+const NAMED_ROLES = [...TEAM_ROLES, 'on-call'] as const;
+
 function roleOf({ flags }: CommandContext): Role {
   const given = flags.texts('role').join();
-  const role = TEAM_ROLES.find((each) => each === given);
+  const role = NAMED_ROLES.find((each) => each === given);
   if (given === 'reader' && flags.has('env')) return readerRole(flags.texts('env').join());
-  if (!role) throw new UsageError(`-role must be one of ${TEAM_ROLES.join(', ')}, or reader with -env`);
+  if (!role) throw new UsageError(`-role must be one of ${NAMED_ROLES.join(', ')}, or reader with -env`);
   if (flags.has('env')) throw new UsageError(`-env needs -role=reader: the role ${role} covers all environments`);
   return role;
 }
 
-function report(context: CommandContext, verb: string, { changed, warnings }: MemberChanges): void {
+function report(context: CommandContext, verb: string, { changed, ended, warnings }: MemberChanges): void {
   const { flags, print } = context;
   const changes = changed.map(({ name, role }) => ({ name, role }));
-  if (print.value({ dry_run: flags.bool('dry-run'), changes, warnings })) return;
+  if (print.value({ dry_run: flags.bool('dry-run'), changes, ended_access: ended?.map(accessJson), warnings })) return;
   for (const { name, role } of changes) print.line(`${verb} ${visibleLine(name)} as ${role}.`);
-  if (changes.length === 0) print.line('Nothing was changed.');
+  const ending = flags.bool('dry-run') ? 'Would end' : 'Ended';
+  for (const access of ended ?? []) print.line(`${ending} ${visibleLine(describeAccess(access))}.`);
+  if (changes.length === 0 && !ended?.length) print.line('Nothing was changed.');
   printWarnings(context, warnings);
 }
 

@@ -1,4 +1,4 @@
-import { visibleLine } from '@coffer/kernel';
+import { formatDuration, parseDurationSeconds, visibleLine } from '@coffer/kernel';
 import {
   ProjectError,
   environmentPath,
@@ -6,27 +6,44 @@ import {
   planDeletion,
   planProject,
   readProject,
+  sharedPathText,
   showProject,
 } from '@coffer/projects';
-import type { CredentialsGrant, Project, SendRequest } from '@coffer/projects';
+import type { PathGrant, Project, ProjectOptions, SendRequest } from '@coffer/projects';
 import type { CommandContext } from '../command.ts';
 import { confirm } from '../commands/operator/import-confirm.ts';
+import { UsageError } from '../flags.ts';
 import { titledTable } from '../output/table.ts';
 import { connectionJson, connectionTable } from './manage-connections.ts';
 import { printWarnings, runPlan, stepJson } from './project-requests.ts';
 
 const projectJson = (project: Project): object => ({
-  ...project,
-  environments: project.environments.map(({ name, isProtected, credentials }) => ({
+  name: project.name,
+  mount: project.mount,
+  emergency_mfa: project.emergencyMfa,
+  environments: project.environments.map(({ name, isProtected, credentials, shared, onCallSeconds }) => ({
     name,
     path: environmentPath(project, name),
     protected: isProtected,
     credentials,
+    shared: shared?.length ? shared.map(sharedPathText) : undefined,
+    on_call_ttl: onCallSeconds || undefined,
   })),
 });
 
-const grantsOf = (pairs: readonly string[]): readonly CredentialsGrant[] =>
+const grantsOf = (pairs: readonly string[]): readonly PathGrant[] =>
   pairs.map((pair) => ({ environment: pair.slice(0, pair.indexOf('=')), path: pair.slice(pair.indexOf('=') + 1) }));
+
+/** @throws UsageError */
+const onCallOf = (pairs: readonly string[]): NonNullable<ProjectOptions['onCall']> =>
+  grantsOf(pairs).map(({ environment, path: duration }) => {
+    const seconds = parseDurationSeconds(duration);
+    if (seconds === undefined)
+      throw new UsageError(`-on-call: ${JSON.stringify(duration)} is not a duration, such as 1h`);
+    return { environment, seconds };
+  });
+
+const emergencyLine = (method: string): string => `Emergency access needs no approver, but the MFA method ${method}.`;
 
 export async function create(context: CommandContext, send: SendRequest, name: string): Promise<void> {
   const { flags, print, program } = context;
@@ -38,6 +55,11 @@ export async function create(context: CommandContext, send: SendRequest, name: s
     unprotect: flags.commaTexts('unprotect'),
     credentials: grantsOf(flags.texts('credentials')),
     removeCredentials: grantsOf(flags.texts('remove-credentials')),
+    shared: grantsOf(flags.texts('shared')),
+    removeShared: grantsOf(flags.texts('remove-shared')),
+    onCall: onCallOf(flags.texts('on-call')),
+    removeOnCall: flags.commaTexts('remove-on-call'),
+    emergencyMfa: flags.text('emergency-mfa'),
     force: flags.bool('force'),
   });
   const steps = await runPlan(context, send, plan);
@@ -52,6 +74,8 @@ export async function create(context: CommandContext, send: SendRequest, name: s
   ]);
   if (steps.length === 0) return print.line(`The project ${name} exists. Nothing was changed.`);
   print.line(`Success! Wrote the project ${name}.`);
+  const { emergencyMfa } = report.project;
+  if (emergencyMfa && flags.has('on-call')) print.line(emergencyLine(emergencyMfa));
   print.line(`  Add a member:        ${program} project add -role=developer ${name} userpass/NAME`);
   print.line(`  Write .coffer.json:  ${program} project init ${name}`);
 }
@@ -87,8 +111,11 @@ export async function show(context: CommandContext, send: SendRequest, name: str
     environmentPath(project, each.name),
     String(each.isProtected),
     each.credentials?.join(', ') || '-',
+    each.shared?.map(sharedPathText).join(', ') || '-',
+    each.onCallSeconds ? formatDuration(each.onCallSeconds) : '-',
   ]);
-  print.line(titledTable(['Environment', 'Path', 'Protected', 'Credentials'], environments));
+  print.line(titledTable(['Environment', 'Path', 'Protected', 'Credentials', 'Shared', 'On call'], environments));
+  if (project.emergencyMfa) print.line(`\n${emergencyLine(project.emergencyMfa)}`);
   const rows = members?.map((member) => [visibleLine(member.name), member.role]);
   if (rows) print.line(`\n${rows.length > 0 ? titledTable(['Member', 'Role'], rows) : 'No members.'}`);
   if (connections.length > 0) print.line(`\n${connectionTable(connections)}`);

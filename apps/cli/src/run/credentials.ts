@@ -21,10 +21,12 @@ export class Credentials {
   #revocations: Promise<unknown> = Promise.resolve();
   #tokenRenewal: Promise<void> | undefined;
 
-  constructor({ settings }: ApiClient, warn: (text: string) => void) {
+  /** @param renewsToken false for a token that is meant to expire */
+  constructor({ settings }: ApiClient, warn: (text: string) => void, renewsToken = true) {
     // These requests can be repeated, which carries them over a failover.
     this.#client = new ApiClient({ ...settings, timeoutMs: TIMEOUT_MS, retriesMax: Math.max(settings.retriesMax, 2) });
     this.#warn = warn;
+    if (!renewsToken) this.#tokenRenewal = Promise.resolve();
   }
 
   /** @param onExpiring is called when the secret should be replaced */

@@ -26,16 +26,23 @@ export class ProgramSecrets {
   readonly #expiring = new WeakSet<ReadSecret>();
   /** Undefined if the environment has chosen the token: the stored login may be somebody else's. */
   readonly #helper: CommandContext['helper'] | undefined;
+  readonly #revokeToken: (() => Promise<void>) | undefined;
   #wake = new AbortController();
   #isClosed = false;
   readonly #warnOnce = withoutRepeats((text) => this.#warn(text));
 
-  constructor(context: Pick<CommandContext, 'client' | 'probe' | 'print' | 'helper' | 'env'>, options: RunOptions) {
+  /** @param revokeToken for a token that ends with the program, and takes its leases with it */
+  constructor(
+    context: Pick<CommandContext, 'client' | 'probe' | 'print' | 'helper' | 'env'>,
+    options: RunOptions,
+    revokeToken?: () => Promise<void>,
+  ) {
     this.#options = options;
+    this.#revokeToken = revokeToken;
     const given = fromEnvironment(context.env, 'TOKEN');
     this.#helper = given && given === context.client.settings.token ? undefined : context.helper;
     this.#warn = (text) => context.print.error(`coffer run: WARNING! ${text}`);
-    this.#credentials = new Credentials(context.probe, this.#warn);
+    this.#credentials = new Credentials(context.probe, this.#warn, revokeToken === undefined);
     this.#cache = new SecretCache(context, (secret) => {
       if (!secret.isStatic) this.#credentials.add(secret, () => this.#onExpiring(secret));
     });
@@ -95,18 +102,29 @@ export class ProgramSecrets {
     return this.#credentials.leaseIds;
   }
 
+  /** Whether `close` has anything to revoke. */
+  get needsCleanup(): boolean {
+    return this.leaseIds.length > 0 || this.#revokeToken !== undefined;
+  }
+
+  get canKeepLeases(): boolean {
+    return this.leaseIds.length > 0 && this.#revokeToken === undefined;
+  }
+
   /** `close` then leaves the current credentials to expire. */
   keepLeases(): void {
     for (const id of this.leaseIds) this.#warn(`The lease ${id} is kept, but no longer renewed.`);
     this.#credentials.release();
   }
 
-  /** Revokes the dynamic credentials. */
+  /** Revokes the dynamic credentials. @throws as `revokeToken` */
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#wake.abort();
     await this.#cache.close();
+    if (this.#revokeToken) this.#credentials.release();
     await this.#credentials.close();
+    await this.#revokeToken?.();
   }
 
   #onExpiring(secret: ReadSecret): void {

@@ -6,15 +6,29 @@ import { ProgramSecrets, changedNames } from './program-secrets.ts';
 import { Program } from './program.ts';
 import type { Variables } from './read-variables.ts';
 import { runOptions } from './run-options.ts';
+import type { RunOptions } from './run-options.ts';
 
 /** While no program runs, these end the command, and other signals are ignored. */
-const STOP_SIGNALS: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT', 'SIGBREAK'];
+export const STOP_SIGNALS: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT', 'SIGBREAK'];
 /** Longer than a usual revocation, which a repeated Ctrl-C should not interrupt. */
 const NOTICE_AFTER_MS = 3000;
 
 /** `coffer run`. @returns the program's exit code @throws UsageError, CommandError */
-export async function runProgram(context: CommandContext): Promise<number> {
-  const secrets = new ProgramSecrets(context, runOptions(context));
+export const runProgram = (context: CommandContext): Promise<number> => runWithSecrets(context, runOptions(context));
+
+/**
+ * Runs the context's arguments as a program.
+ *
+ * @param revokeToken ends the context's token with all its leases, once the program has exited
+ * @returns the program's exit code
+ * @throws CommandError
+ */
+export async function runWithSecrets(
+  context: CommandContext,
+  options: RunOptions,
+  revokeToken?: () => Promise<void>,
+): Promise<number> {
+  const secrets = new ProgramSecrets(context, options, revokeToken);
   const interrupted = Promise.withResolvers<number>();
   let program: Program | undefined;
   let isTerminating = false;
@@ -27,7 +41,7 @@ export async function runProgram(context: CommandContext): Promise<number> {
   });
   try {
     let next: Variables | number = await Promise.race([interrupted.promise, secrets.read()]);
-    const supervises = context.flags.bool('watch') || context.flags.bool('supervise') || secrets.leaseIds.length > 0;
+    const supervises = context.flags.bool('watch') || context.flags.bool('supervise') || secrets.needsCleanup;
     if (typeof next !== 'number' && !supervises)
       await replaceIfPossible(context, next, interrupted.promise, releaseSignals);
     next = await Promise.race([interrupted.promise, next]);
@@ -52,8 +66,10 @@ export async function runProgram(context: CommandContext): Promise<number> {
         'coffer run: waiting for the server to revoke the credentials. Ctrl-C leaves them valid until they expire.',
       );
     });
-    await secrets.close().finally(cancelNotice);
-    releaseSignals();
+    await secrets.close().finally(() => {
+      cancelNotice();
+      releaseSignals();
+    });
     // A shell ends its script on Ctrl-C only if the command dies of the signal.
     if (program?.signal === 'SIGINT') process.kill(process.pid, 'SIGINT');
     // A read that waits for the server would delay the exit.
@@ -64,7 +80,7 @@ export async function runProgram(context: CommandContext): Promise<number> {
 /** A program that succeeds may have started a service. That cannot be detected: it may run under Docker or systemd. */
 function offerToKeepLeases({ flags, print }: CommandContext, secrets: ProgramSecrets): void {
   if (flags.bool('keep-leases')) secrets.keepLeases();
-  else if (secrets.leaseIds.length > 0 && process.stderr.isTTY)
+  else if (secrets.canKeepLeases && process.stderr.isTTY)
     print.error('coffer run: revoking the dynamic credentials. If a background service needs them, use -keep-leases.');
 }
 

@@ -1,75 +1,30 @@
 import { checksum } from './checksum.ts';
 import { connectionsOf, unboundConnections } from './connect/stored-connections.ts';
 import { holdersOf } from './dependents.ts';
-import { checkEnvironment, invalid } from './names.ts';
-import { nameTaken, planObjects, policyNames, settingsStep, writeStep } from './objects.ts';
-import { mergePlans, planFailure, savesSettings } from './plan.ts';
+import { planObjects, policyNames } from './objects.ts';
+import { projectWith, resolveOptions } from './options.ts';
+import type { ProjectOptions, ResolvedOptions } from './options.ts';
+import { mergePlans, nameTaken, planFailure, savesSettings, settingsStep, writeStep } from './plan.ts';
 import type { CommandPlan, ConditionalPlan, Plan, Progress, Step } from './plan.ts';
-import { environmentPath } from './project.ts';
+import { environmentPath, onCallEnvironments, sharedPathText } from './project.ts';
 import type { Project } from './project.ts';
-import { optionalRequest, read } from './request.ts';
+import { optionalRequest, readMounts } from './request.ts';
 import type { SendRequest } from './request.ts';
 import {
-  SETTINGS_VERSION,
-  checkProject,
+  SETTINGS_VERSIONS,
   deletedMeanwhile,
   isSameMetadata,
   metadataOf,
   readSettings,
   unfinishedDeletion,
+  withSettings,
 } from './settings.ts';
 import type { StoredSettings } from './settings.ts';
-
-export const DEFAULT_MOUNT = 'secret/';
-export const DEFAULT_ENVIRONMENTS: readonly string[] = ['dev', 'staging', 'prod'];
-
-export interface CredentialsGrant {
-  readonly environment: string;
-  readonly path: string;
-}
-
-/** An existing project keeps whatever the options do not name. */
-export interface ProjectOptions {
-  readonly name: string;
-  readonly mount?: string | undefined;
-  /** New ones are appended. A list with all existing ones also sets the order. */
-  readonly environments?: readonly string[] | undefined;
-  readonly protect?: readonly string[];
-  readonly unprotect?: readonly string[];
-  readonly credentials?: readonly CredentialsGrant[];
-  readonly removeCredentials?: readonly CredentialsGrant[];
-  /** Overwrites manual edits, changes the mount, ends a deletion, and accepts that others hold a new policy's name. */
-  readonly force?: boolean;
-}
+import { sharingRisks } from './shared-paths.ts';
 
 export interface ProjectPlan extends CommandPlan {
   readonly project: Project;
   readonly exists?: boolean;
-}
-
-/** @throws ProjectError */
-export function projectWith(stored: Project | undefined, options: ProjectOptions): Project {
-  const { protect = [], unprotect = [], credentials = [], removeCredentials = [] } = options;
-  const existing = stored?.environments.map(({ name }) => name) ?? [];
-  const given = options.environments ?? (stored ? existing : DEFAULT_ENVIRONMENTS);
-  const names = new Set(existing.every((name) => given.includes(name)) ? given : [...existing, ...given]);
-  const environments = [...names].map((name) => {
-    const before = stored?.environments.find((each) => each.name === name);
-    const paths = new Set(before?.credentials);
-    for (const { environment, path } of credentials) if (environment === name) paths.add(path);
-    for (const { environment, path } of removeCredentials) if (environment === name) paths.delete(path);
-    if (protect.includes(name) && unprotect.includes(name)) throw invalid('unprotect', name, 'is also in protect');
-    const isProtected = protect.includes(name) || (before?.isProtected === true && !unprotect.includes(name));
-    return { name, isProtected, credentials: [...paths] };
-  });
-  const mount = (options.mount ?? stored?.mount ?? DEFAULT_MOUNT).replace(/\/?$/, '/');
-  const project = { name: options.name, mount, environments };
-  checkProject(project);
-  for (const name of protect) checkEnvironment('protect', project, name);
-  for (const name of unprotect) checkEnvironment('unprotect', project, name);
-  for (const grant of [...credentials, ...removeCredentials])
-    checkEnvironment('credentials', project, grant.environment);
-  return project;
 }
 
 /** @param mayEnable false if the mount should exist: a new one would have no secrets @throws ProjectError */
@@ -78,10 +33,9 @@ async function planMount(
   { name, mount, environments }: Project,
   mayEnable: boolean,
 ): Promise<Partial<Plan>> {
-  type Mounts = Record<string, { type: string; options?: { version?: string } | null }>;
-  const mounts = (await read<{ secret: Mounts }>(send, 'sys/internal/ui/mounts')).data?.secret ?? {};
+  const mounts = await readMounts(send);
   const warnings = environments
-    .flatMap(({ credentials = [] }) => credentials)
+    .flatMap(({ credentials = [], shared = [] }) => [...credentials, ...shared.map(sharedPathText)])
     .filter((path) => !Object.keys(mounts).some((prefix) => path.startsWith(prefix)))
     .map((path) => `No secrets engine that you can see serves ${path}.`);
   const found = mounts[mount];
@@ -123,16 +77,22 @@ const planRisks = (risks: readonly string[], force = false): Partial<Plan> =>
 /** Returns why the stored settings must not be replaced by those of `project`, if so. */
 function obstacleTo(project: Project, settings: StoredSettings, force = false): string | undefined {
   if (settings.isBeingDeleted && !force) return unfinishedDeletion(project.name);
-  if (settings.project && !settings.isBeingDeleted && settings.metadata?.coffer_project !== SETTINGS_VERSION)
+  if (
+    settings.project &&
+    !settings.isBeingDeleted &&
+    !SETTINGS_VERSIONS.includes(settings.metadata?.coffer_project ?? '')
+  )
     return `A newer release wrote the project ${project.name}: upgrade this client.`;
   // Vault Community has no approvals. Only Coffer sends ETags, and they need no further rights.
   if (settings.found.etag === undefined && project.environments.some(({ isProtected }) => isProtected))
     return 'To protect an environment, the server must be Coffer.';
+  if (settings.found.etag === undefined && onCallEnvironments(project).length > 0)
+    return 'For temporary access, the server must be Coffer.';
   return undefined;
 }
 
 /** Plans the settings that the options ask for, and the objects that follow from them. */
-async function planChange(send: SendRequest, settings: StoredSettings, options: ProjectOptions): Promise<Plan> {
+async function planChange(send: SendRequest, settings: StoredSettings, options: ResolvedOptions): Promise<Plan> {
   const { project: stored, found } = settings;
   const { force } = options;
   const project = projectWith(stored, options);
@@ -144,8 +104,9 @@ async function planChange(send: SendRequest, settings: StoredSettings, options: 
   const added = policyNames(project).filter((policy) => !stored || !policyNames(stored).includes(policy));
   const { holders, unknown } = await holdersOf(send, added);
   const risks = holders.map((text) => `${text} They get its access.`);
+  risks.push(...(await sharingRisks(send, project, stored)));
   if (stored && stored.mount !== project.mount) risks.push(`The project's secrets stay in ${stored.mount}.`);
-  const metadata = { ...settings.metadata, ...metadataOf(project), checksum: checksumOf(project) };
+  const metadata = { ...withSettings(settings.metadata, project), checksum: checksumOf(project) };
   return mergePlans([
     found.data && !stored ? nameTaken(`group ${settings.groupName}`) : {},
     { conflicts: unboundConnections(project, connectionsOf(project, found.data)) },
@@ -168,7 +129,7 @@ async function planObjectsAgain(
   send: SendRequest,
   settings: StoredSettings,
   project: Project,
-  options: ProjectOptions,
+  options: ResolvedOptions,
   unwritten: readonly Step[],
 ): Promise<Plan> {
   const obstacle = obstacleTo(project, settings) ?? manualEdits(settings)[0];
@@ -182,9 +143,10 @@ async function planObjectsAgain(
 }
 
 /** Plans a new project, or changes to an existing one. @throws ProjectError */
-export async function planProject(send: SendRequest, options: ProjectOptions): Promise<ProjectPlan> {
-  const { name } = options;
+export async function planProject(send: SendRequest, asked: ProjectOptions): Promise<ProjectPlan> {
+  const { name } = asked;
   const first = await readSettings(send, name);
+  const options = await resolveOptions(send, first.project, asked);
   const exists = first.project !== undefined;
   const planAgain = async (sendAgain: SendRequest, progress: Progress): Promise<ConditionalPlan> => {
     const settings = await readSettings(sendAgain, name);

@@ -1,14 +1,15 @@
 import { connectionsOf, findRoles, roleDeletions } from './connect/stored-connections.ts';
 import { dependentsOf, holdersOf } from './dependents.ts';
 import { groupIdPath, groupPath, policyPath, roleName, rolesOf, settingsName } from './names.ts';
-import { planObjects, policyNames, settingsStep } from './objects.ts';
-import { deleteStep, mergePlans, provisional } from './plan.ts';
+import { planObjects, policyNames } from './objects.ts';
+import { deleteStep, mergePlans, provisional, settingsStep } from './plan.ts';
 import type { CommandPlan, ConditionalPlan } from './plan.ts';
 import type { Project } from './project.ts';
 import { optionalRequest, read } from './request.ts';
 import type { SendRequest } from './request.ts';
 import { BEING_DELETED, readSettings } from './settings.ts';
 import type { Group, StoredSettings } from './settings.ts';
+import { planRoleRemovals } from './token-roles.ts';
 
 /** A caller without `sudo` on the list finds only the requests that they made or may approve. */
 async function pendingRequests(send: SendRequest, project: string): Promise<readonly string[]> {
@@ -45,7 +46,10 @@ async function planSteps(send: SendRequest, stored: StoredSettings): Promise<Del
   steps.push(deleteStep(`group ${found.data.name}`, stored.path, found.etag));
   // The mark stops other commands from adding objects, so only the reads that follow it find them all.
   const mark = settingsStep(stored, { ...settings, coffer_project: BEING_DELETED });
-  const ordered = stored.isBeingDeleted ? steps : [mark, ...steps.map(provisional)];
+  // Tokens can be issued until their role is gone, so the rest waits for a read that finds none.
+  const { steps: endings } = await planRoleRemovals(send, project);
+  const all = endings.length > 0 ? [...endings, ...steps.map(provisional)] : steps;
+  const ordered = stored.isBeingDeleted ? all : [mark, ...all.map(provisional)];
   return { ...mergePlans([{ steps: ordered }]), settings, groups: [...groups, found.data] };
 }
 

@@ -5,12 +5,15 @@ import type { Candidate, Identity } from './identities.ts';
 import { invalid, rolesOf, settingsName } from './names.ts';
 import type { Role } from './names.ts';
 import { USER_METHODS } from './policies.ts';
+import { offersAccess } from './project.ts';
 import type { Project } from './project.ts';
 import { checkProtection } from './protection.ts';
 import { ProjectError, adviceRequest } from './request.ts';
 import type { SendRequest } from './request.ts';
 import { changeMembers, listMembers, readIdentity, readRoleGroup } from './role-groups.ts';
 import type { Member } from './role-groups.ts';
+import { endAccess, listAccess } from './temporary-access.ts';
+import type { TemporaryAccess } from './temporary-access.ts';
 
 export interface MemberOptions {
   /** `MOUNT/USER`, `MOUNT/group/GROUP` for a provider's group, `entity/NAME` or `group/NAME`. */
@@ -21,11 +24,15 @@ export interface MemberOptions {
 
 export interface MemberChanges {
   readonly changed: readonly Pick<Member, 'name' | 'role'>[];
+  /** The temporary access that a removal has ended. */
+  readonly ended?: readonly TemporaryAccess[];
   /** After a removal, they say what access remains. */
   readonly warnings: readonly string[];
 }
 
 function checkRole(project: Project, role: Role | undefined): void {
+  if (role === 'on-call' && !rolesOf(project).includes(role))
+    throw invalid('role', role, `needs temporary access: run "project create -on-call=ENV=1h ${project.name}" first`);
   if (role !== undefined && !rolesOf(project).includes(role))
     throw invalid('role', role, `is not one of ${rolesOf(project).join(', ')}`);
 }
@@ -114,6 +121,28 @@ async function directPolicies(send: SendRequest, project: Project, name: string,
   return [...policies].map((policy) => `${name} still has access through the policy ${policy}.`);
 }
 
+/**
+ * Ends the temporary access of these entities, also if a group keeps them on call. The server itself ends that of
+ * everyone who is no longer on call, and this waits for its leases too.
+ */
+async function endAccessOf(
+  send: SendRequest,
+  project: Project,
+  entityIds: readonly string[],
+  dryRun = false,
+): Promise<readonly TemporaryAccess[]> {
+  try {
+    const accesses = await listAccess(send, project);
+    const ending = accesses.filter(({ isValid, entityId }) => !isValid || entityIds.includes(entityId));
+    if (!dryRun) await endAccess(send, ending);
+    return ending;
+  } catch (error) {
+    if (!(error instanceof ProjectError) || dryRun) throw error;
+    const state = 'Direct on-call memberships are removed, but temporary access may remain. Run this again.';
+    throw new ProjectError('failed', `${state} ${error.message}`);
+  }
+}
+
 /** Removes them from one role, or from all. @throws ProjectError */
 export async function removeMembers(
   send: SendRequest,
@@ -131,11 +160,17 @@ export async function removeMembers(
   const ids = [...identities.values()].flatMap(personIds);
   const remove = members.filter((member) => ids.includes(member.id) && member.role === (role ?? member.role));
   const kept = members.filter((member) => !remove.includes(member));
-  // Owners who remove themselves need that role until the last write.
-  const roles = [...new Set(remove.map((member) => member.role))].sort(
-    (a, b) => Number(a === 'owner') - Number(b === 'owner'),
-  );
-  if (!dryRun) for (const each of roles) await changeMembers(send, project, each, { remove });
+  const roles = [...new Set(remove.map((member) => member.role))];
+  const leave = async (each: Role): Promise<void> =>
+    dryRun ? undefined : changeMembers(send, project, each, { remove });
+  for (const each of roles) if (each !== 'owner') await leave(each);
+  let ended: readonly TemporaryAccess[] = [];
+  try {
+    if (role === undefined || role === 'on-call') ended = await endAccessOf(send, project, ids, dryRun);
+  } finally {
+    // Owners who remove themselves need that role until the last write.
+    if (roles.includes('owner')) await leave('owner');
+  }
   const warnings = roles.includes('approver') ? approverHint(project, kept) : [];
   for (const [name, identity] of identities) {
     if (!remove.some(({ id }) => personIds(identity).includes(id)))
@@ -143,11 +178,14 @@ export async function removeMembers(
     warnings.push(...remainingRoles(name, identity, kept));
     if (!dryRun && identity.aliases) warnings.push(...(await directPolicies(send, project, name, identity)));
   }
-  return { changed: remove, warnings };
+  return { changed: remove, ended, warnings };
 }
 
-export function approverHint({ name, environments }: Project, members: readonly Member[]): string[] {
-  if (!environments.some(({ isProtected }) => isProtected) || members.some(({ role }) => role === 'approver'))
-    return [];
-  return [`Nobody can approve changes in ${name}. Add a member with the role approver.`];
+export function approverHint(project: Project, members: readonly Member[]): string[] {
+  if (members.some(({ role }) => role === 'approver')) return [];
+  const hint = (what: string): string[] => [
+    `Nobody can approve ${what} in ${project.name}. Add a member with the role approver.`,
+  ];
+  if (project.environments.some(({ isProtected }) => isProtected)) return hint('changes');
+  return project.environments.some(({ name }) => offersAccess(project, name, 'on-call')) ? hint('access') : [];
 }

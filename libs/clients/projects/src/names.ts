@@ -1,13 +1,15 @@
-import type { Project } from './project.ts';
+import { onCallEnvironments } from './project.ts';
+import type { AccessKind, Project } from './project.ts';
 import { ProjectError } from './request.ts';
 
 export const TEAM_ROLES = ['viewer', 'developer', 'approver', 'owner'] as const;
-export type Role = (typeof TEAM_ROLES)[number] | `reader.${string}`;
+export type Role = (typeof TEAM_ROLES)[number] | 'on-call' | `reader.${string}`;
 
 export const readerRole = (environment: string): Role => `reader.${environment}`;
-export const rolesOf = ({ environments }: Project): readonly Role[] => [
+export const rolesOf = (project: Project): readonly Role[] => [
   ...TEAM_ROLES,
-  ...environments.map(({ name }) => readerRole(name)),
+  ...project.environments.map(({ name }) => readerRole(name)),
+  ...(onCallEnvironments(project).length > 0 ? (['on-call'] as const) : []),
 ];
 
 export const settingsName = (project: string): string => `project.${project}`;
@@ -19,6 +21,17 @@ export const groupPath = (name: string): string => `identity/group/name/${name}`
 /** In Vault, a member's exact rules on the names of the project's groups hide an administrator's wider rule. */
 export const groupIdPath = ({ id }: { readonly id: string }): string => `identity/group/id/${id}`;
 export const policyPath = (name: string): string => `sys/policies/acl/${name}`;
+
+export const tokenRolePath = (name: string): string => `auth/token/roles/${name}`;
+/** The token role for temporary access. The environment does not come last, since it may end with a hyphen. */
+export const accessRoleName = (project: string, environment: string, kind: AccessKind): string =>
+  `project.${project}.${environment}.${kind}`;
+
+/** What a request to this path asks for, if it is one for temporary access. */
+export function requestedAccessOf(path: string): Readonly<Record<'project' | 'environment', string>> | undefined {
+  const [, project, environment] = /^auth\/token\/create\/project\.([\w-]+)\.([\w-]+)\.on-call$/.exec(path) ?? [];
+  return project === undefined || environment === undefined ? undefined : { project, environment };
+}
 
 export const isName = (text: string): boolean => /^[a-z\d][a-z\d_-]{0,63}$/.test(text);
 

@@ -1,13 +1,14 @@
-/* Compares a project's policies and groups with those on the server. */
+/* Compares a project's policies, groups and token roles with those on the server. */
 import { isGenerated, withChecksum } from './checksum.ts';
 import { groupIdPath, groupPath, policyPath, roleName, rolesOf, workloadPolicyName } from './names.ts';
-import { mergePlans } from './plan.ts';
+import { mergePlans, nameTaken, ownedObjectStep, writeStep } from './plan.ts';
 import type { Plan, Step } from './plan.ts';
 import { WORKLOAD_RULES, roleRules } from './policies.ts';
 import type { Project } from './project.ts';
 import { read } from './request.ts';
-import type { ProjectResponse, SendRequest } from './request.ts';
-import type { Group, Metadata, StoredSettings } from './settings.ts';
+import type { SendRequest } from './request.ts';
+import type { Group } from './settings.ts';
+import { planRoleRemovals, planRoles } from './token-roles.ts';
 
 interface Target {
   readonly name: string;
@@ -28,39 +29,6 @@ export const policyNames = (project: Project): readonly string[] => [
   workloadPolicyName(project.name),
   ...rolesOf(project).map((role) => roleName(project.name, role)),
 ];
-
-export const nameTaken = (object: string): Partial<Plan> => ({
-  conflicts: [`The ${object} exists and is not part of the project: delete it, or choose another name.`],
-});
-
-/** The write fails if the object has changed since `found` was read from `path`. */
-export const writeStep = (
-  object: string,
-  path: string,
-  found: ProjectResponse,
-  body: Record<string, unknown>,
-): Step => ({
-  action: found.data ? 'update' : 'create',
-  object,
-  request: { method: 'POST', path, body, ifMatch: found.etag },
-});
-
-/** The write fails if the settings have changed since they were read. */
-export const settingsStep = ({ groupName, path, found }: StoredSettings, metadata: Metadata): Step => ({
-  ...writeStep(`group ${groupName}`, path, found, { metadata }),
-  savedSettings: metadata,
-});
-
-/** As `writeStep`, for a policy, group or role that must not outlive the settings that cover it. */
-export function ownedObjectStep(
-  object: string,
-  path: string,
-  found: ProjectResponse,
-  body: Record<string, unknown>,
-): Step {
-  const step = writeStep(object, path, found, body);
-  return found.data ? step : { ...step, undoPath: path };
-}
 
 async function planPolicy(send: SendRequest, target: Target, rules: string): Promise<Partial<Plan>> {
   const { name, isOwned, force, mustRewrite } = target;
@@ -115,5 +83,7 @@ export async function planObjects(
     const named = target(roleName(project.name, role), stored && roleRules(stored, role) !== rules);
     plans.push(...(await Promise.all([planPolicy(send, named, rules), planGroup(send, named)])));
   }
-  return mergePlans(plans);
+  // Access is taken away first, and a role comes after the policies that guard it.
+  const removals = stored ? await planRoleRemovals(send, stored, project) : {};
+  return mergePlans([removals, ...plans, await planRoles(send, project, stored)]);
 }

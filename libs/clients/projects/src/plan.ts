@@ -1,5 +1,5 @@
-import type { ProjectRequest, SendRequest } from './request.ts';
-import type { Metadata } from './settings.ts';
+import type { ProjectRequest, ProjectResponse, SendRequest } from './request.ts';
+import type { Metadata, StoredSettings } from './settings.ts';
 
 export interface Step {
   readonly action: 'create' | 'update' | 'delete';
@@ -49,6 +49,39 @@ export const deleteStep = (object: string, path: string, etag?: string): Step =>
   object,
   request: { method: 'DELETE', path, ifMatch: etag },
 });
+
+export const nameTaken = (object: string): Partial<Plan> => ({
+  conflicts: [`The ${object} exists and is not part of the project: delete it, or choose another name.`],
+});
+
+/** The write fails if the object has changed since `found` was read from `path`. */
+export const writeStep = (
+  object: string,
+  path: string,
+  found: ProjectResponse,
+  body: Record<string, unknown>,
+): Step => ({
+  action: found.data ? 'update' : 'create',
+  object,
+  request: { method: 'POST', path, body, ifMatch: found.etag },
+});
+
+/** The write fails if the settings have changed since they were read. */
+export const settingsStep = ({ groupName, path, found }: StoredSettings, metadata: Metadata): Step => ({
+  ...writeStep(`group ${groupName}`, path, found, { metadata }),
+  savedSettings: metadata,
+});
+
+/** As `writeStep`, for a policy, group or role that must not outlive the settings that cover it. */
+export function ownedObjectStep(
+  object: string,
+  path: string,
+  found: ProjectResponse,
+  body: Record<string, unknown>,
+): Step {
+  const step = writeStep(object, path, found, body);
+  return found.data ? step : { ...step, undoPath: path };
+}
 
 export const provisional = (step: Step): Step => ({ ...step, isProvisional: true });
 

@@ -1,6 +1,7 @@
-import { groupPath, readerRole, roleName, rolesOf, settingsName } from './names.ts';
+import { accessRoleName, groupPath, readerRole, roleName, rolesOf, settingsName, tokenRolePath } from './names.ts';
 import type { Role } from './names.ts';
-import type { Project, ProjectEnvironment } from './project.ts';
+import { ACCESS_KINDS, offersAccess, onCallEnvironments } from './project.ts';
+import type { Project, ProjectEnvironment, SharedPath } from './project.ts';
 import { checkProject } from './settings.ts';
 
 /** Auth methods for people. Their aliases are names, whereas an AppRole's alias is a credential. */
@@ -14,37 +15,87 @@ const rule = (path: string, capabilities: readonly string[], ...conditions: read
   block(`path "${path}"`, [`capabilities = ${list(capabilities)}`, ...conditions]);
 
 /** It names the writes, or it would also hold the reads that another role grants on the same pattern. */
-function approval({ name }: Project, writes: readonly string[]): string {
+function approval({ name }: Project, writes: readonly string[], ...settings: readonly string[]): string {
   const identity = block('identity', [`group_names = ${list([roleName(name, 'approver')])}`, 'approvals = 1']);
   return block('control_group =', [
+    ...settings,
     block('factor "approvers"', [`controlled_capabilities = ${list(writes)}`, identity]),
   ]);
 }
 
-/** Only rules with the same pattern add up, so every role uses these two. */
-function patterns({ mount, name }: Project, route: string, environment: string): readonly string[] {
-  const path = `${mount}${route}/${name}/${environment}`;
-  return [path, `${path}/*`];
+/** The routes of KV version 2, and whether the events of a secret are authorized there. */
+const KV_ROUTES = [
+  { route: 'data', reads: ['read'], writes: WRITES, hasEvents: true },
+  { route: 'metadata', reads: ['read', 'list'], writes: WRITES, hasEvents: true },
+  { route: 'subkeys', reads: ['read'], writes: [], hasEvents: false },
+  { route: 'delete', reads: [], writes: ['update'], hasEvents: true },
+  { route: 'undelete', reads: [], writes: ['update'], hasEvents: false },
+  { route: 'destroy', reads: [], writes: ['update'], hasEvents: true },
+] as const;
+
+interface SecretAccess {
+  /** Without it, only key names and metadata are readable. */
+  readonly mayRead: boolean;
+  readonly mayWrite?: boolean;
+  readonly needsApproval?: boolean;
+}
+
+/** The rules for a secret and all secrets below it. */
+function secretRules(project: Project, { mount, name }: SharedPath, access: SecretAccess): readonly string[] {
+  const { mayRead, mayWrite = false, needsApproval = false } = access;
+  return KV_ROUTES.flatMap(({ route, reads, writes, hasEvents }) => {
+    const granted: string[] = mayRead || route !== 'data' ? [...reads] : [];
+    const settings: string[] = [];
+    if (mayWrite) granted.push(...writes);
+    if (mayRead && hasEvents) {
+      granted.push('subscribe');
+      settings.push('subscribe_event_types = ["kv*"]');
+    }
+    if (mayWrite && needsApproval && writes.length > 0) settings.push(approval(project, writes));
+    // Only rules with the same pattern add up, so every role uses these two.
+    const patterns = [`${mount}${route}/${name}`, `${mount}${route}/${name}/*`];
+    return granted.length === 0 ? [] : patterns.map((path) => rule(path, granted, ...settings));
+  });
 }
 
 function environmentRules(project: Project, environment: ProjectEnvironment, role: Role): readonly string[] {
-  const { name, isProtected, credentials = [] } = environment;
+  const { name, isProtected, credentials = [], shared = [] } = environment;
   const isReader = role === readerRole(name);
-  if (role.startsWith('reader.') && !isReader) return [];
+  if (role === 'on-call' || (role.startsWith('reader.') && !isReader)) return [];
   const mayRead = !isProtected || isReader || role === 'approver';
-  const rules = (route: string, reads: readonly string[], allWrites: readonly string[]): readonly string[] => {
-    const writes = role === 'developer' || role === 'owner' ? allWrites : [];
-    if (reads.length + writes.length === 0) return [];
-    const conditions = isProtected && writes.length > 0 ? [approval(project, writes)] : [];
-    return patterns(project, route, name).map((path) => rule(path, [...reads, ...writes], ...conditions));
-  };
+  const access = { mayRead, mayWrite: role === 'developer' || role === 'owner', needsApproval: isProtected };
+  const own = secretRules(project, { mount: project.mount, name: `${project.name}/${name}` }, access);
+  if (!mayRead) return own;
   return [
-    ...rules('data', mayRead ? ['read'] : [], WRITES),
-    ...rules('metadata', ['read', 'list'], WRITES),
-    ...rules('subkeys', ['read'], []),
-    ...['delete', 'undelete', 'destroy'].flatMap((route) => rules(route, [], ['update'])),
-    ...(mayRead ? credentials.map((path) => rule(path, ['read'])) : []),
+    ...own,
+    ...credentials.map((path) => rule(path, ['read'])),
+    ...shared.flatMap((path) => secretRules(project, path, { mayRead })),
+    rule('sys/events/subscribe/kv*', ['read']),
   ];
+}
+
+/** An approval is for a need of the moment, so it cannot be kept for later. */
+const ACCESS_REQUEST_TTL = 'ttl = "1h"';
+
+function accessRequestRules(project: Project, environment: string): readonly string[] {
+  const conditions = {
+    'on-call': approval(project, ['update'], ACCESS_REQUEST_TTL),
+    emergency: `mfa_methods = ${list([project.emergencyMfa ?? ''])}`,
+  };
+  return ACCESS_KINDS.filter((kind) => offersAccess(project, environment, kind)).map((kind) =>
+    rule(`auth/token/create/${accessRoleName(project.name, environment, kind)}`, ['update'], conditions[kind]),
+  );
+}
+
+/** Those on call request temporary access, and end their own. Approvers and owners end anybody's. */
+function temporaryAccessRules(project: Project, environment: string, role: Role): readonly string[] {
+  if (!['on-call', 'approver', 'owner'].includes(role)) return [];
+  const holders = role === 'on-call' ? '{{identity.entity.id}}/*' : '*';
+  const tokenRules = ACCESS_KINDS.flatMap((kind) => {
+    const tokens = `${tokenRolePath(accessRoleName(project.name, environment, kind))}/tokens`;
+    return [rule(tokens, ['list']), rule(`${tokens}/${holders}`, ['delete'])];
+  });
+  return role === 'on-call' ? [...accessRequestRules(project, environment), ...tokenRules] : tokenRules;
 }
 
 /** Owners find people only by login name: reading an entity by ID, or listing members, would reveal role IDs. */
@@ -67,13 +118,16 @@ function ownerRules(project: Project): readonly string[] {
 /** @throws ProjectError */
 export function roleRules(project: Project, role: Role): string {
   checkProject(project);
-  return [
+  const rules = [
     rule(groupPath(settingsName(project.name)), ['read']),
     rule(`${project.mount}metadata/${project.name}/`, ['list']),
     ...project.environments.flatMap((environment) => environmentRules(project, environment, role)),
+    ...onCallEnvironments(project).flatMap(({ name }) => temporaryAccessRules(project, name, role)),
     ...(role === 'approver' ? [rule('sys/control-group/authorize', ['update'])] : []),
     ...(role === 'owner' ? ownerRules(project) : []),
-  ].join('\n\n');
+  ];
+  // Several environments may grant the same path.
+  return [...new Set(rules)].join('\n\n');
 }
 
 export const WORKLOAD_RULES = rule('sys/control-group/authorize', ['deny']);

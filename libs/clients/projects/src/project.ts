@@ -5,6 +5,15 @@ export interface Project {
   readonly mount: string;
   /** In the order of promotion. */
   readonly environments: readonly ProjectEnvironment[];
+  /** The name or ID of the MFA method for emergency access. Without one, there is none. */
+  readonly emergencyMfa?: string | undefined;
+}
+
+/** A secret and all secrets below it. */
+export interface SharedPath {
+  /** A KV version 2 mount, with its slash. */
+  readonly mount: string;
+  readonly name: string;
 }
 
 export interface ProjectEnvironment {
@@ -13,7 +22,27 @@ export interface ProjectEnvironment {
   readonly isProtected: boolean;
   /** API paths, such as `database/creds/shop-dev`, for everyone who reads the environment. */
   readonly credentials?: readonly string[];
+  /** Secrets outside of the project, for everyone who reads the environment. */
+  readonly shared?: readonly SharedPath[];
+  /** How long temporary access lasts. It stays 0 once that is turned off, so that any run removes what is left of it. */
+  readonly onCallSeconds?: number | undefined;
 }
+
+/** With approval, or in an emergency with MFA. Each is a token role, whose name ends with this. */
+export const ACCESS_KINDS = ['on-call', 'emergency'] as const;
+export type AccessKind = (typeof ACCESS_KINDS)[number];
+
+/** The environments that have temporary access, or have had it. */
+export const onCallEnvironments = ({ environments }: Project): readonly ProjectEnvironment[] =>
+  environments.filter(({ onCallSeconds }) => onCallSeconds !== undefined);
+
+export function offersAccess({ environments, emergencyMfa }: Project, environment: string, kind: AccessKind): boolean {
+  const isOn = environments.some(({ name, onCallSeconds = 0 }) => name === environment && onCallSeconds > 0);
+  return isOn && (kind === 'on-call' || emergencyMfa !== undefined);
+}
+
+/** `secret/shared/stripe` */
+export const sharedPathText = ({ mount, name }: SharedPath): string => mount + name;
 
 /** `secret/shop/prod`. An environment is the secret at this path, and all secrets below it. */
 export const environmentPath = ({ mount, name }: Project, environment: string): string =>

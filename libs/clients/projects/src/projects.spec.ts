@@ -1,8 +1,9 @@
 import { applyPlan } from './apply-plan.ts';
 import { isGenerated, withChecksum } from './checksum.ts';
-import { planProject, projectWith } from './create.ts';
+import { planProject } from './create.ts';
 import { rolesOf } from './names.ts';
 import type { Role } from './names.ts';
+import { projectWith } from './options.ts';
 import type { Step } from './plan.ts';
 import { roleRules } from './policies.ts';
 import type { SendRequest } from './request.ts';
@@ -49,7 +50,7 @@ describe('settings', () => {
       'dev,qa,prod',
     );
     const opened = projectWith(shop, { name, unprotect: ['prod'], removeCredentials: credentials });
-    expect(opened.environments[1]).toEqual({ name: 'prod', isProtected: false, credentials: [] });
+    expect(opened.environments[1]).toEqual({ name: 'prod', isProtected: false, credentials: [], shared: [] });
   });
 });
 

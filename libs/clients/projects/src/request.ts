@@ -57,6 +57,12 @@ export async function request<Data>(send: SendRequest, sent: ProjectRequest): Pr
 export const read = <Data>(send: SendRequest, path: string): Promise<ProjectResponse<Data>> =>
   request(send, { method: 'GET', path });
 
+type Mounts = Readonly<Record<string, { readonly type: string; readonly options?: { version?: string } | null }>>;
+
+/** The secrets engines that the caller can see, by path. @throws ProjectError */
+export const readMounts = async (send: SendRequest): Promise<Mounts> =>
+  (await read<{ secret: Mounts }>(send, 'sys/internal/ui/mounts')).data?.secret ?? {};
+
 /**
  * @returns undefined if the token may not send it at once, or the server has no such route
  * @throws ProjectError for any other failure, such as a rate limit

@@ -1,5 +1,6 @@
 import { checkName, checkPath, groupIdPath, groupPath, invalid, projectNamesIn, settingsName } from './names.ts';
-import type { Project } from './project.ts';
+import { onCallEnvironments, sharedPathText } from './project.ts';
+import type { Project, SharedPath } from './project.ts';
 import { ProjectError, optionalRequest, read } from './request.ts';
 import type { ProjectResponse, SendRequest } from './request.ts';
 
@@ -23,25 +24,69 @@ export interface Alias {
   readonly mount_type?: string;
 }
 
-/** Raise it with a change that an older client must not undo. */
-export const SETTINGS_VERSION = '1';
+/** Add one with a change that an older client must not undo. A project has the lowest that its settings need. */
+export const SETTINGS_VERSIONS: readonly string[] = ['1', '2'];
 /** Takes the place of the version while a project is deleted, so that older clients write nothing either. */
 export const BEING_DELETED = 'deleting';
 /** A group's metadata has up to 64 values of 512 characters. */
 const VALUE_LENGTH_MAX = 512;
 const ENVIRONMENTS_MAX = 32;
+const ON_CALL_SECONDS_MAX = 24 * 3600;
 const SYSTEM_PATHS = ['sys/', 'auth/', 'identity/', 'cubbyhole/'];
 
-export function metadataOf({ mount, environments }: Project): Metadata {
+/** These keys are absent while they are empty. */
+const isVersion2Key = (key: string): boolean =>
+  key === 'on_call' || key === 'emergency_mfa' || key.startsWith('shared_');
+
+function version2Metadata(project: Project): Metadata {
+  const onCall = onCallEnvironments(project).map(({ name, onCallSeconds }) => `${name}=${String(onCallSeconds)}`);
+  const entries = [
+    ['on_call', onCall.join()] as const,
+    ['emergency_mfa', project.emergencyMfa ?? ''] as const,
+    ...project.environments.map(
+      ({ name, shared = [] }) => [`shared_${name}`, shared.map((path) => `${path.mount}:${path.name}`).join()] as const,
+    ),
+  ];
+  return Object.fromEntries(entries.filter(([, value]) => value !== ''));
+}
+
+/** The stored metadata with these settings. Its other keys stay, such as those of connections. */
+export function withSettings(stored: Metadata | undefined, project: Project): Metadata {
+  const kept = Object.entries(stored ?? {}).filter(([key]) => !isVersion2Key(key));
+  return { ...Object.fromEntries(kept), ...metadataOf(project) };
+}
+
+export function metadataOf(project: Project): Metadata {
+  const { mount, environments } = project;
+  const newer = version2Metadata(project);
   return {
-    coffer_project: SETTINGS_VERSION,
+    coffer_project: Object.keys(newer).length > 0 ? '2' : '1',
     mount,
     environments: environments.map(({ name }) => name).join(),
     protected: environments.flatMap(({ name, isProtected }) => (isProtected ? name : [])).join(),
     ...Object.fromEntries(
       environments.map(({ name, credentials = [] }) => [`credentials_${name}`, credentials.join()]),
     ),
+    ...newer,
   };
+}
+
+function checkSharedPath(project: Project, path: SharedPath): void {
+  const text = sharedPathText(path);
+  checkPath('shared', text);
+  if (!path.mount.endsWith('/') || SYSTEM_PATHS.some((prefix) => text.startsWith(prefix)))
+    throw invalid('shared', text, 'must be below a KV version 2 mount');
+  // One environment would open another, whatever its protection.
+  if (`${text}/`.startsWith(`${project.mount}${project.name}/`))
+    throw invalid('shared', text, 'is in the project itself. Move the secret out, or give the role reader');
+}
+
+function checkTemporaryAccess({ environments, emergencyMfa }: Project): void {
+  for (const { name, onCallSeconds = 0 } of environments)
+    if (!Number.isInteger(onCallSeconds) || onCallSeconds < 0 || onCallSeconds > ON_CALL_SECONDS_MAX)
+      throw invalid('on-call', name, 'must have a duration from 1s to 24h');
+  if (emergencyMfa !== undefined && !/^[\w.@-]+$/.test(emergencyMfa))
+    throw invalid('emergency-mfa', emergencyMfa, 'must be the ID of an MFA method, or a name without spaces');
 }
 
 /** Everything that goes into a policy passes this check, also if it comes from the server. @throws ProjectError */
@@ -59,9 +104,16 @@ export function checkProject(project: Project): void {
     if ([mount, ...SYSTEM_PATHS].some((prefix) => path.startsWith(prefix)))
       throw invalid('credentials', path, 'must be in another secrets engine, such as database/creds/ROLE');
   }
+  for (const path of environments.flatMap(({ shared = [] }) => shared)) checkSharedPath(project, path);
+  checkTemporaryAccess(project);
   for (const [field, value] of Object.entries(metadataOf(project)))
     if (value.length > VALUE_LENGTH_MAX)
       throw new ProjectError('invalid', `${field}: longer than ${String(VALUE_LENGTH_MAX)} characters in total`);
+}
+
+function parseSharedPath(stored: string): SharedPath {
+  const [mount = '', name = ''] = stored.split(':');
+  return { mount, name };
 }
 
 /** @returns undefined for a group that is not a project's @throws ProjectError */
@@ -69,12 +121,20 @@ export function projectOf(name: string, group: Pick<Group, 'metadata'> | undefin
   const metadata = group?.metadata;
   if (!metadata?.coffer_project) return undefined;
   const list = (key: string): readonly string[] => (metadata[key] ?? '').split(',').filter(Boolean);
+  const onCall = new Map(list('on_call').map((pair) => [pair.split('=')[0], Number(pair.split('=')[1])]));
   const environments = list('environments').map((environment) => ({
     name: environment,
     isProtected: list('protected').includes(environment),
     credentials: list(`credentials_${environment}`),
+    shared: list(`shared_${environment}`).map(parseSharedPath),
+    onCallSeconds: onCall.get(environment),
   }));
-  const project = { name, mount: metadata.mount ?? '', environments };
+  const project = {
+    name,
+    mount: metadata.mount ?? '',
+    environments,
+    emergencyMfa: metadata.emergency_mfa || undefined,
+  };
   try {
     checkProject(project);
   } catch (error) {

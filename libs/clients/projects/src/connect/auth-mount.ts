@@ -1,5 +1,4 @@
-import { writeStep } from '../objects.ts';
-import { provisional } from '../plan.ts';
+import { provisional, writeStep } from '../plan.ts';
 import type { Plan } from '../plan.ts';
 import { ProjectError, optionalRequest, read } from '../request.ts';
 import type { ProjectResponse, SendRequest } from '../request.ts';

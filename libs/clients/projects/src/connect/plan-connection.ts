@@ -1,7 +1,6 @@
 import { checksum } from '../checksum.ts';
 import { checkEnvironment, invalid, settingsName } from '../names.ts';
-import { nameTaken, ownedObjectStep, settingsStep } from '../objects.ts';
-import { mergePlans, planFailure, savesSettings } from '../plan.ts';
+import { mergePlans, planFailure, savesSettings, nameTaken, ownedObjectStep, settingsStep } from '../plan.ts';
 import type { CommandPlan, ConditionalPlan, Plan, Progress, Step } from '../plan.ts';
 import type { Project } from '../project.ts';
 import { ProjectError, read } from '../request.ts';
