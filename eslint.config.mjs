@@ -122,6 +122,7 @@ const boundaries = [
 const browserSafeEntryPoints = [
   '@coffer/kernel/decode-text',
   '@coffer/kernel/exact-json',
+  '@coffer/kernel/duration',
   '@coffer/kernel/printed-name',
 ];
 

@@ -33,6 +33,7 @@ export default {
     'project-members': { at: 'project/billing#members', there: /Add a member/ },
     'project-connections': { at: 'project/billing#connections', there: /billing\/api/ },
     'project-access': { at: 'project/billing#access', there: /with access/ },
+    'project-on-call': { at: 'project/billing#on-call', there: /Nobody has access now/ },
     'project-add-member': {
       at: 'project/billing#members',
       there: /Add a member/,
@@ -41,7 +42,11 @@ export default {
   },
   fill: async (ask) => {
     const send = senderOf(ask);
-    const plan = await planProject(send, { name: 'billing', protect: ['prod'] });
+    const plan = await planProject(send, {
+      name: 'billing',
+      protect: ['prod'],
+      onCall: [{ environment: 'prod', seconds: 3600 }],
+    });
     await applyPlan(send, plan);
     await addMembers(send, plan.project, { names: ['group/engineers'], role: 'approver' });
     await applyPlan(send, await planConnection(send, 'billing', { ...ACCOUNT, server: 'https://cluster.invalid' }));

@@ -3,7 +3,7 @@ import { isActive } from './activity.ts';
 import { ApiError } from './api-error.ts';
 import { confirmConsequence, objectOf } from './consequences.ts';
 import { headerWarnings } from './header-warnings.ts';
-import { sendAuthorized } from './held-requests.ts';
+import { reasonHeader, sendAuthorized } from './held-requests.ts';
 import { namespace, signInNamespace } from './namespace.ts';
 import { forgetRequest } from './own-requests.ts';
 import type { OwnRequest } from './own-requests.ts';
@@ -25,6 +25,8 @@ export interface CallOptions {
   readonly query?: Readonly<Record<string, string | number | boolean>>;
   readonly signal?: AbortSignal;
   readonly headers?: Readonly<Record<string, string>>;
+  /** The user has given it already, so a request for approval does not ask for one. */
+  readonly reason?: string;
   /** Where the request goes, if not to the namespace of this tab. */
   readonly namespace?: string;
   /** What the request is for the session; left out, as the person is at the page or not. */
@@ -104,7 +106,8 @@ export async function call(method: Method, path: string, options: CallOptions): 
   const isPreview = isDryRun(path, body);
   if (!isPreview) await confirmConsequence(`${method} ${template}`, subject, objectOf(path, body));
   const response = sendAuthorized({
-    key: JSON.stringify([method, target, url, content, options.headers]),
+    key: JSON.stringify([method, target, url, content, options.headers, ...(options.reason ? [options.reason] : [])]),
+    reason: options.reason,
     resource: JSON.stringify([target, url]),
     subject,
     isRead: method === 'GET',
@@ -151,6 +154,7 @@ async function sendOnce(
     headers: {
       ...sessionHeaders(session, options.namespace),
       ...(method === 'PATCH' ? { 'content-type': 'application/merge-patch+json' } : {}),
+      ...(options.reason && reasonHeader(options.reason)),
       ...headers,
     },
     cache: 'no-store',

@@ -14,6 +14,10 @@ const APPROVAL = 'x-coffer-approval';
 const REUSE_MS = 5 * 60_000;
 const BLOCKED_MAX = 3;
 
+export const reasonHeader = (reason: string): Readonly<Record<string, string>> => ({
+  'x-coffer-reason': encodeURIComponent(reason.toWellFormed()),
+});
+
 /** A request that a policy may hold for approval or MFA. */
 export interface Outgoing {
   /** The same for equal requests. */
@@ -21,6 +25,8 @@ export interface Outgoing {
   /** The same for a read and a write of one object. */
   readonly resource: string;
   readonly subject: string;
+  /** See `CallOptions.reason`. */
+  readonly reason?: string | undefined;
   readonly isRead: boolean;
   readonly hasBody: boolean;
   /** The page sends it by itself, so it opens no dialog. */
@@ -103,9 +109,9 @@ async function withApproval(outgoing: Outgoing, approvers: string): Promise<Resp
   for (;;) {
     let request = findRequest(key);
     if (!request) {
-      const reason = await promptUser({ kind: 'request', subject, approvers, isRead });
+      const reason = outgoing.reason ?? (await promptUser({ kind: 'request', subject, approvers, isRead }));
       if (reason === undefined) throw new Cancelled('The request requires approval, and was not sent');
-      const asking = { [APPROVAL]: 'request', 'x-coffer-reason': encodeURIComponent(reason.toWellFormed()) };
+      const asking = { [APPROVAL]: 'request', ...reasonHeader(reason) };
       const response = await withStepUp(subject, (headers) => send({ ...headers, ...asking }));
       const held = await wrapInfoOf(response);
       // The policy has changed meanwhile.

@@ -1,4 +1,5 @@
 import type { KeyInfo } from '@coffer/api-types';
+import { requestedAccessOf } from '@coffer/projects';
 import { namespace } from '../api/namespace.ts';
 
 /** A request that a control group holds, or its outcome. Its page is `/approvals?request=ACCESSOR`. */
@@ -20,6 +21,11 @@ export function titleOf({
   request_path,
   request_operation: operation,
 }: RequestSummary): string {
+  const access = requestedAccessOf(request_path.slice(namespace_path.length));
+  if (access) {
+    const project = (namespace_path + access.project).slice(namespace().length).replace(/^\//, '');
+    return `Temporary access to ${access.environment} of ${project}`;
+  }
   const path = secret ? namespace_path + secret.mount + secret.name : request_path;
   const verb = secret ? ACTIONS[secret.action] : operation.charAt(0).toUpperCase() + operation.slice(1);
   return `${verb} ${path.slice(namespace().length).replace(/^\//, '')}`;

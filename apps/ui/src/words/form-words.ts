@@ -3,6 +3,8 @@ const WORDS: readonly (readonly [RegExp, string])[] = [
   [/use -force -skip-seal-check \(API: [^)]+\)/g, 'select "Force" and "Skip the seal check"'],
   [/use the snapshot-force API/g, 'select "Force"'],
   [/"project create -force(?: [^"]+)?"/g, '"Edit" with "Force"'],
+  [/run "project create -protect=[^"]+"/g, 'protect it with "Edit"'],
+  [/run "project create -emergency-mfa=[^"]+"/g, 'name an MFA method with "Edit"'],
   [/Run "project create [^" ]+"/g, 'Choose "Edit"'],
   [/(?<=use )-force\b/g, '"Force"'],
   [/(?<=add )-branch\b/g, 'a "Branch"'],

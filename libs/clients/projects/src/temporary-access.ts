@@ -29,12 +29,12 @@ interface ListedToken extends Record<'entity_id' | 'client_name' | 'reason' | 'i
   readonly valid: boolean;
 }
 
-const tokensPath = ({ project, environment, kind }: AccessRole): string =>
+export const accessListPath = ({ project, environment, kind }: AccessRole): string =>
   `${tokenRolePath(accessRoleName(project, environment, kind))}/tokens`;
 
 /** Where a DELETE ends it. */
 export const accessPath = (access: AccessRole & Pick<TemporaryAccess, 'entityId' | 'accessor'>): string =>
-  `${tokensPath(access)}/${access.entityId}/${access.accessor}`;
+  `${accessListPath(access)}/${access.entityId}/${access.accessor}`;
 
 /**
  * Returns the path that issues the token. The server checks the same, but could only say "permission denied".
@@ -67,7 +67,7 @@ export async function accessRequestPath(
 /** The tokens of one role, which may have been deleted. @throws ProjectError */
 export async function listAccessOfRole(send: SendRequest, role: AccessRole): Promise<readonly TemporaryAccess[]> {
   type Listed = Readonly<{ key_info: Record<string, ListedToken> }>;
-  const { data } = await request<Listed>(send, { method: 'LIST', path: tokensPath(role) });
+  const { data } = await request<Listed>(send, { method: 'LIST', path: accessListPath(role) });
   return Object.entries(data?.key_info ?? {}).map(([accessor, token]) => ({
     ...role,
     accessor,

@@ -1,6 +1,6 @@
 import type { ReactElement } from 'react';
 import { useQueryClient } from '@tanstack/react-query';
-import { addMembers, groupPath, removeMembers, roleName, rolesOf } from '@coffer/projects';
+import { addMembers, describeAccess, groupPath, removeMembers, roleName, rolesOf } from '@coffer/projects';
 import type { Member, Project, Role } from '@coffer/projects';
 import { useCapabilities } from '../../api/capabilities.ts';
 import { showWarnings } from '../../api/site-warnings.ts';
@@ -30,8 +30,13 @@ export function Members({
   const path = groupPath(roleName(project.name, 'viewer'));
   const mayChange = useCapabilities([path]).may(path, 'update');
   const change = async (run: typeof addMembers, verb: string, { name, role }: Grant, key = name): Promise<void> => {
-    const { changed, warnings } = await callProjects(client, (send) => run(send, project, { names: [key], role }));
-    say(changed.map((each) => `${verb} ${each.name} as ${each.role}.`).join(' ') || 'Nothing to change.');
+    const {
+      changed,
+      ended = [],
+      warnings,
+    } = await callProjects(client, (send) => run(send, project, { names: [key], role }));
+    const roles = changed.map((each) => `${verb} ${each.name} as ${each.role}.`);
+    say([...roles, ...ended.map((access) => `Ended ${describeAccess(access)}.`)].join(' ') || 'Nothing to change.');
     showWarnings(warnings.map((text) => text.split(key).join(name)));
   };
   const fields = [

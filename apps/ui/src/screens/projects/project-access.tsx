@@ -14,8 +14,8 @@ const ROLES = {
   approver: "Reads all environments, and approves others' changes.",
   owner: 'A developer who can give anyone any role, themselves included.',
   'reader.ENV': 'Reads one environment, even a protected one.',
+  'on-call': 'Requests temporary access, where the project offers it.',
 };
-/** An environment is both, and other policies may grant only one. */
 
 export const Roles = (): ReactElement => <Facts facts={ROLES} />;
 

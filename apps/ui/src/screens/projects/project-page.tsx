@@ -1,7 +1,14 @@
 import type { ReactElement } from 'react';
 import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { useLocation, useNavigate, useParams } from '@tanstack/react-router';
-import { environmentPath, groupPath, planDeletion, settingsName, showProject } from '@coffer/projects';
+import {
+  environmentPath,
+  groupPath,
+  onCallEnvironments,
+  planDeletion,
+  settingsName,
+  showProject,
+} from '@coffer/projects';
 import type { CommandPlan, Project } from '@coffer/projects';
 import { commandOf } from '../../api/copies.ts';
 import { ActionButton } from '../../parts/action-button.tsx';
@@ -16,12 +23,13 @@ import { Loaded } from '../admin/loaded.tsx';
 import { Connections } from './connections.tsx';
 import { Environments } from './environments.tsx';
 import { Members } from './members.tsx';
+import { OnCall } from './on-call.tsx';
 import { PlanDialog } from './plan-dialog.tsx';
 import { ProjectAccess } from './project-access.tsx';
 import { ProjectForm, useMayManage } from './project-form.tsx';
 import './projects.css';
 
-const TABS = ['Environments', 'Members', 'Connections', 'Access'] as const;
+const TABS = ['Environments', 'Members', 'Connections', 'Access', 'On-call'] as const;
 const MISSING = <p className="read">There is no such project, or you may not read it without approval or MFA.</p>;
 
 export function ProjectPage(): ReactElement {
@@ -76,7 +84,9 @@ function Actions({ project }: { readonly project: Project }): ReactElement {
 function Tabs({ project }: { readonly project: Project }): ReactElement {
   const navigate = useNavigate();
   const { hash } = useLocation();
-  const tab = TABS.find((each) => each.toLowerCase() === hash) ?? 'Environments';
+  const [onCall] = onCallEnvironments(project);
+  const tabs = TABS.filter((each) => each !== 'On-call' || onCall);
+  const tab = tabs.find((each) => each.toLowerCase() === hash) ?? 'Environments';
   const choose = (chosen: string): void => void navigate({ to: '.', hash: chosen.toLowerCase(), replace: true });
   const report = useQuery({
     queryKey: ['projects', 'report', project.name],
@@ -92,7 +102,7 @@ function Tabs({ project }: { readonly project: Project }): ReactElement {
   return (
     <>
       <div className="bar">
-        <ChoiceBar label="View" choices={TABS} chosen={tab} choose={choose} />
+        <ChoiceBar label="View" choices={tabs} chosen={tab} choose={choose} />
       </div>
       {tab === 'Environments' && (
         <>
@@ -106,6 +116,7 @@ function Tabs({ project }: { readonly project: Project }): ReactElement {
       {tab === 'Members' && report.data && !members && <p className="read">Ask an owner or an administrator.</p>}
       {tab === 'Connections' && <Connections project={project} />}
       {tab === 'Access' && <ProjectAccess project={project} />}
+      {tab === 'On-call' && onCall && <OnCall project={project} environment={onCall.name} />}
       {warnings.map((text) => (
         <p key={text} className="trouble dependents">
           {inFormWords(text)}
