@@ -474,6 +474,7 @@ tasks:
   in-process/sync/sites: { tier: rotating, seconds: 35, cores: 0.5 }
 
   access/model: { tier: core, seconds: 100, run: e2e/access/run.mjs --seeds=100 --seed=101 }
+  access/temporary-access: { tier: rotating, seconds: 50, needs: [postgresql] }
   conditions/configuration: { tier: rotating, seconds: 30, needs: [releases] }
   conditions/restart: { tier: rotating, seconds: 25, needs: [openssl] }
   conditions/silent-nodes: { tier: rotating, seconds: 35 }
@@ -709,6 +710,7 @@ tasks:
   interface/overview: { tier: rotating, seconds: 42, needs: [chromium, netns] }
   interface/partial-access: { tier: rotating, seconds: 80, needs: [chromium, netns] }
   interface/previews: { tier: rotating, seconds: 30, needs: [chromium, netns] }
+  interface/on-call: { tier: rotating, seconds: 20, needs: [chromium, netns] }
   interface/projects: { tier: rotating, seconds: 60, needs: [chromium, netns] }
   interface/promotion: { tier: rotating, seconds: 80, needs: [chromium, netns] }
   interface/provider-logins: { tier: rotating, seconds: 35, needs: [chromium, freeradius, netns, slapd] }

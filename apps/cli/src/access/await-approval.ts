@@ -1,4 +1,4 @@
-import { pause } from '@coffer/agent/leases';
+import { setTimeout as delay } from 'node:timers/promises';
 import { ApiError, ConnectionError } from '@coffer/api-client';
 import type { ApiClient, ApiResponse } from '@coffer/api-client';
 import { Backoff, systemClock, visibleLine } from '@coffer/kernel';
@@ -44,7 +44,8 @@ function closedError({ status, outcome }: Review): CommandError {
 /** @returns the last review; undefined if the signal came first @throws CommandError */
 async function lastReview(request: PendingRequest, signal: AbortSignal): Promise<Review | undefined> {
   const backoff = new Backoff(POLL_MS_MIN, POLL_MS_MAX);
-  while (await pause(systemClock, backoff.next(), signal)) {
+  // The clock's own timers would not keep the process alive. Only the signal rejects the delay.
+  while (await delay(backoff.next(), true, { signal }).catch(() => false)) {
     const review = await readReview(request);
     if (review && (review.status !== 'pending' || review.outdated)) return signal.aborted ? undefined : review;
   }
