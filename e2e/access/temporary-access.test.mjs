@@ -68,7 +68,7 @@ before(async () => {
     username: 'manager',
     password: 'pw',
   });
-  const statement = `CREATE ROLE "{{name}}" LOGIN PASSWORD '{{password}}'`;
+  const statement = `CREATE ROLE "{{name}}" LOGIN PASSWORD '{{password}}' VALID UNTIL '{{expiration}}'`;
   await write('db/roles/shop', { db_name: 'shop', creation_statements: statement, default_ttl: '24h' });
   await must('project create -protect=prod -on-call=prod=1h -credentials=prod=db/creds/shop shop');
   await write('secret/data/shop/prod', { data: { GREETING: 'hello' } });
@@ -144,7 +144,10 @@ it('fails, also when repeated, while the database does not drop the login', asyn
 });
 
 it('closes the connection when the time is up, also after a failover', async () => {
-  const { ended, child } = await openSession(['-ttl=15s']);
+  const { ended, child, user } = await openSession(['-ttl=15s']);
+  // The role's own TTL is a day. PostgreSQL must reject the password in time even if Coffer is down.
+  const validUntil = `(SELECT rolvaliduntil FROM pg_roles WHERE rolname = '${user}')`;
+  postgresql.run(`DO $$ BEGIN ASSERT ${validUntil} < now() + interval '1 minute'; END $$`);
   const [{ expire_time: expireTime }] = await listed();
   await cluster.kill(await cluster.active());
   await cluster.active();

@@ -27,6 +27,7 @@ const REVIEW = {
   status: 'approved',
   request_operation: 'update',
   request_path: 'p',
+  namespace_path: '',
   client_name: 'ann',
   reason: 'why',
   expire_time: 'noon',

@@ -130,6 +130,8 @@ export class ProgramSecrets {
   #onExpiring(secret: ReadSecret): void {
     this.#expiring.add(secret);
     this.#wake.abort();
+    // Credentials are meant to expire with a token that ends with the program.
+    if (this.#revokeToken) return;
     if (this.#options.watchIntervalMs === undefined && secret.response.lease_id)
       this.#warn(`The credentials of ${secret.path} cannot be renewed further. Start again, or use -watch.`);
   }

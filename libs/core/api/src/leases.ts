@@ -21,7 +21,7 @@ export interface LeaseEntry {
   readonly renewable: boolean;
   readonly ttlSeconds: number;
   readonly maxTtlSeconds: number;
-  /** When the batch token ends that it was given to: no renewal goes beyond. Absent for other tokens. */
+  /** When its batch token, or its token for temporary access, ends: no renewal goes beyond. Absent for others. */
   readonly batchTokenExpiresMs?: number;
   /** That batch token, whose revocation revokes it. Optional in stored records. */
   readonly batchToken?: BatchTokenFacts & { readonly saltedId: string };
@@ -154,6 +154,8 @@ export interface LeaseManager {
       readonly tokenExpiresMs: number;
       /** The lease of a batch token's secret ends with the token at the latest; a service token's end revokes it. */
       readonly tokenType?: 'service' | 'batch';
+      /** It ends with a token for temporary access too, so that it is no longer valid even while Coffer is down. */
+      readonly isTemporaryAccess?: boolean;
       /** Left out for other tokens. */
       readonly batchToken?: TokenEntry;
       /** From when on it counts, where the engine was told already; now if left out. */

@@ -175,7 +175,7 @@ export class LeaseService implements LeaseManager {
     const mount = this.#deps.router().byAccessor(from.mountAccessor);
     if (!mount) throw new RequestError('internal', 'the mount of the lease no longer exists');
     refuseUnlisted(mount.type, 'secret', grant.type);
-    const batchTokenExpiresMs = from.tokenType === 'batch' ? from.tokenExpiresMs : 0;
+    const batchTokenExpiresMs = from.tokenType === 'batch' || from.isTemporaryAccess ? from.tokenExpiresMs : 0;
     const decided = decideLease(mount, grant, { issuedMs, nowMs: issuedMs, batchTokenExpiresMs });
     const { ttlSeconds = 0 } = decided;
     if (ttlSeconds <= 0) throw badRequest('the token expires before a lease can be issued');

@@ -283,7 +283,7 @@ export class WrappingService implements Wrapping, WrappingImport, TokenBelonging
     const ttlSeconds = Math.min(wrapped.ttlSeconds, request.wrapTtlSeconds || wrapped.ttlSeconds);
     const rewrapped = { ...wrapped, ttlSeconds, createdMs: this.#deps.clock.nowMs() };
     const { parent } = found.entry;
-    return parent === '' ? this.#store(tx, request, rewrapped) : this.#storeAsChild(tx, request, rewrapped, parent);
+    return parent ? this.#storeAsChild(tx, request, rewrapped, parent) : this.#store(tx, request, rewrapped);
   }
 
   adopt(

@@ -99,6 +99,7 @@ async function lease(
     data: response.data ?? {},
     tokenExpiresMs: token?.expiresMs ?? 0,
     ...(token ? { tokenType: token.type } : {}),
+    ...(token?.temporaryGroupId && { isTemporaryAccess: true }),
     ...(token?.keyVersion === undefined && token?.actorId === undefined ? {} : { batchToken: token }),
     ...(run.leaseFromMs === undefined ? {} : { issuedMs: run.leaseFromMs }),
   });

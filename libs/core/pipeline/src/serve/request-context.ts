@@ -161,7 +161,9 @@ function leaseTerms(run: RoutedRun, terms: WantedTerms): LeaseEnd {
   const { namespace, path } = run.request;
   run.services.quotas.refuseKnownFull({ namespace, path, mountAccessor: route.mount.entry.accessor });
   const nowMs = (run.leaseFromMs ??= route.mount.context.clock.nowMs());
-  return leaseEnd(route.mount, terms, { issuedMs: nowMs, nowMs, batchTokenExpiresMs: batchTokenEnd(token) });
+  return leaseEnd(route.mount, terms, { issuedMs: nowMs, nowMs, batchTokenExpiresMs: leaseLimitMs(token) });
 }
 
-const batchTokenEnd = (token: TokenEntry | undefined): number => (token?.type === 'batch' ? token.expiresMs : 0);
+/** The end of a token that its leases must not pass; 0 for others. */
+const leaseLimitMs = (token: TokenEntry | undefined): number =>
+  token?.type === 'batch' || token?.temporaryGroupId ? token.expiresMs : 0;
