@@ -133,7 +133,7 @@ it("keeps manual edits, and updates another release's policies", async () => {
   const { metadata } = await read('identity/group/name/project.shop');
   await write('identity/group/name/project.shop', { metadata: { ...metadata, protected: '' } });
   await assert.rejects(unprotected(root), /settings in the group project.shop were edited/);
-  await write('identity/group/name/project.shop', { metadata: { ...metadata, coffer_project: '2' } });
+  await write('identity/group/name/project.shop', { metadata: { ...metadata, coffer_project: '3' } });
   await assert.rejects(createProject(root, { ...SHOP, force: true }), /newer release/);
 });
 

@@ -98,7 +98,7 @@ export const CASES: readonly Case[] = [
     'remove shop userpass/ann',
     'delete -yes shop',
   ].map((words) => ({ line: `project ${words}`, advice: /^GET|^LIST|dependents|trial|capabilities/ })),
-  { line: 'access request -env=prod -reason=r shop', scripted: TEMPORARY_ACCESS },
+  { line: 'access request -env=prod -reason=r -field=token shop', scripted: TEMPORARY_ACCESS },
   { line: 'access end shop a', scripted: TEMPORARY_ACCESS },
   { line: 'access list shop', scripted: TEMPORARY_ACCESS },
 

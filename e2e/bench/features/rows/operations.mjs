@@ -59,6 +59,32 @@ export const rows = [
     },
   },
   {
+    name: 'temporary-access',
+    clients: 1,
+    hasOwnServer: true,
+    cofferOnly: NOT_IN_VAULT,
+    async prepare(server) {
+      await server.once(smallSecret);
+      await server.enableAuth('userpass');
+      await server.command(['project', 'create', '-mount=kv', '-on-call=prod=1h', 'shop']);
+      const tokens = {};
+      for (const role of ['on-call', 'approver']) {
+        await server.write(`auth/userpass/users/${role}`, { password: 'example' });
+        await server.command(['project', 'add', `-role=${role}`, 'shop', `userpass/${role}`]);
+        tokens[role] = (await server.login(`userpass/login/${role}`, { password: 'example' })).client_token;
+      }
+      const requester = { token: tokens['on-call'], headers: { 'X-Coffer-Reason': 'INC-42' } };
+      return async () => {
+        const held = await server.json('POST', 'auth/token/create/project.shop.prod.on-call', {}, requester);
+        const { accessor, token } = held.wrap_info;
+        await server.write('sys/control-group/authorize', { accessor }, { token: tokens.approver });
+        const { auth } = await server.json('POST', 'sys/wrapping/unwrap', {}, { token });
+        assert.ok(auth.policies.includes('project.shop.reader.prod'));
+        await server.write('auth/token/revoke-self', {}, { token: auth.client_token });
+      };
+    },
+  },
+  {
     name: 'project-list-20',
     runs: 3,
     cofferOnly: NOT_IN_VAULT,
