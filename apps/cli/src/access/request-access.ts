@@ -136,7 +136,7 @@ export async function requestAccess(context: CommandContext): Promise<number> {
     return runWithSecrets(withToken, asked.program, end).finally(cancelNotice);
   }
   const code = print.secret({ auth });
-  // Nobody has the token if the field does not exist.
+  // The token was not printed if the field does not exist.
   if (code !== 0) await end();
   return code;
 }

@@ -24,7 +24,7 @@ export interface ProjectEnvironment {
   readonly credentials?: readonly string[];
   /** Secrets outside of the project, for everyone who reads the environment. */
   readonly shared?: readonly SharedPath[];
-  /** How long temporary access lasts. It stays 0 once that is turned off, so that any run removes what is left of it. */
+  /** How long temporary access lasts. It stays 0 once that is turned off, so that any run removes what is left. */
   readonly onCallSeconds?: number | undefined;
 }
 
