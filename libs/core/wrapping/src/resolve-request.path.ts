@@ -1,4 +1,11 @@
-import { coreContext, countsFor, isApproved, mfaFor } from '@coffer/core-authorizer';
+import {
+  REASON_CHARACTERS_MAX,
+  checkReason,
+  coreContext,
+  countsFor,
+  isApproved,
+  mfaFor,
+} from '@coffer/core-authorizer';
 import type { Access, HeldRequest, Principal, TokenEntry } from '@coffer/core-api';
 import { MountView } from '@coffer/core-records';
 import { assert } from '@coffer/kernel';
@@ -11,7 +18,6 @@ import { outdatedFor, routeOf } from './outdated.ts';
 import type { RouteDeps } from './outdated.ts';
 import { BORROWS_RULES, UNWRAP, actsInPerson, isBoundTo, principalOf, roleOf, unwrapBy } from './participants.ts';
 import type { Mfa } from './participants.ts';
-import { REASON_CHARACTERS_MAX, checkReason } from './reason.ts';
 import { AUTHORIZE, approvalAccesses, approverOf, validApprovals } from './valid-approvals.ts';
 import { NOT_PENDING } from './wrapping-service.ts';
 import type { WrappedRequest } from './wrapping-service.ts';

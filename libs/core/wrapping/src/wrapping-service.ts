@@ -10,7 +10,7 @@ import {
 import type { Clock, MaybePromise } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';
 import type { NamespaceRef, Request, Response, WrapInfo } from '@coffer/sdk';
-import { isApproved, writerOf } from '@coffer/core-authorizer';
+import { isApproved, reasonOf, writerOf } from '@coffer/core-authorizer';
 import { encodeJson, placeOfId } from '@coffer/core-records';
 import { EMPTY } from '@coffer/core-scheduler';
 import type {
@@ -28,7 +28,6 @@ import type {
 import type { Transaction } from '@coffer/storage';
 import { summarizeChange } from './change-summary.ts';
 import { holdingSeconds } from './holding-time.ts';
-import { reasonOf } from './reason.ts';
 import type { RequestHistory } from './request-history.ts';
 import type { Outcome } from './request-record.ts';
 import { requesterOf, validApprovals } from './valid-approvals.ts';

@@ -1,10 +1,9 @@
 import { clientName } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { Caller, LeaseEnd, OffLoopWork, Operation, Request } from '@coffer/sdk';
-import { reasonOf } from '@coffer/core-api';
+import { isHiddenFromScan, permits, reasonOf } from '@coffer/core-authorizer';
 import type { Access, CoreRequestContext, HeldRequest, LiveMount, TokenEntry } from '@coffer/core-api';
 import type { Transaction } from '@coffer/storage';
-import { isHiddenFromScan, permits } from '@coffer/core-authorizer';
 import { headersFor, leaseEnd } from '@coffer/core-engine-host';
 import type { WantedTerms } from '@coffer/core-engine-host';
 import { MountView, sudoMovesCredentials } from '@coffer/core-records';
