@@ -19,14 +19,10 @@ const enable = (site) =>
 const logOf = (node) => join(logsOf(node), 'audit.log');
 const verify = (site, ...args) => site.cluster.cli(site.nodes[0], ['audit', 'verify', ...args]);
 const report = async (site, token) => (await site.must('POST', 'sys/incidents/report', { token })).data;
-const usage = async (site, token) =>
-  (await site.must('POST', 'sys/internal/audit/policy-usage/default', { start_time: issueTimes.get(token) })).data;
-const issueTimes = new Map();
 
 /** A new token that each running node has served. */
 async function usedToken(site) {
   const token = (await site.must('POST', 'auth/token/create', { policies: ['default'] })).auth.client_token;
-  issueTimes.set(token, new Date().toISOString());
   for (const node of site.nodes) await site.must('GET', 'auth/token/lookup-self', undefined, { node, token });
   return token;
 }
@@ -40,7 +36,6 @@ async function assertGap(site, token, pattern) {
   const { complete, warnings } = await report(site, token);
   assert.match(warnings.join('\n'), new RegExp(pattern));
   assert.equal(complete, false);
-  assert.equal((await usage(site, token)).complete, false);
 }
 
 describe('the coverage of three nodes', { skip }, () => {
@@ -66,8 +61,6 @@ describe('the coverage of three nodes', { skip }, () => {
     await site.restart();
     await cluster.ready();
     await assertComplete(site, token);
-    const { gaps, requests } = await usage(site, token);
-    assert.deepEqual([gaps, requests], [[], 3]);
     const { code, stdout } = await verify(site);
     assert.equal(code, 0, stdout);
     assert.match(stdout, /Verified \d+ audit entries[^]*cannot detect/);

@@ -124,6 +124,7 @@ const asked = (told) => ({
   'POST sys/internal/audit/policy-usage/{name}': () => ({ name: 'shop' }),
   'POST sys/internal/audit/secret-readers': () => ({ path: 'kv/shop/a' }),
   'POST sys/internal/audit/unread-secrets': () => ({ path: 'kv/' }),
+  'POST sys/internal/audit/unused-roles': () => ({}),
   'GET sys/policies/history/acl/{name}': () => ({ name: 'shop' }),
   'POST sys/policies/rollback/acl/{name}': () => ({ name: 'shop', revision: 1 }),
   'POST sys/secrets/move': () => ({ from: 'kv/shop/a', to: 'kv/shop/b', dry_run: true }),

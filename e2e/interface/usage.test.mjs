@@ -26,7 +26,6 @@ describe('usage reports and policy history', () => {
     cluster = await Cluster.start({ nodes: 1, settings: 'ui = true\n' });
     [{ url }] = cluster.nodes;
     await post('sys/mounts/secret', { type: 'kv-v2' });
-    await post('sys/audit/file', { type: 'file', options: { file_path: join(cluster.folder, 'audit.log') } });
     for (const name of ['db', 'idle']) await post(`secret/data/${name}`, { data: { key: 'first' } });
     for (const name of ['app', 'job']) {
       await post(`sys/policies/acl/${name}`, { policy: APP });
@@ -34,6 +33,7 @@ describe('usage reports and policy history', () => {
       await must({ url, token: auth.client_token }, 'GET', 'secret/data/db');
     }
     await post('secret/data/db', { data: { key: 'second' } });
+    await post('auth/token/roles/idle', {});
   });
   after(async () => {
     await browser?.close();
@@ -42,12 +42,13 @@ describe('usage reports and policy history', () => {
 
   it('work at the command line', async () => {
     assert.match(await cli('kv readers -stale -mount=secret db'), /^Period: [^]*token-job .* true/);
-    assert.match(await cli('kv unread -since=720h', 2), /Incomplete: before [^]*secret\/idle/);
+    assert.match(await cli('kv unread -since=720h', 2), /Incomplete: the tallies began [^]*secret\/idle/);
+    assert.match(await cli('access unused'), /\(0 days\)[^]*auth\/token\/roles\/idle +auth +20/);
     assert.match(await cli('policy usage job'), /secret\/data\/\* +1 .* delete +narrow/);
     assert.equal(await cli('policy usage -proposal job'), NARROW);
     const file = join(cluster.folder, 'job.hcl');
     writeFileSync(file, APP.replace('"read", ', ''));
-    assert.match(await cli(`policy test -device=file ${file}`, 2), /token-job .* secret\/data\/db .* deny/);
+    assert.match(await cli(`policy test -since=1h ${file}`, 2), /token-job .* secret\/data\/db .* deny/);
     await post('sys/policies/acl/job', { policy: NARROW });
     assert.match(await cli('policy diff job'), /^- .*"delete"]\n\+ .*\["read"]$/m);
     await cli('policy rollback -revision=1 job');
@@ -68,11 +69,11 @@ describe('usage reports and policy history', () => {
     await signInByToken(page, `${url}/ui/policies/app`, cluster.token);
     await report('Usage', 'capabilities = ["read"]');
     await press('Open in the editor');
-    await report('Test against the audit log', 'would deny 0 of 1 recorded request');
+    await report('Test against recorded requests', 'would deny 0 of 1 recorded request');
     await page.keyboard.press('Escape');
     assert.equal(await stored('app'), APP);
     await press('Save policy');
-    await page.getByRole('button', { name: 'Test against the audit log' }).waitFor({ state: 'detached' });
+    await page.getByRole('button', { name: 'Test against recorded requests' }).waitFor({ state: 'detached' });
     assert.equal(await stored('app'), NARROW);
     await press('History');
     await see('Changes in revision 2');
@@ -85,6 +86,8 @@ describe('usage reports and policy history', () => {
     await report('Unread secrets', 'secret/idle');
     await page.goto(`${url}/ui/secret/secret/db`);
     await report('Readers', '2 readers, 2 without the current value');
+    await page.goto(`${url}/ui/access`);
+    await report('Unused roles', 'auth/token/roles/idle');
     assert.deepEqual(complaints, []);
   });
 });

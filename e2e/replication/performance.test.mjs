@@ -182,8 +182,6 @@ describe('performance replication', () => {
     const report = await c.must('POST', 'sys/incidents/report', { token });
     assert.equal(report.data.complete, false);
     assert.match(report.warnings.join(), /"b" served clients as a performance secondary/);
-    const { gaps } = (await c.must('POST', 'sys/internal/audit/unread-secrets', {})).data;
-    assert.match(gaps.join(), /"b" served clients as a performance secondary/);
     await a.must('DELETE', 'sys/audit/file');
   });
 

@@ -199,6 +199,7 @@ export const FAILING_CASES: readonly FailingCase[] = [
     'project init shop',
     'agent generate-config -type=env-template -path=secret/app <home>/agent.hcl',
   ),
+  ...plain('access unused'),
   ...plain('approval show a', 'kv readers secret/app', 'kv unread secret', 'policy usage p', 'pki health-check pki'),
   ...plain('plugin reload-status a', 'plugin runtime info -type=container r', 'sync status', 'sync preview gh/a'),
   ...plain('ssh -mode=otp -role=r -no-exec ann@127.0.0.1', 'debug -output=<home>/debug'),

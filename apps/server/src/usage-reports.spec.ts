@@ -1,17 +1,12 @@
-import { mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { gzipSync } from 'node:zlib';
 import { until } from '@coffer/testing';
 import { TestServer } from './access/test-server.fixture.ts';
 
-// One node. e2e/audit/coverage.test.mjs has several nodes and sites.
+// One node. ./usage has long periods, and e2e/cluster/usage.test.mjs several nodes and sites.
 
 const AUDIT = 'sys/internal/audit/';
 const [READERS, UNREAD] = [`${AUDIT}secret-readers`, `${AUDIT}unread-secrets`];
 const [USAGE, REPLAY] = [`${AUDIT}policy-usage/`, `${AUDIT}policy-replay/`];
 const [HISTORY, ROLLBACK] = ['sys/policies/history/acl/', 'sys/policies/rollback/acl/'];
-const folder = mkdtempSync(join(tmpdir(), 'coffer-usage-'));
 let server: TestServer;
 
 const rule = (path: string, capabilities: string, more = '') =>
@@ -35,10 +30,7 @@ beforeAll(async () => {
   for (const path of ['sys/mounts/kv', 'team/sys/mounts/kv']) await post(path, { type: 'kv-v2' });
   for (const path of ['kv/data/a', 'kv/data/b', 'team/kv/data/a']) await put(path);
 });
-afterAll(async () => {
-  await server.stop();
-  rmSync(folder, { recursive: true });
-});
+afterAll(() => server.stop());
 
 describe('secrets', () => {
   it('finds stale readers, also one that asks for an old version', async () => {
@@ -198,8 +190,6 @@ describe('every report', () => {
     [`${REPLAY}default`, { policy: '' }],
   ] as const;
   const all = (more: object) => Promise.all(REPORTS.map(([path, body]) => post(path, { ...body, ...more })));
-  const enable = (name: string, options = {}) =>
-    post(`sys/audit/${name}`, { type: 'file', options: { file_path: join(folder, `${name}.log`), ...options } });
 
   it.each([
     ['', [200, 200, 200, 200]],
@@ -215,53 +205,22 @@ describe('every report', () => {
     expect(JSON.stringify(replies)).not.toMatch(/invisible|canary/);
   });
 
-  it('says so if the period is older than the log', async () => {
+  it('says so if the period is older than the tallies', async () => {
     for (const report of await all({ start_time: '2001-01-01T00:00:00Z' })) {
-      expect(report).toMatchObject({ complete: false, gaps: containing('was not enabled') });
+      expect(report).toMatchObject({ complete: false, gaps: containing('the tallies began') });
       expect(report.start_time).not.toMatch(/^2001/);
     }
   });
 
-  it('avoids a filtered device, and is incomplete from one', async () => {
-    await enable('a-reads', { filter: 'operation == read' });
-    await get('kv/data/a');
-    for (const report of await all({})) expect(report.device).toBe('file/');
-    const device = 'a-reads';
-    for (const report of await all({ device }))
-      expect(report).toMatchObject({ complete: false, gaps: containing('has a filter') });
-    expect((await post('sys/incidents/report', { accessor: 'x', device })).warnings).toEqual(
-      containing('has a filter'),
-    );
-    expect((await post(`${AUDIT}search`, { device })).complete).toBe(false);
-    await remove('sys/audit/a-reads');
-  });
-
-  it('counts reads whose data the device excludes', async () => {
-    await enable('bare', { exclude: '[{"fields": ["/response/data"]}]' });
-    await get('kv/data/a');
-    expect(await post(READERS, { path: 'kv/a', device: 'bare' })).toMatchObject({
-      complete: false,
-      readers: [{ reads: 1 }],
+  it('needs no audit device', async () => {
+    await remove('sys/audit/file');
+    await put('kv/data/unaudited');
+    await get('kv/data/unaudited');
+    const reply = await attempt(READERS, { path: 'kv/unaudited', device: 'file' });
+    expect(JSON.parse(reply.text)).toMatchObject({
+      data: { complete: true, readers: [{ reads: 1 }] },
+      warnings: containing('daily tallies'),
     });
-    await remove('sys/audit/bare');
-  });
-
-  it('reads rotated files, and misses a deleted one', async () => {
-    await enable('rotated');
-    await get('kv/data/a');
-    const file = join(folder, 'rotated.log.1');
-    renameSync(join(folder, 'rotated.log'), file);
-    await server.node.reopenAuditFiles();
-    writeFileSync(`${file}.gz`, gzipSync(readFileSync(file)));
-    rmSync(file);
-    expect(await post(READERS, { path: 'kv/a', device: 'rotated' })).toMatchObject({
-      gaps: [],
-      readers: [{ reads: 1 }],
-    });
-    rmSync(`${file}.gz`);
-    for (const report of await all({ device: 'rotated' }))
-      expect(report).toMatchObject({ complete: false, gaps: containing('missing') });
-    await remove('sys/audit/rotated');
   });
 
   it.each([
@@ -273,7 +232,6 @@ describe('every report', () => {
     [UNREAD, { path: 'kv/a' }, 'is not a folder'],
     [UNREAD, { limit: 0 }, 'limit must'],
     [UNREAD, { start_time: 9, end_time: 8 }, 'start_time must'],
-    [UNREAD, { device: 'none' }, 'expected an audit device'],
     [`${USAGE}none`, {}, 'not found'],
     [`${USAGE}root`, {}, 'cannot be changed'],
     [`${REPLAY}default`, {}, 'policy: expected'],

@@ -72,6 +72,7 @@ function usageProbes(target) {
       allowed: ({ caller }) => permits(caller, unread, search) && views.some((view) => permits(caller, view)),
       reaches: returns('archive/unread'),
     },
+    { route: 'unused-roles', request: report('unused-roles'), ordinary: [search], ...runsHandler },
     {
       route: 'policy-usage/:name+',
       request: report('policy-usage/marked/one'),

@@ -520,7 +520,7 @@ export class CofferNode implements NodeOperations, NodeStatus {
 
   seal(): Promise<void> {
     this.sealServices.keeper.rest();
-    return timed(this.#parts, 'core.seal', () => this.#turns.take(() => this.#sealNow()));
+    return timed(this.#parts, 'core.seal', () => this.#turns.take(() => this.#sealInOrder()));
   }
 
   #wasRemoved(): void {
@@ -543,6 +543,12 @@ export class CofferNode implements NodeOperations, NodeStatus {
     this.#parts.log.error('sealing failed', { error });
   }
 
+  /** What the node has counted can be stored only while it has its keys. */
+  async #sealInOrder(): Promise<void> {
+    await this.#life.current?.usage.end();
+    await this.#sealNow();
+  }
+
   async #sealNow(): Promise<void> {
     try {
       await this.#parts.cluster?.disconnect();
@@ -562,7 +568,7 @@ export class CofferNode implements NodeOperations, NodeStatus {
     this.conditions.stop();
     await this.sealServices.keeper.stop();
     await this.#turns.take(async () => {
-      if (this.#life.current) await this.#sealNow();
+      if (this.#life.current) await this.#sealInOrder();
     });
     this.#unsubscribe();
     await this.#offLoop.close();

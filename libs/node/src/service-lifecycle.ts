@@ -229,6 +229,7 @@ export class ServiceLifecycle {
       if (mayLackWrites(mark)) {
         await services.sync.pauseAfter(isRestoreMark(mark) ? 'restore' : 'promotion');
         await services.secretRotations.noteRollback();
+        await services.usage.noteRollback();
       }
       await rotateRestored(this.#deps.barrier, log);
       await services.sequence.activate(this.effects);

@@ -1,5 +1,6 @@
 import type { Command, CommandGroup } from '../command.ts';
 import { accessReviewCommands } from './access-review.ts';
+import { accessUnused } from './access-unused.ts';
 import { agentCommands } from './agent.ts';
 import { approvalCommands } from './approval.ts';
 import { debugCommands } from './debug.ts';
@@ -92,6 +93,7 @@ export const COMMANDS: readonly Command[] = [
   ...approvalCommands,
   ...leaseCommands,
   ...accessReviewCommands,
+  accessUnused,
   ...auditCommands,
   ...incidentCommands,
   accessRemove,

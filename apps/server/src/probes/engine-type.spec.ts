@@ -240,6 +240,7 @@ const upgradeOnce = (): Promise<void> => (upgrading ??= upgrade());
 // So does `servedPasswords`: e2e/engines/alternating-users.test.mjs.
 // So does `staticCredentials`: e2e/engines/leaked-value.test.mjs.
 // `externalAccounts` takes several mounts: ../shared-accounts.spec.ts probes it.
+// `credentialRoles` takes a report: ../usage/roles.spec.ts probes it.
 // `syncSource` takes a destination: the specs in ../sync probe it.
 // `expiringIssuers` takes a CA: production-checks.spec.ts probes it.
 // So does `revokedIssuers`: e2e/conditions/revoked-issuer.test.mjs.
@@ -263,6 +264,7 @@ const TYPE_PROBES: Readonly<
       | 'keyPrefixes'
       | 'lostWrites'
       | 'syncSource'
+      | 'credentialRoles'
       | 'externalSessions'
       | 'servedPasswords'
       | 'staticCredentials'

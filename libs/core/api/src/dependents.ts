@@ -46,6 +46,7 @@ const DEPENDENTS = {
     'mount',
     'policy',
     'policy-holder',
+    'reader',
   ]),
   effect: schema.enum('What becomes of them.', ['deleted', 'replaced', 'moved', 'left', 'broken']),
   count: schema.int('How many of them the caller may see.'),
@@ -92,6 +93,8 @@ export interface DependentsCaller extends Pick<CoreRequestContext, 'principal' |
 export interface DependentsSearch {
   readonly target: RemovalTarget;
   readonly caller: DependentsCaller;
+  /** For a dry run or a review: the request does not run. */
+  readonly isPreview?: boolean;
   /** Outside of any transaction, which would conflict with each change of a dependent. */
   readonly reader: Pick<ParsingBackend, 'get' | 'getParsed' | 'keys' | 'list'>;
 }
@@ -101,7 +104,7 @@ export type DependentFinder = (search: DependentsSearch) => AsyncIterable<Depend
 
 /** Asks all parts. A search that fails is reported as incomplete: it must not prevent the operation. */
 export interface Dependents {
-  find(targets: readonly RemovalTarget[], caller: DependentsCaller): Promise<DependentsReport>;
+  find(targets: readonly RemovalTarget[], caller: DependentsCaller, isPreview?: boolean): Promise<DependentsReport>;
   /** @returns undefined if the route does not declare what it removes */
   ofRequest(
     route: Route,

@@ -1,5 +1,4 @@
 import type { SimulatedIdentity, TokenRoles } from './access-review.ts';
-import type { AuditUsage } from './audit-usage.ts';
 import type { AuditBroker, AuditLogs } from './audit.ts';
 import type { Authorizer } from './authorization.ts';
 import type { Clients } from './clients.ts';
@@ -37,13 +36,13 @@ import type {
   TokenWithdrawals,
   WrappingImport,
 } from './tokens.ts';
+import type { UsageRecorder, UsageReports } from './usage.ts';
 import type { ManagedKeyRegistry } from './managed-keys.ts';
 
 /** Parts of the core that other parts call, by name, as these know them. A part that no other calls is not listed. */
 export interface KnownParts {
   readonly activity: Activity & TokenBelongings;
   readonly audit: AuditLogs & AuditBroker;
-  readonly auditUsage: AuditUsage;
   readonly authorizer: Authorizer;
   readonly clients: Clients;
   readonly dependents: Dependents;
@@ -78,5 +77,6 @@ export interface KnownParts {
     TokenRenewer &
     TokenRoles &
     TokenWithdrawals;
+  readonly usage: UsageReports & { readonly recorder: UsageRecorder };
   readonly wrapping: Wrapping & WrappingImport & TokenBelongings;
 }

@@ -51,6 +51,8 @@ export interface Withdrawals {
   markChanged(tx: Transaction, mount: LiveMount, grant: GrantName, change: GrantChanges): Promise<void>;
   /** Returns the ID of the entity whose alias was deleted with a user. */
   formerEntityOf(mount: LiveMount, userName: string): Promise<string | undefined>;
+  /** The `TokenSource.id` of a user or role. */
+  sourceIdOf(mount: LiveMount, grant: GrantName): string;
   /** Whether a token, or one of its ancestors, was issued with this user or role. */
   comesFrom(token: SourcedCredential, mount: LiveMount, grant: GrantName): boolean;
   isWithdrawn(reader: Pick<Transaction, 'getParsed'>, credential: SourcedCredential): MaybePromise<boolean>;

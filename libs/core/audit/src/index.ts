@@ -8,5 +8,3 @@ export * from './verify/verify.part.ts';
 export type { LogVerifier } from './verify/log-verifier.ts';
 export type { LogSearch } from './search/log-search.ts';
 export type { IncidentService } from './incident/incident-service.ts';
-export * from './usage/usage.part.ts';
-export type { UsageService } from './usage/usage-service.ts';

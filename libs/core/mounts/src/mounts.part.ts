@@ -30,7 +30,18 @@ import { importHold, importLeftBehind, rotationPostponed } from './mount-pause.c
 export const mounts = definePart({
   name: 'mounts',
   needs: ['router', 'externalPlugins', 'identity', 'managedKeys', 'passwords', 'policies'],
-  uses: ['audit', 'events', 'leases', 'namespaces', 'quotas', 'secretRotations', 'sync', 'tenantQuotas', 'tokens'],
+  uses: [
+    'audit',
+    'events',
+    'leases',
+    'namespaces',
+    'quotas',
+    'secretRotations',
+    'sync',
+    'tenantQuotas',
+    'tokens',
+    'usage',
+  ],
   create: ({ router, identity, passwords, events, leases, namespaces, quotas, tenantQuotas, ...context }) =>
     new MountService({
       ...context,
@@ -58,6 +69,7 @@ export const mounts = definePart({
         await tenantQuotas().checkMove(entry, to);
         await context.sync().checkMove(entry, to);
         if (entry.namespace.id !== to.id) await context.secretRotations().requireNone(entry.namespace, entry);
+        context.usage().recorder.moving(entry, to);
       },
       checkRemoval: (entry) => context.secretRotations().requireNone(entry.namespace, entry),
       removeAssociations: (entry) => context.sync().removeAssociations(entry),

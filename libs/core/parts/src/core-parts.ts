@@ -1,6 +1,6 @@
-import { activity } from '@coffer/core-activity';
+import { activity, usage } from '@coffer/core-activity';
 import type { ConditionType } from '@coffer/core-api';
-import { audit, auditSearch, auditUsage, auditVerify, incidents } from '@coffer/core-audit';
+import { audit, auditSearch, auditVerify, incidents } from '@coffer/core-audit';
 import { events } from '@coffer/core-events';
 import { clients, identity } from '@coffer/core-identity';
 import { leases } from '@coffer/core-leases';
@@ -40,7 +40,6 @@ export const CORE_PARTS = [
   activity,
   audit,
   auditSearch,
-  auditUsage,
   auditVerify,
   authorizer,
   capabilities,
@@ -73,6 +72,7 @@ export const CORE_PARTS = [
   sync,
   tenantQuotas,
   tokens,
+  usage,
   wrapping,
 ] as const;
 

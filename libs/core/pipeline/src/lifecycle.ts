@@ -147,6 +147,8 @@ async function serveCaller(
   }
   const forwarded = forwardCreate(run, context);
   if (forwarded) return forwarded;
+  const counting = run.services.usage.recorder.authorized(run);
+  if (counting) await counting;
   // 12 audit-request
   await auditStart(run, context);
   // Before the handler, which may enable the first audit device.

@@ -20,6 +20,7 @@ import type {
   StepUpMfa,
   TokenEntry,
   TokenStore,
+  UsageRecorder,
   Wrapping,
 } from '@coffer/core-api';
 import type { Barrier } from '@coffer/barrier';
@@ -39,6 +40,7 @@ export interface CoreServices {
   readonly authorizer: Authorizer;
   readonly tokens: TokenStore;
   readonly activity: Pick<Activity, 'used'>;
+  readonly usage: { readonly recorder: UsageRecorder };
   readonly policies: PolicyStore;
   readonly leases: LeaseManager;
   readonly clients: Pick<Clients, 'watch'>;

@@ -231,6 +231,15 @@ export function world() {
       },
     },
     activity: { used: () => undefined },
+    usage: {
+      recorder: {
+        authorized: () => undefined,
+        served: () => undefined,
+        accessed: () => undefined,
+        loggedIn: () => undefined,
+        moving: () => undefined,
+      },
+    },
     policies: { aclFor: () => acl },
     leases: {
       get: (_: unknown, id: string) => ({ id, issuedMs: 1_700_000_000_000 }),

@@ -131,6 +131,8 @@ export interface RoutedRun extends CallerRun {
   auth?: TokenAuth | undefined;
   /** What it takes out of a wrapping token. */
   unwrapped?: Response;
+  /** The handler's response, before it is wrapped. */
+  content?: Response | undefined;
   conditionalWrite?: ConditionalWrite;
   heldWrite?: HeldWrite | undefined;
   inspector?: Inspector;

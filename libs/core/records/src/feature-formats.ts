@@ -25,6 +25,8 @@ export const FEATURE_FORMATS = {
    * with an error. An older leader would reject all of these.
    */
   stableEtags: 8,
+  /** Usage is tallied. An older node would serve requests without counting them. */
+  usageTallies: 8,
 } as const;
 
 /** Whether all nodes and sites support a feature. Ask in the transaction that would write its records. */

@@ -25,7 +25,7 @@ export interface LastChange {
 
 const dataPrefixOf = ({ type }: LiveMount): string => type.secrets?.readPaths('')[0] ?? '';
 
-/** The secret whose data a logged path stands for, if any. @param path below the mount */
+/** The secret whose data a recorded path stands for, if any. @param path below the mount */
 export function secretNameOf(router: Pick<Router, 'route'>, mount: LiveMount, path: string): string | undefined {
   const prefix = dataPrefixOf(mount);
   if (path.startsWith(prefix)) return path.slice(prefix.length);
@@ -40,20 +40,33 @@ function versionOf(mount: LiveMount, { path, version }: UsageGroup): number | un
   return prefix !== '' && path.startsWith(prefix) ? version : undefined;
 }
 
-/** From the secret itself if it keeps the time and the caller may read that, else from the last logged write. */
-export async function lastChangeOf(
-  reach: Reach,
-  name: string,
-  write: UsageGroup | undefined,
-): Promise<LastChange | undefined> {
+/** When a secret came to its path, at the latest, and when it last changed. */
+export interface SecretTimes {
+  /** In milliseconds since 1970; 0 if it is before the recorded writes. */
+  readonly arrivedMs: number;
+  readonly change: LastChange | undefined;
+}
+
+/**
+ * From the secret itself if it keeps its times and the caller may read them, else from the recorded writes.
+ *
+ * @param writes the most recent first
+ */
+export async function timesOf(reach: Reach, name: string, writes: readonly UsageGroup[]): Promise<SecretTimes> {
   const { tree, mount } = reach;
   const mayRead = tree.readPaths(name).some((path) => allows(reach, path, 'read'));
-  const current = mayRead ? (await tree.take(mount.context.view, name))?.versions.at(-1) : undefined;
-  const logged = write && { timeMs: write.lastMs, version: versionOf(mount, write) };
-  if (!current?.createdMs) return logged;
-  // A copy or move logs no version, and keeps the times of its source.
-  const arrivedMs = logged && logged.version === undefined ? logged.timeMs : 0;
-  return { timeMs: Math.max(current.createdMs, arrivedMs), version: current.version };
+  const versions = (mayRead ? (await tree.take(mount.context.view, name))?.versions : undefined) ?? [];
+  const current = versions.at(-1);
+  if (!current?.createdMs) {
+    const writtenMs = writes[0]?.lastMs;
+    return { arrivedMs: writtenMs ?? 0, change: writtenMs ? { timeMs: writtenMs, version: undefined } : undefined };
+  }
+  // A copy, a move or an import keeps the times of its source.
+  const copiedMs = writes.find(({ isVersioned }) => !isVersioned)?.lastMs ?? 0;
+  return {
+    arrivedMs: Math.max(versions[0]?.createdMs ?? 0, copiedMs),
+    change: { timeMs: Math.max(current.createdMs, copiedMs), version: current.version },
+  };
 }
 
 /** One row for each client and address, the stale ones first. @param groups the most recent first */

@@ -1,6 +1,5 @@
 import { EXPENSIVE_WAITING } from '@coffer/core-api';
 import type {
-  AuditUsage,
   Authorizer,
   CoreRequestContext,
   Dependents,
@@ -9,6 +8,7 @@ import type {
   Router,
   SecretRotations,
   SecretsSync,
+  UsageReports,
 } from '@coffer/core-api';
 import { Semaphore } from '@coffer/kernel';
 import { overloaded } from '@coffer/sdk';
@@ -25,7 +25,7 @@ export interface SecretsServiceDeps extends ExpiryMonitorDeps {
   readonly backend: Pick<Backend, 'subscribe'>;
   readonly router: Router;
   readonly authorizer: Authorizer;
-  readonly auditUsage: () => AuditUsage;
+  readonly usage: () => UsageReports;
   readonly quotas: () => Pick<Quotas, 'countAccess'>;
   readonly sync: () => Pick<SecretsSync, 'copiesOf' | 'followMove'>;
   readonly secretRotations: () => Pick<SecretRotations, 'followMove'>;
@@ -43,7 +43,7 @@ export class SecretsService {
   readonly rotations: SecretsServiceDeps['secretRotations'];
   readonly dependents: SecretsServiceDeps['dependents'];
   readonly reader: SecretsServiceDeps['barrier'];
-  readonly usage: () => AuditUsage;
+  readonly usage: () => UsageReports;
   readonly #authorizer: Authorizer;
   readonly transfers: Semaphore;
   readonly archives = new ArchiveRoom();
@@ -54,12 +54,12 @@ export class SecretsService {
   #unsubscribe: (() => void) | undefined;
 
   constructor(deps: SecretsServiceDeps) {
-    const { router, mounts, authorizer, auditUsage, quotas, transactor, clock } = deps;
+    const { router, mounts, authorizer, usage, quotas, transactor, clock } = deps;
     this.#deps = deps;
     this.router = router;
     this.mounts = mounts;
     this.#authorizer = authorizer;
-    this.usage = auditUsage;
+    this.usage = usage;
     this.quotas = quotas;
     this.sync = deps.sync;
     this.rotations = deps.secretRotations;

@@ -95,7 +95,7 @@ export async function transfer(
   const cas = await checkOverwrite(to, pieces, wish, arrival.warn);
   if (!wish.isPreview) await context.auditAccesses?.(pieces.flatMap((piece) => accessesOf(from, to, wish, piece)));
   const targets = transferTargets(wish.kind, [from.mount, to.mount], pieces, nowMs);
-  const report = await service.dependents().find(targets, context);
+  const report = await service.dependents().find(targets, context, wish.isPreview);
   const authorized = await authorizeAgain(context, from, to, wish, pieces);
   for (const warning of [...warnings, ...service.dependents().warningsOf(report)]) context.warn(warning);
   const write = async (): Promise<void> => {

@@ -1,5 +1,5 @@
 import { SYNCED_COPY, USAGE_COVERAGE, USAGE_FIELDS } from '@coffer/core-api';
-import type { CoreRequestContext, LiveMount, SyncedCopy, UsageGroup } from '@coffer/core-api';
+import type { CoreRequestContext, LiveMount, SyncedCopy, UsageGroup, UsageScan } from '@coffer/core-api';
 import { coreContext, permits } from '@coffer/core-authorizer';
 import { isoTime, loopShare, withEndSlash } from '@coffer/kernel';
 import { badRequest, definePath, field, returns, schema } from '@coffer/sdk';
@@ -7,7 +7,7 @@ import type { Infer, PathDeclaration } from '@coffer/sdk';
 import { search } from './search.ts';
 import type { Wanted } from './search.ts';
 import { placeOf } from './secret-place.ts';
-import { READER, lastChangeOf, readersOf, secretNameOf } from './secret-usage.ts';
+import { READER, readersOf, secretNameOf, timesOf } from './secret-usage.ts';
 import type { SecretsService } from './secrets-service.ts';
 import { Sight } from './sight.ts';
 import type { Reach } from './sight.ts';
@@ -17,10 +17,11 @@ const CHANGED_TIME = schema.string('When the secret got its current value, in RF
 const COPIES = schema.array('Its copies at sync destinations, if any.', SYNCED_COPY).optional();
 const UNREAD = {
   path: schema.string('Mount and name of the secret.'),
+  unread_since: schema.string('The start of the coverage, or when it came to its path if that is later. In RFC 3339.'),
   changed_time: CHANGED_TIME,
   synced_copies: COPIES,
 };
-const SYNC_GAP = 'secrets sync keeps copies in external stores, whose readers the audit log does not show';
+const SYNC_GAP = 'secrets sync keeps copies in external stores, whose readers are not known';
 
 /** External names can contain the keys of the secret, so the right to list it does not show them. */
 async function copiesOf(service: SecretsService, reach: Reach, name: string): Promise<readonly SyncedCopy[]> {
@@ -64,17 +65,14 @@ const readersPath = definePath('internal/audit/secret-readers', {
       const paths = [tree.readPaths(name)[0], name].filter(
         (path) => secretNameOf(service.router, mount, path) === name,
       );
-      const selector = { type: 'secrets', mountAccessors: [mount.entry.accessor], paths } as const;
+      const selector = { type: 'secrets', mountAccessors: [mount.entry.accessor], paths, byClient: true } as const;
       return service.usage().report(context, fields, selector, async ({ groups, coverage }) => {
         const reach = { ...place, principal: await service.principalOf(coreContext(context)) };
         // A misspelt path must not look like a secret that nobody reads.
         if (groups.length === 0 && new Sight(reach).sees(name) && !(await tree.take(mount.context.view, name)))
-          throw badRequest(`path: there is no secret "${fields.path}", and none in the audit log`);
-        const change = await lastChangeOf(
-          reach,
-          name,
-          groups.find(({ operation }) => operation !== 'read'),
-        );
+          throw badRequest(`path: there is no secret "${fields.path}", and no record of one`);
+        const writes = groups.filter(({ operation }) => operation !== 'read');
+        const { change } = await timesOf(reach, name, writes);
         const all = await readersOf(mount, groups, change);
         const more = all.length - ROWS_MAX;
         const gaps = [...coverage.gaps, ...(more > 0 ? [`${String(more)} more readers are not listed`] : [])];
@@ -103,16 +101,16 @@ async function unreadSecrets(
   context: CoreRequestContext,
   page: Pick<Wanted, 'folder' | 'after' | 'limit'>,
   mounts: ReadonlyMap<string, LiveMount>,
-  groups: readonly UsageGroup[],
+  { groups, coverage }: UsageScan,
 ): Promise<readonly Infer<typeof UNREAD>[]> {
-  const [reads, writes] = [new Set<string>(), new Map<string, UsageGroup>()];
+  const [reads, writes] = [new Set<string>(), new Map<string, UsageGroup[]>()];
   for (const group of groups) {
     await loopShare();
     const mount = mounts.get(group.mountAccessor ?? '');
     const name = mount && secretNameOf(service.router, mount, group.path);
     if (!mount || name === undefined) continue;
     if (group.operation === 'read') reads.add(mount.prefix + name);
-    else if (!writes.has(mount.prefix + name)) writes.set(mount.prefix + name, group);
+    else writes.set(mount.prefix + name, [...(writes.get(mount.prefix + name) ?? []), group]);
   }
   const found = await search(service, context, { ...page, text: '', customMetadata: {}, except: reads });
   const [principal, { namespace }] = [await service.principalOf(context), context.request];
@@ -124,10 +122,11 @@ async function unreadSecrets(
     if (!tree || mounts.get(mount.entry.accessor)?.prefix !== mount.prefix)
       throw badRequest(`the mount of "${path}" changed during the report: try again`);
     const [reach, name] = [{ principal, namespace, mount, tree }, path.slice(mount.prefix.length)];
-    const change = await lastChangeOf(reach, name, writes.get(path));
+    const { change, arrivedMs } = await timesOf(reach, name, writes.get(path) ?? []);
     const copies = await copiesOf(service, reach, name);
     rows.push({
       path,
+      unread_since: isoTime(Math.max(Date.parse(coverage.start_time), arrivedMs)),
       changed_time: change ? isoTime(change.timeMs) : null,
       ...(copies.length > 0 && { synced_copies: copies }),
     });
@@ -169,9 +168,10 @@ const unreadPath = definePath('internal/audit/unread-secrets', {
       const wanted = place ? [place.mount] : service.router.all(context.request.namespace);
       const mounts = new Map(wanted.filter(({ type }) => type.secrets).map((mount) => [mount.entry.accessor, mount]));
       const page = { folder: path && withEndSlash(path), after, limit: limit + 1 };
-      const selector = { type: 'secrets', mountAccessors: [...mounts.keys()] } as const;
-      return service.usage().report(context, fields, selector, async ({ groups, coverage }) => {
-        const found = await unreadSecrets(service, core, page, mounts, groups);
+      const selector = { type: 'secrets', mountAccessors: [...mounts.keys()], byClient: false } as const;
+      return service.usage().report(context, fields, selector, async (scan) => {
+        const { coverage } = scan;
+        const found = await unreadSecrets(service, core, page, mounts, scan);
         // A misspelt path must not look like a folder whose secrets are all in use.
         const first = { folder: page.folder, after: '', limit: 1, text: '', customMetadata: {} };
         if (place?.name && found.length === 0 && (await search(service, core, first)).length === 0)

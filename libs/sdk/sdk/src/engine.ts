@@ -1,3 +1,4 @@
+import type { CredentialRoles } from './credential-roles.ts';
 import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
 import type { DatabasePlugins } from './database-plugin.ts';
 import type { ExternalSessions } from './external-sessions.ts';
@@ -264,6 +265,8 @@ export interface EngineType<E = unknown> {
   readonly staticCredentials?: (view: ReadableView) => AsyncIterable<StaticCredentials>;
   /** The accounts in other systems whose credentials it holds or rotates. Ignored in an external plugin. */
   readonly externalAccounts?: ExternalAccounts<E>;
+  /** The roles with which it issues credentials, for the report of unused roles. Ignored in an external plugin. */
+  readonly credentialRoles?: readonly CredentialRoles[];
   /** Of a type that keeps secrets by path: the core finds, copies and moves them by it. */
   readonly secrets?: SecretTree;
   /** Lets secrets sync copy its secrets to external stores. Ignored in an external plugin. */

@@ -15,6 +15,7 @@ export type * from './external-sessions.ts';
 export * from './login.ts';
 export * from './login-bounds.ts';
 export * from './grant-names.ts';
+export type * from './credential-roles.ts';
 export * from './login-grant.ts';
 export * from './lost-writes.ts';
 export * from './mount-event.ts';

@@ -3,12 +3,11 @@ import type { FlagSpec } from '../../flags.ts';
 import { titledTable } from '../../output/table.ts';
 import type { Data } from '@coffer/api-types';
 import { copiesSection } from '../synced-copies.ts';
-import { PERIOD_FLAGS, coverageText, fetchReport } from '../usage-report.ts';
+import { PERIOD_FLAGS, coverageText, fetchPages, fetchReport } from '../usage-report.ts';
 
 type Readers = Data<'POST sys/internal/audit/secret-readers'>;
 type Unread = Data<'POST sys/internal/audit/unread-secrets'>;
 
-const PAGE = 10_000;
 const FLAGS: readonly FlagSpec[] = [
   ...PERIOD_FLAGS,
   {
@@ -29,7 +28,7 @@ const readers: Command = {
   name: 'kv readers',
   synopsis: 'Shows who read a secret, and who has an old value',
   usage: '[options] PATH',
-  help: 'Lists the clients that read a secret, from the audit log. A stale reader has not read the current value. The exit code is 2 if the report is incomplete.\n\n    $ vault kv readers -since=720h secret/app/db',
+  help: 'Lists the clients that read a secret in the last 90 days. A stale reader has not read the current value. The exit code is 2 if the report is incomplete.\n\n    $ vault kv readers -since=720h secret/app/db',
   http: true,
   output: 'format',
   flags: [...FLAGS, { name: 'stale', kind: 'bool', help: 'List only stale readers.' }],
@@ -64,7 +63,7 @@ const unread: Command = {
   name: 'kv unread',
   synopsis: 'Lists the secrets that nobody reads',
   usage: '[options] [PATH]',
-  help: 'Lists the secrets of a folder, a mount or all KV mounts that have no read in the audit log. The exit code is 2 if the report is incomplete.\n\n    $ vault kv unread -since=2160h secret/app',
+  help: 'Lists the secrets of a folder, a mount or all KV mounts that nobody read in the last 90 days. The exit code is 2 if the report is incomplete.\n\n    $ vault kv unread -since=720h secret/app',
   http: true,
   output: 'format',
   flags: FLAGS,
@@ -72,21 +71,15 @@ const unread: Command = {
   arguments: { min: 0, max: 1 },
   async run(context) {
     const { print } = context;
-    const fields = { path: pathOf(context), limit: PAGE };
-    let report = await fetchReport<Unread>(context, 'unread-secrets', fields);
-    while (report.next !== null) {
-      const page = await fetchReport<Unread>(context, 'unread-secrets', {
-        ...fields,
-        after: report.next,
-        end_time: report.end_time,
-      });
-      const gaps = [...new Set([...report.gaps, ...page.gaps])];
-      report = { ...page, gaps, complete: gaps.length === 0, secrets: [...report.secrets, ...page.secrets] };
-    }
+    const report = await fetchPages<Unread>(context, 'unread-secrets', pathOf(context), (before, page) => ({
+      secrets: [...before.secrets, ...page.secrets],
+    }));
     if (!print.value(report)) {
-      const rows = report.secrets.map((row) => [row.path, row.changed_time ?? 'unknown']);
+      const rows = report.secrets.map((row) => [row.path, row.changed_time ?? 'unknown', row.unread_since]);
       print.line(`${coverageText(report)}\n`);
-      print.line(rows.length > 0 ? titledTable(['Path', 'Last change'], rows) : 'No unread secret found');
+      print.line(
+        rows.length > 0 ? titledTable(['Path', 'Last change', 'Unread since'], rows) : 'No unread secret found',
+      );
       for (const text of copiesSection(report.secrets)) print.line(`\n${text}`);
     }
     return report.complete ? 0 : 2;

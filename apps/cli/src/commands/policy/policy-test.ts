@@ -17,7 +17,7 @@ export const policyTest: Command = {
   name: 'policy test',
   synopsis: 'Shows what a policy allows, and whom a change would affect',
   usage: '[options] NAME|FILE [PATH...]',
-  help: 'Prints what a token with this policy alone may do on some paths. Without a path they are read from standard input, one per line.\n\n    $ vault policy test dev-policy secret/data/dev/myapp\n\nGiven a file (.hcl, .json, or "-" for standard input), it shows who would gain or lose access if the file replaced the policy of that name, and which rules have no effect. Nothing is written.\n\n    $ vault policy test dev-policy.hcl\n\nWith -since, -until or -device, it lists instead the requests in the audit log that the file would deny. The exit code is then 2 if there may be any.\n\n    $ vault policy test -since=720h dev-policy.hcl',
+  help: 'Prints what a token with this policy alone may do on some paths. Without a path they are read from standard input, one per line.\n\n    $ vault policy test dev-policy secret/data/dev/myapp\n\nGiven a file (.hcl, .json, or "-" for standard input), it shows who would gain or lose access if the file replaced the policy of that name, and which rules have no effect. Nothing is written.\n\n    $ vault policy test dev-policy.hcl\n\nWith -since or -until, it lists instead the recorded requests that the file would deny. The exit code is then 2 if there may be any.\n\n    $ vault policy test -since=720h dev-policy.hcl',
   http: true,
   output: 'format',
   flags: [

@@ -41,12 +41,17 @@ export const policyUsage: Command = {
   name: 'policy usage',
   synopsis: "Shows each rule's last use, and proposes a narrower policy",
   usage: '[options] NAME',
-  help: 'Shows from the audit log when each rule was last used, and proposes a narrower policy. Nothing is written. Rare jobs and emergency access look unused in a short period. The exit code is 2 if the report is incomplete, or the proposal may deny a recorded request.\n\n    $ vault policy usage -since=720h app\n    $ vault policy usage -proposal app > app.hcl',
+  help: 'Shows when each rule was last used in the last 90 days, and proposes a narrower policy. Nothing is written, and an incomplete report proposes no change. Rare jobs and emergency access look unused in a short period. The exit code is 2 if the report is incomplete, or the proposal may deny a recorded request.\n\n    $ vault policy usage -since=720h app\n    $ vault policy usage -proposal app > app.hcl',
   http: true,
   output: 'format',
   flags: [
     ...PERIOD_FLAGS,
     { name: 'exact-paths', kind: 'bool', help: 'Replace wildcards by the paths that were used.' },
+    {
+      name: 'allow-gaps',
+      kind: 'bool',
+      help: 'Narrow the policy even if the report is incomplete. That may remove rights in use.',
+    },
     { name: 'proposal', kind: 'bool', help: 'Print only the proposed policy; the summary goes to standard error.' },
   ],
   completes: 'policy',
@@ -56,6 +61,7 @@ export const policyUsage: Command = {
     const name = foldName((args[0] ?? '').trim());
     const report = await fetchReport<Usage>(context, `policy-usage/${name}`, {
       exact_paths: flags.bool('exact-paths'),
+      allow_gaps: flags.bool('allow-gaps'),
     });
     if (flags.bool('proposal')) {
       print.error(replayText(report));

@@ -3,6 +3,7 @@ import type { ReactElement } from 'react';
 import { useNavigate, useSearch } from '@tanstack/react-router';
 import { PageHead } from '../../parts/page-head.tsx';
 import { useAsk } from '../../parts/use-ask.ts';
+import { UnusedRoles } from '../usage/unused-roles.tsx';
 import { RemoveLink } from './access-links.tsx';
 import { AccessReport } from './access-report.tsx';
 
@@ -16,15 +17,13 @@ export function AccessReview(): ReactElement {
   const [draft, setDraft] = useState({ key, ...asked });
   if (draft.key !== key) setDraft({ key, ...asked });
   const isPath = draft.field === 'path';
+  const isRemovable = name && !path && !/^(group|token|agent)\//.test(name);
   const ask = useAsk(['access-review'], asked, ({ field, value }) =>
     navigate({ to: '/access', search: { [field]: value } }),
   );
   return (
     <>
-      <PageHead
-        title="Access review"
-        action={name && !path && !/^(group|token|agent)\//.test(name) && <RemoveLink name={name} />}
-      >
+      <PageHead title="Access review" action={isRemovable ? <RemoveLink name={name} /> : <UnusedRoles />}>
         <p>Find out who can access a secret, or what a person, role or group can access.</p>
       </PageHead>
       <form

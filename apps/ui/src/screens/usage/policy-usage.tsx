@@ -50,7 +50,7 @@ export function PolicyReplay({
 }): ReactElement | null {
   if (!useMayReport(`policy-replay/${name}`)) return null;
   return (
-    <DialogButton label="Test against the audit log" title={`Requests that this edit of ${name} would deny`}>
+    <DialogButton label="Test against recorded requests" title={`Requests that this edit of ${name} would deny`}>
       {() => (
         <UsageReport
           load={(period) => askData('POST sys/internal/audit/policy-replay/{name}', { name, policy, ...period })}
@@ -71,12 +71,19 @@ interface PolicyUsageProps {
 /** Each rule's last use, and a narrower policy. */
 export function PolicyUsage({ name, edit }: PolicyUsageProps): ReactElement | null {
   const [isExact, setExact] = useState(false);
+  const [allowsGaps, setAllowsGaps] = useState(false);
   if (!useMayReport(`policy-usage/${name}`)) return null;
   const options = (
-    <label className="check">
-      <input type="checkbox" checked={isExact} onChange={(event) => setExact(event.target.checked)} />
-      Replace wildcards by the paths used
-    </label>
+    <>
+      <label className="check">
+        <input type="checkbox" checked={isExact} onChange={(event) => setExact(event.target.checked)} />
+        Replace wildcards by the paths used
+      </label>
+      <label className="check">
+        <input type="checkbox" checked={allowsGaps} onChange={(event) => setAllowsGaps(event.target.checked)} />
+        Narrow despite gaps
+      </label>
+    </>
   );
   return (
     <DialogButton label="Usage" title={`Usage of ${name}`}>
@@ -84,7 +91,12 @@ export function PolicyUsage({ name, edit }: PolicyUsageProps): ReactElement | nu
         <UsageReport
           options={options}
           load={(period) =>
-            askData('POST sys/internal/audit/policy-usage/{name}', { name, exact_paths: isExact, ...period })
+            askData('POST sys/internal/audit/policy-usage/{name}', {
+              name,
+              exact_paths: isExact,
+              allow_gaps: allowsGaps,
+              ...period,
+            })
           }
         >
           {(report) => (

@@ -80,7 +80,8 @@ export function UnreadSecrets({ path }: { readonly path: string }): ReactElement
                       </Link>
                     ),
                   ],
-                  ['Last change', (row) => timeText(row.changed_time)],
+                  ['Last change', (row) => timeText(row.changed_time), 'wide'],
+                  ['Unread since', (row) => timeText(row.unread_since)],
                 ]}
               />
             </>

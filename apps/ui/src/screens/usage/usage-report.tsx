@@ -12,7 +12,7 @@ import { count, momentExactly } from '../../words/time.ts';
 type Coverage = Omit<Data<'POST sys/internal/audit/unread-secrets'>, 'secrets' | 'next'>;
 
 const DAY_MS = 86_400_000;
-const PERIOD_DAYS = [1, 7, 30, 90, 365];
+const PERIOD_DAYS = [1, 7, 30, 90];
 
 export const timeText = (time: string | null): string => (time === null ? '–' : momentExactly(time));
 
@@ -30,7 +30,7 @@ interface UsageReportProps<Report> {
   readonly children: (report: Report) => ReactNode;
 }
 
-/** Runs a report on request, since every node reads its log for it, and says what it covers. */
+/** Runs a report on request, since every node must respond to it, and says what it covers. */
 export function UsageReport<Report extends Coverage>({
   load,
   options,
@@ -47,7 +47,7 @@ export function UsageReport<Report extends Coverage>({
         <label className="row">
           Period
           <select className="button" value={days} onChange={(event) => setDays(Number(event.target.value))}>
-            <option value={0}>The whole audit log</option>
+            <option value={0}>All tallies</option>
             {PERIOD_DAYS.map((each) => (
               <option key={each} value={each}>
                 Last {count(each, 'day')}
@@ -70,8 +70,8 @@ export function UsageReport<Report extends Coverage>({
         <>
           <Incomplete noun="report" gaps={data.gaps} />
           <p role="status">
-            Covers {timeText(data.start_time)} to {timeText(data.end_time)}, from the audit device{' '}
-            <code>{data.device}</code>. Rare jobs and emergency access may lie outside this period.
+            Covers {timeText(data.start_time)} to {timeText(data.end_time)} ({count(data.days, 'day')}). Rare jobs and
+            emergency access may lie outside this period.
           </p>
           {children(data)}
         </>

@@ -1,13 +1,6 @@
 import { hash } from 'node:crypto';
 import { isWithin } from '@coffer/core-router';
-import type {
-  AuditCoverage,
-  AuditDeviceRecord,
-  AuditLogs,
-  DeviceCoverage,
-  NamespaceTree,
-  UsageSelector,
-} from '@coffer/core-api';
+import type { AuditCoverage, AuditDeviceRecord, AuditLogs, DeviceCoverage, NamespaceTree } from '@coffer/core-api';
 import type { Clock } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
@@ -17,7 +10,6 @@ import { continues } from '../search/node-streams.ts';
 import type { NodePage, NodeStreams } from '../search/node-streams.ts';
 import { NO_FILES } from '../search/searchable-device.ts';
 import type { TracedRequest } from '../search/traced-request.ts';
-import type { TallyRow } from '../usage/usage-tally.ts';
 import { Verification, silentNode } from '../verify/verification.ts';
 
 export interface LogTrailDeps {
@@ -84,39 +76,23 @@ export class LogTrail {
    * @param deadlineMs on the monotonic clock
    * @returns false if the deadline came first
    */
-  search(
+  async search(
     callers: Callers,
     fromMs: number,
     deadlineMs: number,
     visit: (request: FoundRequest) => void,
   ): Promise<boolean> {
-    return this.#pass({ callers }, fromMs, deadlineMs, (page) => this.#visitAll(page, callers, visit));
-  }
-
-  /** As `search`, but each node groups the requests. Rows may be of namespaces that are out of scope. */
-  tally(usage: UsageSelector, deadlineMs: number, visit: (nodeId: string, row: TallyRow) => void): Promise<boolean> {
-    return this.#pass({ usage }, 0, deadlineMs, ({ nodeId, page }) => {
-      for (const row of page?.tally ?? []) visit(nodeId, row);
-    });
-  }
-
-  async #pass(
-    { callers, usage }: { readonly callers?: Callers; readonly usage?: UsageSelector },
-    fromMs: number,
-    deadlineMs: number,
-    visit: (page: NodePage) => Promise<void> | void,
-  ): Promise<boolean> {
     const { audit, streams, clock } = this.#deps;
     const { device, namespace, sinceMs = 0, untilMs, signal } = this.#scope;
     if (!device) return true;
     const period = { sinceMs: Math.max(sinceMs, fromMs), ...(untilMs === undefined ? {} : { untilMs }) };
-    const filter = { type: 'response', namespacePath: namespace.path, ...(callers && { callers }), ...period } as const;
+    const filter = { type: 'response', namespacePath: namespace.path, callers, ...period } as const;
     const record = await (this.#record ??= audit.coverage());
     const start = record?.devices.find(({ path }) => path === device.path);
     const toMs = Math.min(clock.nowMs(), untilMs ?? Infinity);
-    const verification = callers?.lineage ? undefined : new Verification(record, device.path);
+    const verification = callers.lineage ? undefined : new Verification(record, device.path);
     // A silent node is not waited for again.
-    const order = { filter, ...(usage && { usage }), ...period, verifies: verification !== undefined };
+    const order = { filter, ...period, verifies: verification !== undefined };
     const rounds = streams.pages(device.path, order, this.#silent);
     for await (const pages of rounds) {
       signal.throwIfAborted();
@@ -124,7 +100,7 @@ export class LogTrail {
       for (const page of pages) {
         if (page.page) verification?.addPage(page);
         this.#note(page, start, toMs, isLate);
-        await visit(page);
+        await this.#visitAll(page, callers, visit);
       }
       if (isLate && pages.some(continues)) return false;
     }

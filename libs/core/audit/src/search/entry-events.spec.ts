@@ -1,4 +1,3 @@
-import { UsageTally } from '../usage/usage-tally.ts';
 import { eventsOf } from './entry-events.ts';
 import { entryAt } from './log-folder.fixture.ts';
 
@@ -9,7 +8,7 @@ const HELD = { ...wrapped(), warnings: ['hmac-sha256:aa'] };
 const TOKEN = { auth: { client_token: 't' } };
 const write = (path: string, more = {}) => ({ operation: 'update', path, ...more });
 const entry = (request: object, response: object) =>
-  entryAt(0, { auth: { policy_results: { allowed: true } }, request: { mount_accessor: 'kv', ...request }, response });
+  entryAt(0, { auth: { policy_results: { allowed: true } }, request, response });
 
 it.each([
   ['', {}, { data: {} }],
@@ -28,12 +27,4 @@ it.each([
 ])('infers "%s" for %j from an entry of 0.4.0, and nothing from a newer one', (events, request, response) => {
   expect(eventsOf(entry(request, response)).join()).toBe(events);
   expect(eventsOf({ ...entry(request, response), events: [] })).toEqual([]);
-});
-
-it('counts a read by its events, whatever its shape', () => {
-  const tally = new UsageTally({ type: 'secrets', mountAccessors: ['kv'] });
-  tally.add(entry({ wrap_ttl: 60 }, HELD), 0, '');
-  expect(tally.take()).toEqual([]);
-  tally.add({ ...entry({}, HELD), events: ['wrapped'] }, 0, '');
-  expect(tally.take()).toHaveLength(1);
 });

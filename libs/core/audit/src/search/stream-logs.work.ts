@@ -1,11 +1,9 @@
 import { fstatSync } from 'node:fs';
 import { basename } from 'node:path';
-import type { ChainKeyVersion, UsageSelector } from '@coffer/core-api';
+import type { ChainKeyVersion } from '@coffer/core-api';
 import { offLoopWork } from '@coffer/sdk';
 import { chainKeysOf } from '../chain/chain-key.ts';
 import type { ChainKey } from '../chain/chain-key.ts';
-import { UsageTally } from '../usage/usage-tally.ts';
-import type { TallyRow } from '../usage/usage-tally.ts';
 import { LineChecker, noEvidence, timeOfLine } from '../verify/line-checker.ts';
 import type { Evidence } from '../verify/line-checker.ts';
 import { LinePreview, fits } from './entry-filter.ts';
@@ -23,15 +21,12 @@ import { tracedOf } from './traced-request.ts';
 export interface StreamQuery extends Pick<EntryFilter, 'sinceMs' | 'untilMs'> {
   /** The requests that are returned, as `TracedRequest`s. */
   readonly filter?: EntryFilter;
-  /** Returns a `tally` of them instead. */
-  readonly usage?: UsageSelector;
   /** Whether the hash chain is checked. */
   readonly verifies: boolean;
 }
 
 export interface StreamPage {
   readonly found: readonly Omit<FoundLine, 'here'>[];
-  readonly tally?: readonly TallyRow[] | undefined;
   /** Times in milliseconds since 1970: of the oldest entry, and of the first in the last file that is finished. */
   readonly oldestMs: number | undefined;
   readonly reachedMs: number | undefined;
@@ -59,7 +54,6 @@ class LogStream {
   readonly #query: StreamQuery;
   readonly #keys: readonly ChainKey[];
   readonly #preview: LinePreview | undefined;
-  readonly #tally: UsageTally | undefined;
   readonly #evidence = noEvidence();
   readonly #blocks = this.#readAll();
   readonly #found: Omit<FoundLine, 'here'>[] = [];
@@ -69,7 +63,6 @@ class LogStream {
   constructor(query: StreamQuery, keys: readonly ChainKey[]) {
     this.#query = query;
     this.#keys = keys;
-    this.#tally = query.usage && new UsageTally(query.usage);
     this.#preview = query.filter && new LinePreview(query.filter);
   }
 
@@ -81,7 +74,6 @@ class LogStream {
     while (!isDone && this.#bytes < PAGE_BYTES && performance.now() < deadlineMs);
     const page = {
       found: this.#found.splice(0),
-      tally: this.#tally?.take(),
       oldestMs: this.snapshot.oldestMs,
       reachedMs: this.#reachedMs,
     };
@@ -124,22 +116,18 @@ class LogStream {
         if (wasBeingWritten) break;
         const timeMs = timeOfLine(bytes);
         if (verifies) checker.check(bytes, timeMs);
-        if (timeMs !== undefined && timeMs >= sinceMs && timeMs <= untilMs) this.#select(bytes, timeMs, file);
+        if (timeMs !== undefined && timeMs >= sinceMs && timeMs <= untilMs) this.#select(bytes, timeMs);
       }
       yield;
     }
     if (fstatSync(descriptor).size < file.size) checker.fail('truncated during the read; try again');
   }
 
-  #select(bytes: Buffer, timeMs: number, file: SnapshotFile): void {
+  #select(bytes: Buffer, timeMs: number): void {
     const { filter } = this.#query;
     if (!filter || !this.#preview?.mayFit(bytes.toString('latin1'))) return;
     const entry = parsed(bytes.toString('utf8', bytes.indexOf('{')));
     if (!entry || !fits(entry, filter)) return;
-    if (this.#tally) {
-      this.#bytes += this.#tally.add(entry, timeMs, file.id ?? '');
-      return;
-    }
     const text = JSON.stringify(tracedOf(entry, filter.callers));
     this.#found.push({ timeMs, outcome: outcomeOf(entry), text });
     this.#bytes += text.length;

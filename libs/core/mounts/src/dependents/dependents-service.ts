@@ -31,7 +31,11 @@ export class DependentsService implements Dependents {
     this.deps = deps;
   }
 
-  async find(targets: readonly RemovalTarget[], caller: DependentsCaller): Promise<DependentsReport> {
+  async find(
+    targets: readonly RemovalTarget[],
+    caller: DependentsCaller,
+    isPreview = false,
+  ): Promise<DependentsReport> {
     const groups = new Map<Consequence, DependentGroup>();
     let unknown = '';
     for (const target of targets)
@@ -39,7 +43,7 @@ export class DependentsService implements Dependents {
         let [found, isOpen]: [number, boolean?] = [0];
         try {
           await this.deps.mounts.awaken(target.namespace);
-          for await (const dependent of finder({ target, caller, reader: this.deps.barrier })) {
+          for await (const dependent of finder({ target, caller, isPreview, reader: this.deps.barrier })) {
             if (typeof dependent === 'string') {
               unknown ||= `${MAY_BE_MORE}: ${dependent}.`;
               continue;
@@ -75,7 +79,7 @@ export class DependentsService implements Dependents {
   ): Promise<DependentsReport | undefined> {
     try {
       const targets = await this.targetsOf(route, request, isPreview);
-      return targets && (await this.find(targets, caller));
+      return targets && (await this.find(targets, caller, isPreview));
     } catch (error) {
       return { dependents: [], dependents_unknown: this.#explain(error) };
     }

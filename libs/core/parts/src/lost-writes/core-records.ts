@@ -25,6 +25,7 @@ const DERIVED = [
   'sys/wrapping/owner/',
   'sys/control-group/',
   'sys/activity/clients/',
+  'sys/usage/',
   'sys/lease-counts/',
   'sys/policy-history/',
   'sys/mfa/waiting-end/',

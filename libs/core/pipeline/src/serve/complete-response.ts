@@ -64,6 +64,7 @@ async function logIn(
   );
   // Before the commit, which others of the name need not wait for.
   run.loginAttempt?.succeeded();
+  services.usage.recorder.loggedIn(mount, login);
   warnings.push(...outcome.warnings);
   run.auth = 'auth' in outcome ? outcome.auth : undefined;
   return outcome;

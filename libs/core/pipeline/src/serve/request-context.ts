@@ -65,7 +65,10 @@ export function contextFor(run: RoutedRun, transaction: Transaction, warnings: s
     subrequest: run.subrequest,
     inspector: run.inspector,
     declareEffect: run.declareEffect,
-    auditAccesses: (accesses) => auditAccesses(run, accesses),
+    auditAccesses: (accesses) => {
+      run.services.usage.recorder.accessed(run, accesses);
+      return auditAccesses(run, accesses);
+    },
     auditIn: (target, withData) => auditIn(run, target, withData),
     noteUnwrapped: (content) => void (run.unwrapped = content),
     leadToReason: () => {

@@ -40,6 +40,8 @@ export async function serve(run: ServingRun): Promise<Answered> {
     run.isCommitted = true;
     reauthorization.afterCommit();
     await leadership.afterCommit(hasWritten);
+    const counting = run.services.usage.recorder.served(run, run.content);
+    if (counting) await counting;
     const work = outcome.response?.afterCommit;
     return work ? await afterCommit(run, outcome, work) : outcome;
   } finally {
@@ -132,6 +134,7 @@ async function handle(run: ServingRun, transaction: Transaction, pass: number | 
   if (warnOfLimits) await warnOfLimits();
   if (followGrant) warnings.push(...(await followGrant()));
   noteKept(run, transaction);
+  run.content = handled;
   const response = withAllowedHeaders(mount, isNothing(handled) ? undefined : handled, run.path);
   // On the active node a change waits for those who are within.
   if (transaction.epoch === undefined && pass !== undefined) mount.gate?.confirm(pass);

@@ -7,7 +7,7 @@ import { Explainer } from './explainer.ts';
 export const explanations = definePart({
   name: 'explanations',
   needs: ['tokens', 'policies', 'router', 'namespaces', 'authorizer', 'identity'],
-  uses: ['activity', 'auditUsage', 'clients', 'mfa', 'mounts', 'sync'],
+  uses: ['activity', 'clients', 'mfa', 'mounts', 'sync', 'usage'],
   create: (deps) => ({ explainer: new Explainer(deps), review: new AccessReview(deps) }),
   paths: explainPaths,
 });

@@ -7,10 +7,9 @@ import type { Row, WhoReport } from './review-schema.ts';
 import { secretName, targetsOf } from './targets.ts';
 import type { Target } from './targets.ts';
 
-/** A large log must not delay the review, and has its own report. */
-const PERIOD = { start_time: undefined, end_time: undefined, device: undefined, searchMsMax: 3000 };
+const PERIOD = { start_time: undefined, end_time: undefined };
 
-/** How the audit log knows the client. It does not tell which group, shared role or agent a read came through. */
+/** How the tallies know the client. They do not tell which group, shared role or agent a read came through. */
 function readerOf({ type, name, entity_id: entityId }: Row): string | undefined {
   if (type === 'agent') return undefined;
   return entityId || (type === 'token' ? name : undefined);
@@ -19,7 +18,7 @@ function readerOf({ type, name, entity_id: entityId }: Row): string | undefined 
 /** Adds when each client last read the secret. */
 export async function withLastReads(data: WhoReport, { groups, coverage }: UsageScan): Promise<WhoReport> {
   const lastReads = new Map<string, number>();
-  // A search that ran out of time may have seen an old read, and not the later ones.
+  // A later read may lie in a gap.
   const fromMs = coverage.complete ? 0 : Date.parse(coverage.start_time);
   for (const { client, operation, lastMs } of groups.toReversed())
     if (client && operation === 'read' && lastMs >= fromMs)
@@ -35,7 +34,7 @@ export async function withLastReads(data: WhoReport, { groups, coverage }: Usage
   return { ...data, rows, unknown: [...data.unknown, ...gap] };
 }
 
-/** The recorded reads of a KV secret, if the caller may ask the audit logs for its readers. */
+/** The recorded reads of a KV secret, if the caller may ask for its readers. */
 export async function searchReads(report: ReportBuilder, target: Target): Promise<UsageScan | undefined> {
   const { namespace, path, pattern } = target;
   const mount = report.deps.router.mount(namespace, path);
@@ -46,9 +45,9 @@ export async function searchReads(report: ReportBuilder, target: Target): Promis
   // Before an upgrade from KV version 1, the secret was read at its name.
   const [named] = targetsOf(report.deps.router, { namespace, path: mount.prefix + name }, new Set());
   const paths = [path.slice(mount.prefix.length), ...(named.path === path ? [name] : [])];
-  const selector = { type: 'secrets', mountAccessors: [mount.entry.accessor], paths } as const;
+  const selector = { type: 'secrets', mountAccessors: [mount.entry.accessor], paths, byClient: true } as const;
   try {
-    return await report.deps.auditUsage().report(report.caller, PERIOD, selector, (scan) => Promise.resolve(scan));
+    return await report.deps.usage().report(report.caller, PERIOD, selector, (scan) => Promise.resolve(scan));
   } catch (error) {
     if (!(error instanceof RequestError)) throw error;
     report.unknown.add(`Reads of the secret are unknown: ${error.message || error.code}.`);

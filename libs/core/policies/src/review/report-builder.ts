@@ -18,7 +18,7 @@ import type { Simulation, SimulationDeps } from './simulation.ts';
 import type { Target } from './targets.ts';
 import { unescaped } from '../segment-rule.ts';
 
-export type ReviewDeps = SimulationDeps & PartDeps<'authorizer', 'activity' | 'auditUsage' | 'mfa' | 'mounts' | 'sync'>;
+export type ReviewDeps = SimulationDeps & PartDeps<'authorizer', 'activity' | 'mfa' | 'mounts' | 'sync' | 'usage'>;
 
 export interface ReportOptions {
   /** Limits the rows to this capability. */

@@ -6,7 +6,7 @@ import { reviewPaths } from './review.path.ts';
 export const accessReview = definePart({
   name: 'accessReview',
   needs: ['authorizer', 'identity', 'namespaces', 'router', 'tokens'],
-  uses: ['activity', 'auditUsage', 'clients', 'mfa', 'mounts', 'sync'],
+  uses: ['activity', 'clients', 'mfa', 'mounts', 'sync', 'usage'],
   create: (deps) => new AccessReview(deps),
   paths: reviewPaths,
 });

@@ -46,7 +46,12 @@ async function propose(
   const uses = new RuleUses(own, router);
   const acl = await aclOf([uses.policy, ...others.slice(0, held)]);
   for (const request of traffic) uses.add(acl, request);
-  const narrowing = { others: others.flatMap(({ parsed }) => parsed.rules), exactPaths, keepsTemplates: false };
+  const narrowing = {
+    others: others.flatMap(({ parsed }) => parsed.rules),
+    exactPaths,
+    keepsTemplates: false,
+    bindsCreatedTokens: false,
+  };
   return (await narrowRules(uses.uses, narrowing)).flatMap(({ rules }) => rules.map(writeRule)).join('');
 }
 
@@ -58,6 +63,38 @@ it.each([
 ])('%s', async (_, other, exact, expected) => {
   const own = policy('own', rule('a/*', 'read', 'delete') + rule('b', 'read'));
   expect(await propose(own, [policy('other', other)], [group('a/x/y', 'read')], exact)).toBe(expected);
+});
+
+describe('a rule with an approval', () => {
+  const approved = (capabilities: string, controlled = '') =>
+    `path "a/*" {
+      capabilities = ${JSON.stringify(capabilities.split(' '))}
+      control_group { factor "f" {
+        ${controlled && `controlled_capabilities = ${JSON.stringify(controlled.split(' '))}`}
+        identity { group_names = ["g"] }
+      } }
+    }`;
+  const canonical = (text: string) => policy('p', text).parsed.rules.map(writeRule).join('');
+  const ALL = 'read update delete';
+
+  it.each([
+    ['keeps it on what remains', approved(ALL), '', 'read', approved('read')],
+    ['controls only what remains', approved(ALL, 'update delete'), '', 'delete', approved('delete', 'delete')],
+    ['loses it with the last controlled capability', approved(ALL, 'update delete'), '', 'read', rule('a/*', 'read')],
+    ['is removed if unused', approved(ALL), '', undefined, ''],
+    ['of another policy is no obstacle', rule('a/*', 'read', 'delete'), approved(ALL), 'read', rule('a/*', 'read')],
+    ['is narrowed beside its like', approved(ALL, 'delete'), approved('delete', 'delete'), 'read', rule('a/*', 'read')],
+    [
+      'still holds what another grants',
+      approved(ALL, 'delete'),
+      rule('a/*', 'delete'),
+      'read',
+      approved('read delete', 'delete'),
+    ],
+  ] as const)('%s', async (_, own, other, operation, expected) => {
+    const traffic = operation ? [group('a/x', operation)] : [];
+    expect(await propose(policy('own', own), [policy('other', other)], traffic, false)).toBe(canonical(expected));
+  });
 });
 
 it('never grants more, alone or with other policies, and denies no recorded request silently', async () => {
@@ -91,13 +128,17 @@ it('never grants more, alone or with other policies, and denies no recorded requ
         const rightsOf = (acl: typeof before) => ({
           allowed: isGrant(acl.decide({ namespace, path, operation, data, wrapTtlSeconds: wrap })),
           sudo: isGrant(acl.decide({ namespace, path, operation, data, wrapTtlSeconds: wrap, sudo: true })),
+          isFree: acl.decide({ namespace, path, operation, data, wrapTtlSeconds: wrap }).effect === 'permit',
           isHidden:
             operation === 'read' &&
             !path.endsWith('/') &&
             acl.decide({ namespace, path, operation, only: 'restrictions' }).effect !== 'permit',
         });
         const [had, has] = [rightsOf(before), rightsOf(after)];
-        const gains = (has.allowed && (!had.allowed || (has.sudo && !had.sudo))) || (had.isHidden && !has.isHidden);
+        const gains =
+          (has.isFree && !had.isFree) ||
+          (has.allowed && (!had.allowed || (has.sudo && !had.sudo))) ||
+          (had.isHidden && !has.isHidden);
         const loses = had.allowed && !has.allowed;
         lost += Number(loses);
         if (gains || (loses && isRecorded && replay(before, after, probe, router)?.decision !== 'deny'))

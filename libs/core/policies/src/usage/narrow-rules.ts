@@ -5,6 +5,7 @@
 import type { Capability } from '@coffer/core-api';
 import { loopShare, onceForEach, withoutEndSlashes } from '@coffer/kernel';
 import { foldName } from '@coffer/sdk';
+import { approvalFor } from '../control-group.ts';
 import { restricts } from '../lost-writes.ts';
 import { isDeny } from '../rule.ts';
 import type { PathRule } from '../rule.ts';
@@ -27,9 +28,14 @@ export interface Narrowing {
   readonly exactPaths: boolean;
   /** Some requests cannot be attributed, as when the entity that filled a template is gone. */
   readonly keepsTemplates: boolean;
+  /** Tokens that lack the policy keep its approvals, because its holders created them. */
+  readonly bindsCreatedTokens: boolean;
   readonly signal?: AbortSignal;
 }
 
+/** Detailed lists and events obey an approval for these, whichever rule lets the caller ask. */
+const SHOWING: ReadonlySet<Capability> = new Set(['read', 'list', 'scan']);
+const EXPOSES = 'removing it could expose a rule that grants more';
 const WILDCARD = /[*+]|\{\{/;
 const isPattern = ({ path }: PathRule): boolean => WILDCARD.test(path);
 /** The stem is what all paths of a rule begin with, in any spelling. */
@@ -69,10 +75,64 @@ function mayOverride(exact: PathRule, pattern: PathRule, other: PathRule): boole
   return mayMerge(pattern, other) || !outranks(rank(pattern), rank(other));
 }
 
-const limitedTo = (rule: PathRule, needed: ReadonlySet<Capability>): PathRule => ({
-  ...rule,
-  capabilities: new Set([...rule.capabilities].filter((capability) => needed.has(capability))),
-});
+/** A factor may control only what its rule grants. One that is left without a capability is dropped. */
+function limitedTo({ controlGroup, ...rule }: PathRule, needed: ReadonlySet<Capability>): PathRule {
+  const capabilities = new Set([...rule.capabilities].filter((capability) => needed.has(capability)));
+  const factors = (controlGroup?.factors ?? [])
+    .map((factor) => {
+      const controlled = factor.capabilities?.filter((capability) => needed.has(capability));
+      return controlled ? { ...factor, capabilities: controlled } : factor;
+    })
+    .filter((factor) => factor.capabilities?.length !== 0);
+  return { ...rule, capabilities, ...(factors.length > 0 && { controlGroup: { ...controlGroup, factors } }) };
+}
+
+/** Whether a rule has a condition besides an approval. */
+function hasOtherConditions({ controlGroup, ...rest }: PathRule): boolean {
+  void controlGroup;
+  return restricts(rest);
+}
+
+/** The approvals that a rule demands for a capability, each as a text. */
+const approvalsOf = ({ controlGroup }: PathRule, capability: Capability): readonly string[] =>
+  approvalFor(controlGroup, capability)?.factors.map((factor) =>
+    JSON.stringify({ ...factor, capabilities: undefined, ttlSeconds: controlGroup?.ttlSeconds }),
+  ) ?? [];
+
+/**
+ * The capabilities that a rule must keep for the sake of its approval. A factor with `controlled_capabilities` also
+ * holds what other rules for the path grant, and loses that with the capability.
+ */
+function heldForOthers(rule: PathRule, merging: readonly PathRule[], narrowing: Narrowing): readonly Capability[] {
+  const controlled = rule.controlGroup?.factors.flatMap(({ capabilities = [] }) => capabilities) ?? [];
+  const wouldBeFreed = (other: PathRule, capability: Capability): boolean => {
+    // A rule of the same policy may lose its own approval in this proposal.
+    const isLasting = narrowing.others.includes(other) && other.path === rule.path && !isTemplated(other);
+    const own = isLasting ? approvalsOf(other, capability) : [];
+    return other.capabilities.has(capability) && !approvalsOf(rule, capability).every((one) => own.includes(one));
+  };
+  return controlled.filter(
+    (capability) =>
+      narrowing.bindsCreatedTokens ||
+      SHOWING.has(capability) ||
+      merging.some((other) => wouldBeFreed(other, capability)),
+  );
+}
+
+/** For a rule on whose path an approval is needed. */
+function narrowApproved({ rule, needed }: RuleUse, nearby: readonly PathRule[], narrowing: Narrowing): Narrowed {
+  const merging = nearby.filter((other) => mayMerge(rule, other));
+  const held = heldForOthers(rule, merging, narrowing).filter((capability) => !needed.has(capability));
+  const trimmed = limitedTo(rule, new Set([...needed, ...held]));
+  const note = held.length > 0 && { note: 'its approval also holds for what other rules or tokens allow' };
+  if (trimmed.capabilities.size > 0)
+    return { action: grantsAll(trimmed, rule) ? 'keep' : 'narrow', rules: [trimmed], ...note };
+  const holdsAll = rule.controlGroup?.factors.some(({ capabilities }) => capabilities === undefined) === true;
+  const isNeeded = holdsAll && (narrowing.bindsCreatedTokens || nearby.some((other) => !isDeny(other)));
+  if (!isNeeded && !nearby.some((other) => mayExpose(rule, other))) return { action: 'remove', rules: [] };
+  if (isTemplated(rule)) return { action: 'keep', rules: [rule], note: EXPOSES };
+  return { action: 'narrow', rules: [trimmed], note: isNeeded ? 'its approval also holds for other rules' : EXPOSES };
+}
 
 /** Undefined where that is not safe, or the paths are too many. */
 function exactRules({ rule, paths }: RuleUse, nearby: readonly PathRule[]): readonly PathRule[] | undefined {
@@ -85,14 +145,16 @@ function exactRules({ rule, paths }: RuleUse, nearby: readonly PathRule[]): read
   return rules.some(isUnsafe) ? undefined : rules;
 }
 
-function narrowRule(use: RuleUse, nearby: readonly PathRule[], { exactPaths, keepsTemplates }: Narrowing): Narrowed {
+function narrowRule(use: RuleUse, nearby: readonly PathRule[], narrowing: Narrowing): Narrowed {
+  const { exactPaths, keepsTemplates } = narrowing;
   const { rule, needed } = use;
   const keep = (note: string): Narrowed => ({ action: 'keep', rules: [rule], note });
   if (isDeny(rule)) return keep('it denies access');
   // Detailed lists obey the conditions on a capability only while a rule has that capability.
-  if (restricts(rule) || nearby.some((other) => mayMerge(rule, other) && !isDeny(other) && restricts(other)))
-    return keep('its path has conditions: review it manually');
+  const onPath = [rule, ...nearby.filter((other) => mayMerge(rule, other) && !isDeny(other))];
+  if (onPath.some(hasOtherConditions)) return keep('its path has conditions: review it manually');
   if (keepsTemplates && isTemplated(rule)) return keep('requests that match no rule today may have used its template');
+  if (onPath.some(({ controlGroup }) => controlGroup)) return narrowApproved(use, nearby, narrowing);
   const trimmed = limitedTo(rule, needed);
   const isUnused = trimmed.capabilities.size === 0;
   const wantsExact = exactPaths && isPattern(rule);
@@ -102,7 +164,7 @@ function narrowRule(use: RuleUse, nearby: readonly PathRule[], { exactPaths, kee
     return { action: grantsAll(trimmed, rule) ? 'keep' : 'narrow', rules: [trimmed], ...note };
   }
   if (!nearby.some((other) => mayExpose(rule, other))) return { action: isUnused ? 'remove' : 'narrow', rules: exact };
-  const note = 'removing it could expose a rule that grants more';
+  const note = EXPOSES;
   // Without capabilities, a template that cannot be filled denies all that it could stand for.
   if (isTemplated(rule)) return keep(note);
   return { action: 'narrow', rules: [...exact, limitedTo(rule, new Set())], note };

@@ -29,7 +29,7 @@ const REPLAY = {
   version: schema.int('The version of the policy that was evaluated.'),
   requests: schema.int('Number of authorized requests by tokens with the policy.'),
   denied_requests: schema.int('How many of them the new text would deny.'),
-  unknown_requests: schema.int('For how many the audit log cannot show that.'),
+  unknown_requests: schema.int('For how many the tallies cannot show that.'),
   affected: schema.array(`Both kinds, in up to ${String(ROWS_MAX)} groups, the most recent first.`, {
     namespace: schema.string('Namespace of the requests.'),
     path: schema.string('Their path.'),
@@ -46,6 +46,8 @@ const REPLAY = {
   }),
 };
 
+const UNCHANGED =
+  'The proposal changes nothing, because the report is incomplete. Choose a period without gaps, or set allow_gaps.';
 const NAME = field.name('Name of the policy.', { spelling: 'folded' });
 const RIGHTS = 'Also requires the rights to search the audit log and to read the policy. Changes nothing.';
 
@@ -69,12 +71,34 @@ const describeRule = ({ rule, needed, count, lastMs, action, note = '' }: RuleUs
   note,
 });
 
+const CREATED_TOKENS =
+  'the change also holds for tokens that its holders created, whose requests are not recorded with the policy';
+const indirectGap = ({ path }: UsageGroup): string => `requests to ${path} use rules for paths that are not recorded`;
+
+/** Why rules may be in use although no recorded request needs them. */
+async function gapsOf(usage: PolicyUsage): Promise<readonly string[]> {
+  return [
+    usage.unattributed > 0 &&
+      `${String(usage.unattributed)} requests that the policy granted match none of its rules today: ` +
+        'a policy or an entity has changed since',
+    usage.indirect !== undefined && indirectGap(usage.indirect),
+    (await usage.createdTokens()) === 'limits' && CREATED_TOKENS,
+  ].filter((gap) => gap !== false);
+}
+
+/** The same for what only an edit does: a proposal keeps the `list` of searches, and adds no condition. */
+function editGaps(usage: PolicyUsage, text: string): readonly string[] {
+  return [usage.search !== undefined && indirectGap(usage.search), usage.addsConditions(text) && CREATED_TOKENS].filter(
+    (gap) => gap !== false,
+  );
+}
+
 /** Replays the period's requests under the text that `edit` returns. */
 async function report<Edit extends { readonly text: string; readonly isProposal?: boolean }>(
   deps: PolicyUsageDeps,
   fields: UsagePeriod & { readonly name: string },
   context: RequestContext,
-  edit: (usage: PolicyUsage) => Edit | Promise<Edit>,
+  edit: (usage: PolicyUsage, isComplete: boolean) => Edit | Promise<Edit>,
 ): Promise<readonly [Infer<typeof REPLAY>, Edit]> {
   const [{ name }, { request }] = [fields, context];
   if (IMMUTABLE.has(name)) throw badRequest(`the "${name}" policy cannot be changed`);
@@ -82,21 +106,13 @@ async function report<Edit extends { readonly text: string; readonly isProposal?
   if (!policy) throw new RequestError('not-found', `policy "${name}" not found`);
   if (policy.allowSlashes || policy.allowWildcards)
     context.warn('the result holds only if the policy keeps its allow_*_in_identity_templates settings');
-  const selector = { type: 'policy', name, namespaceId: request.namespace.id } as const;
-  return deps.auditUsage.report(context, fields, selector, async ({ groups, coverage }) => {
+  const selector = { type: 'policy', name, namespaceId: request.namespace.id, modifiedMs: policy.modifiedMs } as const;
+  return deps.usage.report(context, fields, selector, async ({ groups, coverage }) => {
     const usage = await PolicyUsage.of(deps, request, policy, groups);
-    const edited = await edit(usage);
+    const gaps = [...coverage.gaps, ...(await gapsOf(usage))];
+    const edited = await edit(usage, gaps.length === 0);
+    if (!edited.isProposal) gaps.push(...editGaps(usage, edited.text).filter((gap) => !gaps.includes(gap)));
     const found = await usage.regressions(edited.text);
-    const indirect = usage.indirect ?? (edited.isProposal ? undefined : usage.search);
-    const gaps = [
-      ...coverage.gaps,
-      usage.unattributed > 0 &&
-        `${String(usage.unattributed)} requests that the policy granted match none of its rules today: ` +
-          'a policy or an entity has changed since',
-      indirect !== undefined && `requests to ${indirect.path} use rules for paths that the audit log does not name`,
-      (usage.addsConditions(edited.text) || (await usage.limitsCreatedTokens())) &&
-        'the change also holds for tokens that its holders created, which the audit log does not link to the policy',
-    ].filter((gap) => gap !== false);
     const replayed = {
       ...coverage,
       gaps,
@@ -132,6 +148,9 @@ export const policyUsagePaths: readonly PathDeclaration<PolicyUsageDeps>[] = [
     fields: {
       name: NAME,
       exact_paths: field.bool('Replace wildcards by the paths that were used.', { default: false }),
+      allow_gaps: field.bool('Narrow the policy even if the report is incomplete. That may remove rights in use.', {
+        default: false,
+      }),
       ...USAGE_FIELDS,
     },
     help: { synopsis: "Reports each rule's last use, and proposes a narrower policy.", description: RIGHTS },
@@ -148,10 +167,11 @@ export const policyUsagePaths: readonly PathDeclaration<PolicyUsageDeps>[] = [
         proposal: schema.string('A policy in HCL that grants nothing that the current one does not.'),
       }),
       handler: async (deps: PolicyUsageDeps, fields, context) => {
-        const [replayed, { rules, text }] = await report(deps, fields, context, async (usage) => ({
-          ...(await usage.propose(fields.exact_paths)),
-          isProposal: true,
-        }));
+        const [replayed, { rules, text }] = await report(deps, fields, context, async (usage, isComplete) => {
+          const isCertain = isComplete || fields.allow_gaps;
+          if (!isCertain) context.warn(UNCHANGED);
+          return { ...(await usage.propose(fields.exact_paths, isCertain)), isProposal: true };
+        });
         return { data: { ...replayed, rules: rules.map(describeRule), proposal: text } };
       },
     },

@@ -1,3 +1,4 @@
+import { OTHER_ADDRESSES } from '@coffer/core-api';
 import type { KnownParts, PartContext, StoredPolicy, UsageGroup } from '@coffer/core-api';
 import { BoundedCache, loopShare } from '@coffer/kernel';
 import { ROOT_NAMESPACE, badRequest } from '@coffer/sdk';
@@ -18,9 +19,13 @@ import { RuleUses } from './rule-use.ts';
 import type { RuleUse } from './rule-use.ts';
 
 export type PolicyUsageDeps = Pick<PartContext, 'clock'> &
-  Pick<KnownParts, 'auditUsage' | 'identity' | 'mounts' | 'namespaces' | 'policies' | 'router' | 'tokens'>;
+  Pick<KnownParts, 'identity' | 'mounts' | 'namespaces' | 'policies' | 'router' | 'tokens' | 'usage'>;
+
+/** `limits`: it must grant their requests. `conditions`: only its MFA, approvals and CIDR blocks hold. */
+type Inheritance = 'limits' | 'conditions' | 'none';
 
 const COMPILED_BYTES_MAX = 2 ** 26;
+const UNCERTAIN = 'the report is incomplete';
 const NO_RULES = '# No rule was used.\n';
 
 /** Evaluates the recorded requests of one report against today's policies. */
@@ -38,6 +43,7 @@ export class PolicyUsage {
   /** The other policies of the namespace, by name. */
   readonly #others = new Map<string, LoadedPolicy>();
   readonly #sets = new BoundedCache<string, PolicySet>(COMPILED_BYTES_MAX, (set) => set.bytes);
+  #createdTokens: Promise<Inheritance> | undefined;
 
   private constructor(deps: PolicyUsageDeps, request: Request, policy: StoredPolicy, groups: readonly UsageGroup[]) {
     this.#deps = deps;
@@ -77,7 +83,7 @@ export class PolicyUsage {
     return usage;
   }
 
-  /** Searches, by which the web UI lists secrets, and transfers check `list` on folders that the log does not name. */
+  /** Searches, by which the web UI lists secrets, and transfers check `list` on folders that the tallies do not name. */
   #keepSecretLists(): void {
     for (const use of this.#uses.uses) {
       const mount = this.#deps.router.mount(this.#request.namespace, use.rule.path);
@@ -87,21 +93,24 @@ export class PolicyUsage {
     }
   }
 
-  /** @throws RequestError `bad-request` for a stored text that no longer parses */
+  /**
+   * @param isCertain whether a capability without a recorded use may be taken away
+   * @throws RequestError `bad-request` for a stored text that no longer parses
+   */
   async propose(
     exactPaths: boolean,
+    isCertain: boolean,
   ): Promise<{ readonly text: string; readonly rules: readonly (RuleUse & Narrowed)[] }> {
     const { stored, parsed } = this.#uses.policy;
     if (parsed.rules.some(({ reach }) => reach !== undefined))
       throw badRequest(`policy "${stored.name}" cannot be parsed, and denies everything: write it again`);
     const others = [...this.#others.values()].flatMap((other) => other.parsed.rules);
     const { signal } = this.#request;
-    const rules = await narrowRules(this.#uses.uses, {
-      others,
-      exactPaths,
-      keepsTemplates: this.unattributed > 0,
-      signal,
-    });
+    const { uses } = this.#uses;
+    const bindsCreatedTokens = (await this.createdTokens()) !== 'none';
+    const narrowing = { others, exactPaths, keepsTemplates: this.unattributed > 0, bindsCreatedTokens, signal };
+    const kept = (use: RuleUse): RuleUse & Narrowed => ({ ...use, action: 'keep', rules: [use.rule], note: UNCERTAIN });
+    const rules = isCertain ? await narrowRules(uses, narrowing) : uses.map(kept);
     // Writing the text alone would make a temporary policy permanent.
     const expiring = (rule: PathRule): PathRule =>
       stored.expiresMs === 0 ? rule : { ...rule, expiresMs: Math.min(rule.expiresMs ?? Infinity, stored.expiresMs) };
@@ -125,16 +134,25 @@ export class PolicyUsage {
     return found;
   }
 
-  /** Whether a valid token lacks the policy, and is limited by it through the token that created it. */
-  async limitsCreatedTokens(): Promise<boolean> {
+  /** What the policy does to valid tokens that lack it, through the tokens that created them. */
+  createdTokens(): Promise<Inheritance> {
+    return (this.#createdTokens ??= this.#searchCreatedTokens());
+  }
+
+  async #searchCreatedTokens(): Promise<Inheritance> {
+    let found: Inheritance = 'none';
     const { namespace } = this.#request;
     const { name } = this.#uses.policy.stored;
     for await (const token of this.#deps.tokens.all(namespace)) {
       await loopShare();
       if (token.policies.includes(name)) continue;
-      if (token.creators?.some(({ isLimit, policies }) => isLimit && policies.includes(name))) return true;
+      const creators = token.creators ?? [];
+      if (creators.some(({ isLimit, policies }) => isLimit && policies.includes(name))) return 'limits';
+      for (const creator of creators)
+        if (found === 'none' && (await this.#deps.policies.namesOf(creator, namespace)).includes(name))
+          found = 'conditions';
     }
-    return false;
+    return found;
   }
 
   /** Whether another text has a new rule with a condition that all created tokens keep. */
@@ -158,6 +176,6 @@ export class PolicyUsage {
     const set = this.#sets.get(PolicySet.keyOf(namespace, loaded)) ?? new PolicySet(namespace, loaded, this.#deps);
     const acl = await set.aclFor({ entityId, ...(await loginOf(this.#deps, { entityId, displayName })) });
     this.#sets.set(set.key, set);
-    return acl.at(address);
+    return acl.at(address === OTHER_ADDRESSES ? '' : address);
   }
 }

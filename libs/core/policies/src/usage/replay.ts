@@ -1,3 +1,4 @@
+import { OTHER_ADDRESSES } from '@coffer/core-api';
 import type { Access, Decision, Denial, Router, UsageGroup } from '@coffer/core-api';
 import { isGrant, needsSudo } from '@coffer/core-authorizer';
 import type { CompiledAcl } from '../compiled-acl.ts';
@@ -62,11 +63,13 @@ function compare(
   // A descendant namespace has granted it.
   if (then.effect === 'not-applicable' && !request.wasGranted) return underRestrictions(before, after, access);
   if (!isGrant(then) && !isByParameter(then)) return undefined;
+  if (!isGrant(now) && now.cause === 'client-address' && request.client?.address === OTHER_ADDRESSES)
+    return { decision: 'unknown', reason: 'the rule restricts addresses, and the client has too many to record' };
   if (!isGrant(now) && !isByParameter(now))
     return { decision: 'deny', reason: now.cause === 'no-rule' ? `no rule matches "${path}"` : now.reason };
   if (has.some(restrictsParameters) && parameterRules(has) !== parameterRules(had)) {
     if (!parameters || (parameters.length > 0 && has.some(restrictsValues)))
-      return { decision: 'unknown', reason: 'the rule restricts parameters that the audit log does not show' };
+      return { decision: 'unknown', reason: 'the rule restricts parameters that are not recorded' };
     if (!isGrant(now)) return { decision: 'deny', reason: now.reason };
   }
   const passed = conditionsOf(before.decide({ ...access, anyInput: true }));

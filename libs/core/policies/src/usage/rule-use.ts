@@ -23,7 +23,7 @@ type Access = Pick<UsageGroup, 'namespace' | 'path' | 'operation'>;
 
 const PATHS_MAX = 100;
 
-/** The log does not say whether a handler looked at `sudo`, as those of the core and of credentials' settings do. */
+/** The tallies do not say whether a handler looked at `sudo`, as those of the core and of credentials' settings do. */
 export const mayNeedSudo = (route: Route | undefined, { operation }: Access): boolean =>
   !route?.path ||
   needsSudo(route.path, operation) ||

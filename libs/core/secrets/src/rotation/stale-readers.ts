@@ -6,11 +6,10 @@ import type { RotationDeps } from './deps.ts';
 import { RotatedSecret } from './rotated-secret.ts';
 import type { RotationStore } from './rotation-store.ts';
 import type { FormerValue } from './rotation.ts';
-import { systemMount } from './work.ts';
 
 const NAMES_MAX = 20;
 
-/** One pass over the audit logs. */
+/** One reading of the tallies. */
 interface Search {
   readonly startMs: number;
   /** It covers reads from this time on. */
@@ -21,7 +20,7 @@ interface Search {
 
 const keyOf = (accessor: string | undefined, dataPath: string): string => `${accessor ?? ''}/${dataPath}`;
 
-/** A search takes seconds, so it covers all former values that are due when it starts. */
+/** A search waits for all nodes, so it covers all former values that are due when it starts. */
 export class StaleReaders {
   readonly #deps: RotationDeps;
   readonly #store: RotationStore;
@@ -74,10 +73,8 @@ export class StaleReaders {
 
     const mountAccessors = [...new Set(secrets.map(({ source }) => source.accessor))];
     const paths = [...new Set(secrets.map(({ dataPath }) => dataPath))];
-    const { signal } = systemMount(this.#deps).context;
-    const groups = await this.#deps
-      .auditUsage()
-      .knownUsage({ type: 'secrets', mountAccessors, paths }, sinceMs, signal);
+    const selector = { type: 'secrets', mountAccessors, paths, byClient: true } as const;
+    const { groups } = await this.#deps.usage().knownUsage(selector, { start_time: sinceMs, end_time: undefined });
     const reads = new Map(
       secrets.map(({ source, dataPath }) => [keyOf(source.accessor, dataPath), [] as UsageGroup[]]),
     );

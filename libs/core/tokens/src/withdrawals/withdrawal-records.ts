@@ -139,6 +139,10 @@ export class WithdrawalRecords implements Withdrawals {
     return deletion?.entityId;
   }
 
+  sourceIdOf(mount: LiveMount, grant: GrantName): string {
+    return grantSourceId(mount, grant);
+  }
+
   comesFrom({ sources = [] }: SourcedCredential, mount: LiveMount, grant: GrantName): boolean {
     const id = grantSourceId(mount, grant);
     return sources.some((source) => source.id === id);

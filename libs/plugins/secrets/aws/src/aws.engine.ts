@@ -11,6 +11,7 @@ import { importStaticRolePath } from './import.path.ts';
 import { leaseConfigPath } from './lease-config.path.ts';
 import { storeOwnUser } from './own-identity.ts';
 import { removingEmptied } from './remove-user.ts';
+import { roles } from './role.ts';
 import { rolePath, rolesPath } from './roles.path.ts';
 import { rootPath } from './root.path.ts';
 import { removingFormerKey, rootRotation, rotateRootPath } from './rotate-root.path.ts';
@@ -29,6 +30,10 @@ export class AwsEngine implements EngineType<Aws> {
       'config/root holds the AWS credentials, roles/<name> defines what is issued, and creds/<name> issues it. ' +
       'static-roles/<name> rotates the access keys of an existing IAM user.',
   };
+  readonly credentialRoles = [
+    { records: roles, folder: 'roles/', usedBy: /^(creds|sts)\// },
+    { records: staticRoles, folder: 'static-roles/', usedBy: /^static-creds\// },
+  ];
   readonly externalAccounts = externalAccounts;
   readonly lostWrites = lostWrites;
   readonly periodicWork = 'maintenance';

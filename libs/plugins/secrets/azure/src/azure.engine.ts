@@ -20,6 +20,7 @@ import { importRolePath, importRootPath } from './import.path.ts';
 import { lostWrites } from './lost-writes.ts';
 import { deleteApplications, needsFormerConfig, persistingRoles } from './persisted-applications.ts';
 import { pendingRemoval } from './removal.ts';
+import { roles } from './role.ts';
 import { rolePath, rolesPath } from './roles.path.ts';
 
 /** Issues leased credentials for Microsoft Entra ID. */
@@ -29,6 +30,7 @@ export class AzureEngine implements EngineType<Azure> {
     synopsis: 'Generates Azure service principals, and client secrets of existing applications.',
     description: 'config holds the Azure credentials, roles/<name> defines what is issued, and creds/<name> issues it.',
   };
+  readonly credentialRoles = [{ records: roles, folder: 'roles/', usedBy: /^creds\// }];
   readonly externalAccounts = externalAccounts;
   readonly lostWrites = lostWrites;
   readonly paths: EngineType<Azure>['paths'] = [

@@ -5,6 +5,7 @@ import { accessPath, bootstrapping } from './access.path.ts';
 import { checkPath } from './check.path.ts';
 import { Consul } from './consul.ts';
 import { credsPath } from './creds.path.ts';
+import { roles } from './role.ts';
 import { rolePath, rolesPath } from './roles.path.ts';
 import { makingToken, sharedToken, tokenSecret } from './token.ts';
 
@@ -16,6 +17,7 @@ export class ConsulEngine implements EngineType<Consul> {
     description:
       'config/access defines the connection, roles/<name> defines permissions, and creds/<name> creates a token.',
   };
+  readonly credentialRoles = [{ records: roles, folder: 'roles/', usedBy: /^creds\// }];
   readonly lostWrites = {
     records: { 'role/': lostAccessRecord('role', 'roles/'), 'former-config/': null },
     leaseDetails: ['accessor'],

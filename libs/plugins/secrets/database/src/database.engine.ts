@@ -11,6 +11,7 @@ import { Database } from './database.ts';
 import { delayedTermination, terminateDelayed } from './delayed-sessions.ts';
 import { importPaths } from './import.path.ts';
 import { reloadPath, resetPath } from './reset.path.ts';
+import { roles } from './role.ts';
 import { rolePath, rolesPath } from './roles.path.ts';
 import { rootPassword, rootRotation } from './root-rotation.ts';
 import { rotateRolePath, rotateRootPath } from './rotate.path.ts';
@@ -34,6 +35,10 @@ export class DatabaseEngine implements EngineType<Database> {
       'config/<name> defines a connection, roles/<name> defines how users are created, and creds/<name> creates one. ' +
       'static-roles/<name> rotates the password of an existing user.',
   };
+  readonly credentialRoles = [
+    { records: roles, folder: 'roles/', usedBy: /^creds\// },
+    { records: staticRoles, folder: 'static-roles/', usedBy: /^static-creds\// },
+  ];
   readonly externalAccounts = externalAccounts;
   readonly lostWrites = lostWrites;
   readonly externalSessions = externalSessions;

@@ -26,6 +26,15 @@ export class GcpEngine implements EngineType<Gcp> {
     description:
       'A roleset has a service account that the mount creates. Static and impersonated accounts use existing ones.',
   };
+  readonly credentialRoles = [
+    { records: accounts('roleset'), folder: 'roleset/', usedBy: /^(roleset\/:name\/(key|token)$|(key|token)\/)/ },
+    { records: accounts('static-account'), folder: 'static-account/', usedBy: /^static-account\/:name\/(key|token)$/ },
+    {
+      records: accounts('impersonated-account'),
+      folder: 'impersonated-account/',
+      usedBy: /^impersonated-account\/:name\/token$/,
+    },
+  ];
   readonly externalAccounts = externalAccounts;
   readonly lostWrites = lostWrites;
   readonly periodicWork = 'maintenance';

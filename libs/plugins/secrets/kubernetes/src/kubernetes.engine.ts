@@ -6,6 +6,7 @@ import { checkPath } from './check.path.ts';
 import { Cluster } from './cluster.ts';
 import { configPath } from './config.path.ts';
 import { credsPath, makingAccess, tokenSecret } from './creds.path.ts';
+import { roles } from './role.ts';
 import { rolePath, rolesPath } from './roles.path.ts';
 
 /** Makes tokens for service accounts of a Kubernetes cluster. */
@@ -16,6 +17,7 @@ export class KubernetesEngine implements EngineType<Cluster> {
     description:
       'config defines the API server, roles/<name> defines the service account, and creds/<name> generates a token. Service accounts, roles and bindings created for a token are deleted with its lease.',
   };
+  readonly credentialRoles = [{ records: roles, folder: 'roles/', usedBy: /^creds\// }];
   readonly lostWrites = {
     records: { 'role/': lostAccessRecord('role', 'roles/'), 'leased-object/': null, 'former-config/': null },
     leaseDetails: ['objects'],

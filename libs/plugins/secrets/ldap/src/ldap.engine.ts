@@ -11,11 +11,12 @@ import { configPath } from './config.path.ts';
 import { credsPath } from './creds.path.ts';
 import { accountSecret, makingAccount, sharedAccount } from './dynamic-account.ts';
 import { Ldap } from './ldap.ts';
+import { roles } from './role.ts';
 import { externalSessions } from './sessions.ts';
 import { librariesPath, libraryPath } from './libraries.path.ts';
 import { importPaths } from './import.path.ts';
 import { importedAccountSecret } from './imported-account.ts';
-import { checkOutSecret, checkingIn } from './library.ts';
+import { checkOutSecret, checkingIn, libraries } from './library.ts';
 import { rolePath, rolesPath } from './roles.path.ts';
 import { bindPassword, rootRotation, rotateRootPath } from './rotate-root.path.ts';
 import { rotateRolePath, staticCredPath } from './static-cred.path.ts';
@@ -32,6 +33,11 @@ export class LdapEngine implements EngineType<Ldap> {
     description:
       'config defines the LDAP server. role/ creates leased accounts, static-role/ rotates the passwords of existing accounts, and library/ checks accounts out to one client at a time.',
   };
+  readonly credentialRoles = [
+    { records: roles, folder: 'role/', usedBy: /^creds\// },
+    { records: staticRoles, folder: 'static-role/', usedBy: /^static-cred\// },
+    { records: libraries, folder: 'library/', usedBy: /\/check-out$/ },
+  ];
   readonly externalAccounts = externalAccounts;
   readonly externalSessions = externalSessions;
   readonly lostWrites = lostWrites;

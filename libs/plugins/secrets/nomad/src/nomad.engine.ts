@@ -5,7 +5,7 @@ import { accessPath, bootstrapping } from './access.path.ts';
 import { credsPath } from './creds.path.ts';
 import { leasePath } from './lease.path.ts';
 import { Nomad } from './nomad.ts';
-import { rolePath, rolesPath } from './role.path.ts';
+import { rolePath, roles, rolesPath } from './role.path.ts';
 import { creatingToken, tokenSecret } from './token.ts';
 
 /** Generates Nomad ACL tokens. */
@@ -16,6 +16,7 @@ export class NomadEngine implements EngineType<Nomad> {
     description:
       'config/access defines the connection, role/<name> defines permissions, and creds/<name> creates a token.',
   };
+  readonly credentialRoles = [{ records: roles, folder: 'role/', usedBy: /^creds\// }];
   readonly lostWrites = {
     records: { 'role/': lostAccessRecord('role', 'role/'), 'former-config/': null },
     leaseDetails: ['accessorId'],

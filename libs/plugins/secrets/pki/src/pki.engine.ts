@@ -7,6 +7,7 @@ import { Nonces } from './acme/nonces.ts';
 import { calendarConfigPath, calendarPath } from './inventory/calendar.path.ts';
 import { publishingCounts } from './inventory/certificate-counts.ts';
 import { certPaths } from './inventory/certs.path.ts';
+import { roles } from './issuing/role.ts';
 import { ChainMonitor } from './revocation/chain-monitor.ts';
 import { crlConfigPath, crlPaths } from './revocation/crl.path.ts';
 import { renewingLists, signingLongLists } from './revocation/crl.ts';
@@ -49,6 +50,13 @@ export class PkiEngine implements EngineType<Pki> {
       'root/generate/internal creates a root CA, roles/<name> constrains certificates, and issue/<name> issues one ' +
       'with its key. revoke revokes a certificate; crl and ocsp publish revocations.',
   };
+  readonly credentialRoles = [
+    {
+      records: roles,
+      folder: 'roles/',
+      usedBy: /(issue|sign|sign-verbatim)\/:role$|\/finalize$|simple(re)?enroll$|(^|:role\/)scep(\/|$)/,
+    },
+  ];
   readonly lostWrites = lostWrites;
   readonly paths = [
     ...rootPaths,

@@ -6,6 +6,7 @@ import { connectionPath } from './connection.path.ts';
 import { credsPath } from './creds.path.ts';
 import { leaseConfigPath } from './lease-config.path.ts';
 import { Rabbitmq } from './rabbitmq.ts';
+import { roles } from './role.ts';
 import { rolePath, rolesPath } from './roles.path.ts';
 import { makingUser, sharedUser, userSecret } from './user.ts';
 
@@ -17,6 +18,7 @@ export class RabbitmqEngine implements EngineType<Rabbitmq> {
     description:
       'config/connection defines the broker, roles/<name> defines permissions, and creds/<name> creates a user.',
   };
+  readonly credentialRoles = [{ records: roles, folder: 'roles/', usedBy: /^creds\// }];
   readonly lostWrites = {
     records: { 'role/': lostAccessRecord('role', 'roles/'), 'named-user/': null, 'former-config/': null },
     leaseDetails: ['username'],

@@ -4,6 +4,7 @@ import { SecretsEngine } from '@coffer/sdk-nest';
 import { bundlePath, discoveryPath, keysPath } from './bundle.path.ts';
 import { configPath } from './config.path.ts';
 import { mintPath } from './mint.path.ts';
+import { roles } from './records.ts';
 import { rolePath, rolesPath } from './roles.path.ts';
 import { rotation } from './rotation.ts';
 
@@ -15,6 +16,7 @@ export class SpiffeEngine implements EngineType<MountContext> {
     description:
       "A mount represents one trust domain. Roles derive a SPIFFE ID from the caller's entity. Verifiers read the public keys at trust_bundle/web.",
   };
+  readonly credentialRoles = [{ records: roles, folder: 'role/', usedBy: /\/mintjwt$/ }];
   readonly lostWrites = {
     records: { 'role/': lostAccessRecord('role', 'role/') },
     credentials: { 'role/': ({ name }: { readonly name: string }) => ({ text: `JWTs of the role ${name}` }) },

@@ -13,6 +13,7 @@ import {
 } from './issuers.path.ts';
 import { openRolesPath } from './open-roles.path.ts';
 import { credsPath, lookupPath, otpSecret, verifyPath } from './otp.path.ts';
+import { roles } from './role.ts';
 import { rolePath, rolesPath } from './roles.path.ts';
 import { issuePath, signPath } from './sign.path.ts';
 import { importPaths, importedOtpSecret } from './import.path.ts';
@@ -26,6 +27,7 @@ export class SshEngine implements EngineType<Ssh> {
     description:
       'config/ca creates the CA key that hosts trust, roles/<name> constrains access, and sign/<name> signs a user or host key. creds/<name> generates one-time passwords, which hosts check at verify.',
   };
+  readonly credentialRoles = [{ records: roles, folder: 'roles/', usedBy: /^(creds|issue|sign)\// }];
   readonly lostWrites = {
     records: { 'role/': lostAccessRecord('role', 'roles/'), 'issuer/': lostKeyRecord('issuer') },
     credentials: { 'role/': ({ name }: { readonly name: string }) => ({ text: `credentials of the role ${name}` }) },

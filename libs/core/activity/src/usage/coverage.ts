@@ -1,0 +1,67 @@
+import { USAGE_DAYS } from '@coffer/core-api';
+import type { UsageCoverage, UsagePeriod } from '@coffer/core-api';
+import { isoTime } from '@coffer/kernel';
+import { gapText } from './ledger.ts';
+import type { Ledger } from './ledger.ts';
+import { DAY_MS, firstKeptDay } from './tally-row.ts';
+
+const GAPS_LISTED_MAX = 20;
+const NOT_BEGUN = 'usage is not tallied until all nodes are upgraded and the data format is raised';
+
+/** The part of a period in which no request can be missing. Times are in milliseconds since 1970. */
+export class Coverage {
+  /** The period that was asked for. All of its requests count, also those before a gap. */
+  readonly askedStartMs: number;
+  /** Without an end, requests count that a clock has dated ahead. */
+  readonly askedEndMs: number;
+  readonly #endMs: number;
+  readonly #isStartGiven: boolean;
+  readonly #gaps = new Set<string>();
+  #startMs: number;
+
+  constructor({ start_time: startMs, end_time: endMs, defaultDays = USAGE_DAYS }: UsagePeriod, nowMs: number) {
+    this.#endMs = Math.min(endMs ?? nowMs, nowMs);
+    this.#isStartGiven = startMs !== undefined;
+    this.askedStartMs = startMs ?? Math.min(nowMs - defaultDays * DAY_MS, this.#endMs);
+    this.askedEndMs = endMs ?? Infinity;
+    this.#startMs = this.askedStartMs;
+    this.lacks(0, firstKeptDay(nowMs) * DAY_MS, `tallies are kept for ${String(USAGE_DAYS)} days`);
+  }
+
+  get startMs(): number {
+    return this.#startMs;
+  }
+
+  /** Requests between two times may be missing. The coverage then begins after them. */
+  lacks(fromMs: number, toMs: number, why: string): void {
+    if (toMs <= this.askedStartMs || fromMs > this.askedEndMs) return;
+    this.#gaps.add(why);
+    this.#startMs = Math.max(this.#startMs, Math.min(toMs, this.#endMs));
+  }
+
+  /** There was nothing to use before a time. That is a gap only if the caller asked for an earlier start. */
+  beginsAt(timeMs: number, why: string): void {
+    if (this.#isStartGiven) this.lacks(0, timeMs, why);
+    else this.#startMs = Math.max(this.#startMs, Math.min(timeMs, this.#endMs));
+  }
+
+  follow(ledger: Ledger | undefined): void {
+    if (!ledger) return this.lacks(0, Infinity, NOT_BEGUN);
+    const begun = `the tallies began at ${isoTime(ledger.sinceMs)}`;
+    if (ledger.wasEmpty) this.beginsAt(ledger.sinceMs, begun);
+    else this.lacks(0, ledger.sinceMs, begun);
+    for (const gap of ledger.gaps) this.lacks(gap.fromMs, gap.toMs, gapText(gap));
+  }
+
+  describe(): UsageCoverage {
+    const all = [...this.#gaps];
+    const more = all.length - GAPS_LISTED_MAX;
+    return {
+      start_time: isoTime(this.#startMs),
+      end_time: isoTime(this.#endMs),
+      days: Math.floor((this.#endMs - this.#startMs) / DAY_MS),
+      complete: all.length === 0,
+      gaps: more > 0 ? [...all.slice(-GAPS_LISTED_MAX), `and ${String(more)} more gaps`] : all,
+    };
+  }
+}

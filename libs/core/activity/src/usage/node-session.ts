@@ -1,0 +1,213 @@
+import { DATA_FORMAT_RECORD, encodeJson, formatAllows } from '@coffer/core-records';
+import { SerialQueue, sleep } from '@coffer/kernel';
+import type { CancelTimer } from '@coffer/kernel';
+import { NEVER_ABORTED, RequestError } from '@coffer/sdk';
+import { StorageError } from '@coffer/storage';
+import type { UsageDeps } from './deps.ts';
+import { CLOCK_TOLERANCE_MS, LEDGER_RECORD, ROUND_RECORD } from './ledger.ts';
+import type { Checkpoint, Gap } from './ledger.ts';
+import { PendingUses } from './pending-uses.ts';
+import type { Addition } from './pending-uses.ts';
+import { readRound } from './tally-store.ts';
+import type { Delivery } from './tally-store.ts';
+
+/** The call by which a node hands its counts to the active node. */
+export const DELIVERY_CALL = 'usage/deliver';
+/** A crash loses the requests of this time. */
+export const FLUSH_MS = 5 * 60_000;
+const RETRY_MS = 10_000;
+/** How long the first requests, or the sealing, wait for the active node. */
+const WAIT_MS_MAX = 2000;
+const DELIVERY_CHARACTERS = 512 * 1024;
+const DELIVERY_BUCKETS = 128;
+const ROWS_IN_ADDITION = 32;
+
+/** Errors while there is no active node. The counts are kept meanwhile. */
+const NO_ACTIVE_NODE: ReadonlySet<string> = new Set(['standby', 'not-active', 'sealed']);
+
+/** Counts that have been taken from memory, and what is left to deliver of them. */
+interface Outbox {
+  readonly deliveries: (readonly Addition[])[];
+  readonly checkpoint: Checkpoint;
+}
+
+/** Splits additions into messages of bounded size. */
+function inDeliveries(additions: readonly Addition[]): (readonly Addition[])[] {
+  const deliveries: Addition[][] = [];
+  let characters = Infinity;
+  for (const addition of additions)
+    for (let at = 0; at === 0 || at < addition.rows.length; at += ROWS_IN_ADDITION) {
+      const rows = addition.rows.slice(at, at + ROWS_IN_ADDITION);
+      const dropped = at === 0 ? addition.dropped : [];
+      const size = JSON.stringify([rows, dropped]).length;
+      let delivery = deliveries.at(-1) ?? [];
+      if (characters + size > DELIVERY_CHARACTERS || delivery.length >= DELIVERY_BUCKETS) {
+        [delivery, characters] = [[], 0];
+        deliveries.push(delivery);
+      }
+      characters += size;
+      const last = delivery.at(-1);
+      // The parts of one bucket are written together.
+      if (last?.key === addition.key) delivery.splice(-1, 1, { ...last, rows: [...last.rows, ...rows] });
+      else delivery.push({ ...addition, rows, dropped });
+    }
+  return deliveries;
+}
+
+/** What one unsealed node has counted, and its way into storage. */
+export class NodeSession {
+  readonly id: string;
+  pending = new PendingUses();
+  readonly #deps: UsageDeps;
+  readonly #turns = new SerialQueue();
+  readonly #startMs: number;
+  readonly #stopped = Promise.withResolvers<void>();
+  readonly #cancels: CancelTimer[] = [];
+  /** When `pending` began, by both clocks. */
+  #since: { readonly wallMs: number; readonly monotonicMs: number };
+  #outbox: Outbox | undefined;
+  #state: 'new' | 'open' | 'ending' | 'stopped' = 'new';
+  #opening: Promise<void> | undefined;
+  /** The ledger lacks the session, or its response to a round. */
+  #isDue = true;
+
+  constructor(deps: UsageDeps) {
+    this.#deps = deps;
+    this.id = deps.random.uuid();
+    this.#startMs = deps.clock.nowMs();
+    this.#since = { wallMs: this.#startMs, monotonicMs: deps.clock.monotonicMs() };
+  }
+
+  start(): void {
+    const { barrier, clock } = this.#deps;
+    const unsubscribe = barrier.subscribe(({ keys, everything }) => {
+      const isCalled = everything === true || keys.includes(ROUND_RECORD) || keys.includes(DATA_FORMAT_RECORD);
+      if (isCalled) this.#isDue = true;
+      // A write of the ledger shows that there is an active node again.
+      if (isCalled || (this.#isDue && keys.includes(LEDGER_RECORD))) queueMicrotask(() => void this.flushIfDue());
+    });
+    this.#cancels.push(
+      unsubscribe,
+      clock.every(RETRY_MS, () => void this.flushIfDue()),
+    );
+  }
+
+  stop(): void {
+    this.#state = 'stopped';
+    for (const cancel of this.#cancels.splice(0)) cancel();
+    this.pending = new PendingUses();
+    this.#outbox = undefined;
+    this.#stopped.resolve();
+  }
+
+  /**
+   * What a request must wait for, if anything. A crash is noticed only once the ledger has the session, and nothing
+   * can be stored after its last checkpoint.
+   *
+   * @throws RequestError `sealed`
+   */
+  admit(): Promise<void> | undefined {
+    if (this.#state === 'open') return undefined;
+    if (this.#state !== 'new') return this.#stopped.promise.then(() => Promise.reject(new RequestError('sealed')));
+    return (this.#opening ??= this.open());
+  }
+
+  /** Enters the session in the ledger, unless it is there. Never rejects, and waits only briefly. */
+  async open(): Promise<void> {
+    await this.#briefly(this.flushIfDue());
+    if (this.#state === 'new') this.#state = 'open';
+  }
+
+  /** Before the node is sealed. Never rejects: if the counts are not stored in time, the ledger shows a gap. */
+  end(): Promise<void> {
+    if (this.#state === 'stopped') return Promise.resolve();
+    this.#state = 'ending';
+    return this.#briefly(this.#logged(() => this.#flush()));
+  }
+
+  /** Never rejects: what fails is tried again. */
+  flushIfDue(): Promise<void> {
+    return this.#logged(async () => {
+      if (this.#state === 'ending') return;
+      const { clock, sites } = this.#deps;
+      const isOld = clock.monotonicMs() - this.#since.monotonicMs >= FLUSH_MS;
+      // The primary can tell the nodes of a secondary from lost ones only by hearing from them.
+      const hasNews = !this.pending.isEmpty || sites.own().name !== undefined;
+      const isUrgent = this.#isDue || this.#outbox !== undefined || this.pending.isFilling || this.#gaps().length > 0;
+      if (isUrgent || (isOld && hasNews)) await this.#flush();
+    });
+  }
+
+  /** Runs while no counts are on their way into storage. It gets those that are not stored, and their checkpoint. */
+  withUnstored<T>(read: (additions: readonly Addition[], checkpoint: Checkpoint) => Promise<T>): Promise<T> {
+    return this.#turns.take(async () => {
+      const own = this.#checkpoint(await readRound(this.#deps.barrier));
+      const gaps = [...(this.#outbox?.checkpoint.gaps ?? []), ...own.gaps];
+      const additions = [...(this.#outbox?.deliveries.flat() ?? []), ...this.pending.additions()];
+      return read(additions, { ...own, gaps });
+    });
+  }
+
+  async #briefly(work: Promise<void>): Promise<void> {
+    const timer = new AbortController();
+    const timeout = sleep(this.#deps.clock, WAIT_MS_MAX, timer.signal);
+    await Promise.race([work, timeout]);
+    timer.abort();
+  }
+
+  async #logged(work: () => Promise<void>): Promise<void> {
+    try {
+      await this.#turns.take(async () => (this.#state === 'stopped' ? undefined : work()));
+    } catch (error) {
+      const isKnown = error instanceof RequestError || error instanceof StorageError;
+      const isExpected = this.#state === 'stopped' || (isKnown && NO_ACTIVE_NODE.has(error.code));
+      this.#deps.log[isExpected ? 'debug' : 'warn']('failed to store the usage tallies', { error });
+    }
+  }
+
+  async #flush(): Promise<void> {
+    const { barrier, clock } = this.#deps;
+    if (!(await formatAllows(barrier, 'usageTallies'))) return;
+    await this.#deliver();
+    this.#isDue = false;
+    const checkpoint = this.#checkpoint(await readRound(barrier));
+    this.#outbox = { deliveries: inDeliveries(this.pending.additions()), checkpoint };
+    this.pending = new PendingUses();
+    this.#since = { wallMs: clock.nowMs(), monotonicMs: clock.monotonicMs() };
+    await this.#deliver();
+  }
+
+  async #deliver(): Promise<void> {
+    const { activeNode, clock } = this.#deps;
+    const outbox = this.#outbox;
+    while (outbox && this.#outbox === outbox) {
+      const [additions = [], ...later] = outbox.deliveries;
+      const isLast = later.length === 0;
+      const delivery: Delivery = { additions, sentMs: clock.nowMs(), ...(isLast && { checkpoint: outbox.checkpoint }) };
+      await activeNode.ask(DELIVERY_CALL, NEVER_ABORTED, encodeJson(delivery));
+      outbox.deliveries.shift();
+      if (isLast) this.#outbox = undefined;
+    }
+  }
+
+  #checkpoint(round: number): Checkpoint {
+    const { clock, otherNodes, sites } = this.#deps;
+    const { id: siteId, name: siteName } = sites.own();
+    const place = { nodeId: otherNodes.nodeId, siteId, siteName };
+    const session = { id: this.id, ...place, startMs: this.#startMs, storedMs: clock.nowMs(), round };
+    return { session, gaps: this.#gaps(), isLast: this.#state === 'ending' };
+  }
+
+  /** After a jump of the clock, requests have wrong times, and the days that it skipped have none. */
+  #gaps(): readonly Gap[] {
+    const { clock } = this.#deps;
+    const { earliestMs, latestMs, hasOverflowed } = this.pending;
+    const { wallMs, monotonicMs } = this.#since;
+    const nowMs = clock.nowMs();
+    const expectedMs = wallMs + Math.round(clock.monotonicMs() - monotonicMs);
+    const deviationMs = Math.max(Math.abs(nowMs - expectedMs), wallMs - earliestMs, latestMs - nowMs);
+    const period = { fromMs: Math.min(wallMs, nowMs), toMs: Math.max(nowMs, expectedMs) };
+    if (deviationMs > CLOCK_TOLERANCE_MS) return [{ reason: 'clock', ...period }];
+    return hasOverflowed ? [{ reason: 'overflow', ...period }] : [];
+  }
+}

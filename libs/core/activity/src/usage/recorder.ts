@@ -1,0 +1,237 @@
+/* Turns requests into the uses that the tallies count. */
+import { hash } from 'node:crypto';
+import type {
+  Grant,
+  IndirectAccess,
+  LiveMount,
+  MountEntry,
+  Principal,
+  Route,
+  TokenEntry,
+  UsageClient,
+  UsageRecorder,
+  UsedRequest,
+} from '@coffer/core-api';
+import { isGrant } from '@coffer/core-authorizer';
+import { namespaceIdOf } from '@coffer/core-records';
+import { clientName, onceForEach } from '@coffer/kernel';
+import type { MaybePromise } from '@coffer/kernel';
+import { foldName, grantOfLogin } from '@coffer/sdk';
+import type { LoginAuth, NamespaceRef, Operation, Response } from '@coffer/sdk';
+import type { UsageDeps } from './deps.ts';
+import type { NodeSession } from './node-session.ts';
+import { subjectOf } from './tally-row.ts';
+import type { RoleFacts, Use } from './tally-row.ts';
+
+const WRITES: ReadonlySet<Operation> = new Set(['create', 'update', 'patch']);
+const PLAIN_NAME = /^[\w.-]{1,64}$/;
+const PARAMETERS_MAX = 64;
+const NO_NAMES: readonly string[] = [];
+const LAST_PARAMETER = /:(\w+)[+*?]?$/;
+
+/** The subject of the roles that tokens come from, whose IDs do not name their mount. */
+export const TOKEN_SOURCES = 'sources';
+
+/** Tells apart the tokens that have no entity. */
+export const tokenDigestOf = ({ entityId, saltedId, accessor, createdMs }: TokenEntry): string | undefined =>
+  entityId === '' ? hash('sha256', [saltedId, accessor, createdMs].join()).slice(0, 16) : undefined;
+
+/** All that the uses take from a token, as texts that equal tokens share. */
+const keysOf = onceForEach((token: TokenEntry) => {
+  const { namespace, displayName, entityId, actorId, policies, sources } = token;
+  const client = [namespace.id, displayName, clientName(token), entityId, actorId];
+  return {
+    holder: JSON.stringify([client, policies, sources]),
+    reader: JSON.stringify([client, tokenDigestOf(token)]),
+  };
+});
+
+const namesKeyOf = onceForEach((names: readonly string[]) => ({ text: JSON.stringify(names) }));
+const grantingKeyOf = onceForEach((granting: Grant['grantingPolicies']) => ({
+  text: JSON.stringify(granting.map(({ namespaceId, name }) => [namespaceId, name])),
+}));
+
+function clientOf(token: TokenEntry, { request }: UsedRequest): UsageClient {
+  const { displayName, entityId, actorId } = token;
+  const address = request.connection.remoteAddress;
+  return { clientName: clientName(token, request.namespace), displayName, entityId, actorId, address };
+}
+
+/** Undefined if one of them may be a part of a body that was misread, and so may be a secret. */
+function parametersOf({ request, route }: UsedRequest): readonly string[] | undefined {
+  const names = Object.keys(request.data);
+  if (names.length === 0) return NO_NAMES;
+  const { fields = {}, arbitraryFields = false } = route?.path ?? {};
+  const isName = (name: string): boolean => Object.hasOwn(fields, name) || (arbitraryFields && PLAIN_NAME.test(name));
+  return names.length <= PARAMETERS_MAX && names.every(isName) ? names.sort() : undefined;
+}
+
+/** One for each namespace whose policies decided. */
+function grantUses(used: UsedRequest, { token, entity }: Principal, grant: Grant, access?: IndirectAccess): Use[] {
+  const { request, route } = used;
+  const { path } = access ?? request;
+  const { operation } = access ?? used;
+  if (grant.root || operation === 'help') return [];
+  const namespace = access?.namespace ?? request.namespace;
+  const reached = (access ?? route)?.mount;
+  const mount = reached?.builtIn ? undefined : reached;
+  const common = {
+    namespace: { id: namespace.id, path: namespace.path },
+    path,
+    operation,
+    mountAccessor: mount?.entry.accessor,
+    mountPoint: mount && mount.entry.namespace.path + mount.prefix,
+    parameters: access ? undefined : parametersOf(used),
+    wrapTtlSeconds: request.wrapTtlSeconds,
+  };
+  const byNamespace = Map.groupBy(grant.grantingPolicies, ({ namespaceId }) => namespaceId);
+  if (byNamespace.size === 0) byNamespace.set(token.namespace.id, []);
+  return [...byNamespace].map(([namespaceId, sources]): Use<'grants'> => {
+    const names = sources.map(({ name }) => name).sort();
+    // A member of a group in another namespace holds policies of its own namespace.
+    const held = namespaceId === token.namespace.id ? [...token.policies, ...entity.policies] : [];
+    const policies = [...new Set([...held, ...names])].sort();
+    // The parts of a copy have no decision of their own.
+    const granting = access ? [] : names;
+    const facts = { ...common, client: { ...clientOf(token, used), policies }, granting };
+    return { tally: 'grants', namespaceId, subject: subjectOf(...policies), facts };
+  });
+}
+
+const sourceUse = (id: string): Use<'roles'> => ({
+  tally: 'roles',
+  namespaceId: namespaceIdOf(id),
+  subject: TOKEN_SOURCES,
+  facts: { event: 'source', name: id },
+});
+
+const roleUse = ({ namespace, accessor }: MountEntry, facts: RoleFacts): Use<'roles'> => ({
+  tally: 'roles',
+  namespaceId: namespace.id,
+  subject: accessor,
+  facts,
+});
+
+/** What a successful request does to a role of its mount, if anything. */
+function roleFactsOf({ mount, path, captures }: Route, operation: Operation): RoleFacts | undefined {
+  const { credentialRoles = [], loginGrants } = mount.type;
+  if (!path || path.login || (credentialRoles.length === 0 && !loginGrants)) return undefined;
+  const kind = credentialRoles.find(({ usedBy }) => usedBy.test(path.pattern));
+  if (kind) {
+    const name = captures.role ?? captures.role_name ?? captures.name;
+    return name ? { event: 'used', name: kind.folder + foldName(name) } : { event: 'unnamed', name: '' };
+  }
+  // No role stores when it was created. Any write to an object of its name may have done that.
+  const written = WRITES.has(operation) ? captures[LAST_PARAMETER.exec(path.pattern)?.[1] ?? ''] : undefined;
+  return written ? { event: 'written', name: foldName(written) } : undefined;
+}
+
+/** A deleted version is a 404 with its metadata. */
+const hasData = (response: Response | undefined): boolean =>
+  response !== undefined && response.data !== undefined && (response.status ?? 200) < 400;
+
+/** Without versions, a member of that name is the user's data. */
+function versionOf({ type }: LiveMount, response: Response | undefined): number | undefined {
+  if (!type.secrets?.rotatable) return undefined;
+  const { metadata, version } = (response?.data ?? {}) as {
+    metadata?: { version?: unknown } | null;
+    version?: unknown;
+  };
+  const found = metadata?.version ?? version;
+  return typeof found === 'number' ? found : undefined;
+}
+
+/** See `UsageRecorder`. */
+export class Recorder implements UsageRecorder {
+  readonly #deps: Pick<UsageDeps, 'clock' | 'tokens'>;
+  readonly #session: NodeSession;
+
+  constructor(deps: Pick<UsageDeps, 'clock' | 'tokens'>, session: NodeSession) {
+    this.#deps = deps;
+    this.#session = session;
+  }
+
+  authorized(used: UsedRequest): MaybePromise<void> {
+    const { request, operation, principal, decision } = used;
+    if (!principal || !decision || !isGrant(decision)) return undefined;
+    const { token, entity } = principal;
+    const { namespace, path, connection, wrapTtlSeconds = '' } = request;
+    const key =
+      `${namesKeyOf(entity.policies).text}${grantingKeyOf(decision.grantingPolicies).text} ` +
+      `${connection.remoteAddress} ${parametersOf(used)?.join() ?? '?'} ${String(wrapTtlSeconds)} ` +
+      `${operation} ${namespace.id} ${path}`;
+    this.#count(keysOf(token).holder, key, () => [
+      ...grantUses(used, principal, decision),
+      // Deleting a role ends its tokens, so it is in use as long as they are.
+      ...(token.sources ?? []).map(({ id }) => sourceUse(id)),
+    ]);
+    return this.#session.admit();
+  }
+
+  served(used: UsedRequest, response: Response | undefined): MaybePromise<void> {
+    const { route, operation, fields = {} } = used;
+    if (!route) return undefined;
+    const { mount, relativePath, path } = route;
+    if (mount.type.secrets) {
+      if (operation !== 'read' || hasData(response))
+        this.#countSecret(used, mount, relativePath, operation, versionOf(mount, response));
+      // An import writes a secret under another path.
+      if (WRITES.has(operation))
+        for (const [ordinary, other] of path?.actsAs?.(fields, operation) ?? [])
+          if (WRITES.has(ordinary)) this.#countSecret(used, mount, other, ordinary, undefined);
+      return this.#session.admit();
+    }
+    const facts = roleFactsOf(route, operation);
+    if (facts) this.#countOnce(roleUse(mount.entry, facts));
+    return facts || path?.login ? this.#session.admit() : undefined;
+  }
+
+  accessed(used: UsedRequest, accesses: readonly IndirectAccess[]): void {
+    const { principal, decision } = used;
+    for (const access of accesses) {
+      const { mount, path, operation } = access;
+      if (mount.type.secrets) this.#countSecret(used, mount, path.slice(mount.prefix.length), operation, undefined);
+      if (!principal || !decision || !isGrant(decision)) continue;
+      for (const use of grantUses(used, principal, decision, access)) this.#countOnce(use);
+    }
+  }
+
+  loggedIn(mount: LiveMount, { internal, metadata }: LoginAuth): void {
+    const grant = grantOfLogin({ internal, metadata });
+    const id = grant && this.#deps.tokens.withdrawals.sourceIdOf(mount, grant);
+    this.#countOnce(id === undefined ? roleUse(mount.entry, { event: 'unnamed', name: '' }) : sourceUse(id));
+  }
+
+  moving(entry: MountEntry, to: NamespaceRef): void {
+    // Tallies stay in their namespace, and the ID of an auth role depends on its mount's path.
+    if (entry.namespace.id !== to.id || entry.table === 'auth')
+      this.#countOnce(roleUse({ ...entry, namespace: to }, { event: 'moved', name: '' }));
+  }
+
+  /** @param path below the mount */
+  #countSecret(used: UsedRequest, mount: LiveMount, path: string, operation: Operation, version?: number): void {
+    if (operation === 'help' || (operation !== 'read' && !WRITES.has(operation))) return;
+    const { accessor, namespace } = mount.entry;
+    const token = operation === 'read' ? used.principal?.token : undefined;
+    const address = used.request.connection.remoteAddress;
+    const key = `${address} ${String(version)} ${operation} ${namespace.id} ${accessor} ${path}`;
+    this.#count(token ? keysOf(token).reader : '', key, () => {
+      const namespaceId = namespace.id;
+      // A row for each version would grow with every write. Only a write without a version must be told apart.
+      const facts = { path, operation, ...(operation !== 'read' && version !== undefined && { isVersioned: true }) };
+      const secret: Use<'secrets'> = { tally: 'secrets', namespaceId, subject: accessor, facts };
+      if (!token) return [secret];
+      const client = { ...clientOf(token, used), tokenDigest: tokenDigestOf(token) };
+      const subject = subjectOf(accessor, path);
+      return [secret, { tally: 'readers', namespaceId, subject, facts: { path, client, version } }];
+    });
+  }
+
+  #countOnce(use: Use): void {
+    this.#count('', JSON.stringify(use), () => [use]);
+  }
+
+  #count(caller: string, key: string, describe: () => readonly Use[]): void {
+    this.#session.pending.count(caller, key, this.#deps.clock.nowMs(), describe);
+  }
+}

@@ -1,0 +1,19 @@
+import { definePart } from '@coffer/core-define-part';
+import { NEEDS, USES } from './deps.ts';
+import { recentReaders } from './recent-readers.ts';
+import { unusedRolesPath } from './unused-roles.path.ts';
+import { UsageService } from './usage-service.ts';
+
+/** Keeps daily tallies of the secrets, grants and roles that clients use. */
+export const usage = definePart({
+  name: 'usage',
+  needs: NEEDS,
+  uses: USES,
+  create: (deps) => new UsageService({ ...deps, log: deps.log.named('core').named('usage') }),
+  start: (service) => service.start(),
+  activate: (service) => service.activate(),
+  deactivate: (service) => service.deactivate(),
+  stop: (service) => service.stop(),
+  dependents: recentReaders,
+  paths: [unusedRolesPath],
+});
