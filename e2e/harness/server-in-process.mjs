@@ -32,6 +32,11 @@ export class ServerInProcess {
     }
   }
 
+  /** Resolves to the `CofferNode`. */
+  get node() {
+    return this.#server.then((server) => server?.node);
+  }
+
   get log() {
     return readFileSync(this.logFile, 'utf8');
   }

@@ -185,6 +185,23 @@ describe('performance replication', () => {
     await a.must('DELETE', 'sys/audit/file');
   });
 
+  it('counts what secondaries serve in usage reports, and names one that is cut off', async () => {
+    const unread = async () => (await a.must('POST', 'sys/internal/audit/unread-secrets', { path: 'kv/far' })).data;
+    for (const name of ['read', 'unread']) await a.must('POST', `kv/far/${name}`, { value: name });
+    await caughtUp(a, b);
+    await b.must('GET', 'kv/far/read');
+    const { gaps, secrets } = await unread();
+    assert.deepEqual([gaps, secrets.map(({ path }) => path)], [[], ['kv/far/unread']]);
+    await cut();
+    await b.must('GET', 'kv/far/unread');
+    assert.match((await unread()).gaps.join(), /of site "b" did not respond/);
+    a.balancer.heal();
+    await eventually('its tallies have arrived', async () => {
+      const report = await unread();
+      return report.complete && report.secrets.length === 0;
+    });
+  });
+
   it('audits a read right after a filtered device was enabled', async () => {
     const options = { file_path: join(auditFolder, 'filtered.log'), filter: 'mount_type == "kv"' };
     await a.must('PUT', 'sys/audit/filtered', { type: 'file', options });

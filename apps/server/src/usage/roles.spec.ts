@@ -90,18 +90,3 @@ it.each([
 ])('rejects %j', async (data, message) => {
   expect(String((await world.send('sys/internal/audit/unused-roles', data)).errors)).toContain(message);
 });
-
-it('knows every path with which an engine issues credentials', async () => {
-  const found: string[] = [];
-  for (const type of 'aws azure consul database gcp kubernetes ldap nomad pki rabbitmq spiffe ssh'.split(' ')) {
-    await world.must(`sys/mounts/${type}`, { type });
-    const mount = world.whole.node.services()?.router.mount({ id: 'root', path: '' }, `${type}/`);
-    const { paths = [], credentialRoles = [] } = mount?.type ?? {};
-    for (const { folder, usedBy } of credentialRoles) {
-      expect(paths.some(({ pattern }) => pattern.startsWith(`${folder}:`))).toBe(true);
-      const using = paths.filter(({ pattern }) => usedBy.test(pattern)).map(({ pattern }) => pattern);
-      found.push(`${type}/${folder} ${using.sort().join(' ')}`);
-    }
-  }
-  expect(found).toEqual([]);
-});

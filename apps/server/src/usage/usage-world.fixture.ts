@@ -16,9 +16,22 @@ interface Reply {
 export const rule = (path: string, capabilities: string): string =>
   `path "${path}" {\n  capabilities = ["${capabilities.replaceAll(' ', '", "')}"]\n}\n`;
 
+class JumpingClock extends ManualClock {
+  #offsetMs = 0;
+
+  override nowMs(): number {
+    return super.nowMs() + this.#offsetMs;
+  }
+
+  /** Moves the wall clock alone. */
+  jump(byMs: number): void {
+    this.#offsetMs += byMs;
+  }
+}
+
 /** A whole node on a manual clock, with the mount `kv` and no audit device. */
 export class UsageWorld {
-  readonly clock = new ManualClock();
+  readonly clock = new JumpingClock();
   readonly backend = new InmemBackend();
   whole!: WholeNode;
 

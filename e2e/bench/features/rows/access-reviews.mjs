@@ -45,6 +45,19 @@ export const rows = [
     },
   },
   {
+    name: 'unused-roles-10000',
+    ...REVIEW,
+    goalMs: 2000,
+    async prepare(server, data) {
+      await createEntities(server, data);
+      await server.write('auth/approle/role/idle', { token_policies: 'shared' });
+      return async () => {
+        const report = await server.command(['access', 'unused', 'auth/approle']);
+        assert.deepEqual(report.match(/auth\/approle\/role\/\S+/g), ['auth/approle/role/idle']);
+      };
+    },
+  },
+  {
     name: 'access-of-7000-plus-rules',
     ...REVIEW,
     goalMs: 2000,

@@ -64,13 +64,13 @@ it('keeps one row for the further addresses of a client', () => {
   expect(rows.at(-1)).toMatchObject({ facts: { client: { address: OTHER_ADDRESSES } }, runs: [[0, 84]] });
 });
 
-it('bounds the memory of a node, and leaves room for other subjects', () => {
+it('bounds the memory of a node, and leaves room for other subjects', async () => {
   const pending = new PendingUses();
   const count = (subject: string, path: string, nowMs: number) =>
     pending.count(subject, path, nowMs, () => [grant(subject, path)]);
   for (const index of range(10_000)) count('noisy', `${'x'.repeat(4000)}${String(index)}`, index);
   count('quiet', 'a', 1);
-  const additions = pending.additions();
+  const additions = await pending.additions();
   expect(JSON.stringify(additions).length).toBeLessThan(24 * 2 ** 20);
   expect(additions.flatMap(({ dropped }) => dropped)).toEqual([['noisy', 9999]]);
   expect(additions.flatMap(({ rows }) => rows).some(({ subject }) => subject === 'quiet')).toBe(true);

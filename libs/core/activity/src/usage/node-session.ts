@@ -1,5 +1,5 @@
 import { DATA_FORMAT_RECORD, encodeJson, formatAllows } from '@coffer/core-records';
-import { SerialQueue, sleep } from '@coffer/kernel';
+import { SerialQueue, loopShare, sleep } from '@coffer/kernel';
 import type { CancelTimer } from '@coffer/kernel';
 import { NEVER_ABORTED, RequestError } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
@@ -32,11 +32,12 @@ interface Outbox {
 }
 
 /** Splits additions into messages of bounded size. */
-function inDeliveries(additions: readonly Addition[]): (readonly Addition[])[] {
+async function inDeliveries(additions: readonly Addition[]): Promise<(readonly Addition[])[]> {
   const deliveries: Addition[][] = [];
   let characters = Infinity;
   for (const addition of additions)
     for (let at = 0; at === 0 || at < addition.rows.length; at += ROWS_IN_ADDITION) {
+      await loopShare();
       const rows = addition.rows.slice(at, at + ROWS_IN_ADDITION);
       const dropped = at === 0 ? addition.dropped : [];
       const size = JSON.stringify([rows, dropped]).length;
@@ -70,6 +71,7 @@ export class NodeSession {
   #opening: Promise<void> | undefined;
   /** The ledger lacks the session, or its response to a round. */
   #isDue = true;
+  #hasWarned = false;
 
   constructor(deps: UsageDeps) {
     this.#deps = deps;
@@ -143,7 +145,7 @@ export class NodeSession {
     return this.#turns.take(async () => {
       const own = this.#checkpoint(await readRound(this.#deps.barrier));
       const gaps = [...(this.#outbox?.checkpoint.gaps ?? []), ...own.gaps];
-      const additions = [...(this.#outbox?.deliveries.flat() ?? []), ...this.pending.additions()];
+      const additions = [...(this.#outbox?.deliveries.flat() ?? []), ...(await this.pending.additions())];
       return read(additions, { ...own, gaps });
     });
   }
@@ -161,7 +163,8 @@ export class NodeSession {
     } catch (error) {
       const isKnown = error instanceof RequestError || error instanceof StorageError;
       const isExpected = this.#state === 'stopped' || (isKnown && NO_ACTIVE_NODE.has(error.code));
-      this.#deps.log[isExpected ? 'debug' : 'warn']('failed to store the usage tallies', { error });
+      this.#deps.log[isExpected || this.#hasWarned ? 'debug' : 'warn']('failed to store the usage tallies', { error });
+      this.#hasWarned ||= !isExpected;
     }
   }
 
@@ -171,9 +174,12 @@ export class NodeSession {
     await this.#deliver();
     this.#isDue = false;
     const checkpoint = this.#checkpoint(await readRound(barrier));
-    this.#outbox = { deliveries: inDeliveries(this.pending.additions()), checkpoint };
+    const taken = this.pending;
     this.pending = new PendingUses();
     this.#since = { wallMs: clock.nowMs(), monotonicMs: clock.monotonicMs() };
+    const deliveries = await inDeliveries(await taken.additions());
+    if (this.#state === 'stopped') return;
+    this.#outbox = { deliveries, checkpoint };
     await this.#deliver();
   }
 
@@ -186,6 +192,7 @@ export class NodeSession {
       const delivery: Delivery = { additions, sentMs: clock.nowMs(), ...(isLast && { checkpoint: outbox.checkpoint }) };
       await activeNode.ask(DELIVERY_CALL, NEVER_ABORTED, encodeJson(delivery));
       outbox.deliveries.shift();
+      this.#hasWarned = false;
       if (isLast) this.#outbox = undefined;
     }
   }

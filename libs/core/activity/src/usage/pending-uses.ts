@@ -1,3 +1,4 @@
+import { loopShare } from '@coffer/kernel';
 import { ANY_SUBJECT, bucketKey } from './bucket.ts';
 import type { Bucket } from './bucket.ts';
 import { dayOf } from './tally-row.ts';
@@ -76,7 +77,8 @@ export class PendingUses {
     this.#index.set(caller, ofCaller.set(key, counter));
   }
 
-  additions(): readonly Addition[] {
+  /** It leaves out the rows that begin while it runs. */
+  async additions(): Promise<readonly Addition[]> {
     const additions = new Map<string, Addition & { rows: TallyRow[]; dropped: [string, number][] }>();
     const additionFor = (use: Omit<Use, 'facts'>): NonNullable<ReturnType<typeof additions.get>> => {
       const key = bucketKey(use);
@@ -84,8 +86,10 @@ export class PendingUses {
       additions.set(key, addition);
       return addition;
     };
-    for (const { uses, count, firstMs, lastMs } of this.#counters)
+    for (const { uses, count, firstMs, lastMs } of this.#counters.slice())
       for (const use of uses) {
+        const turn = loopShare();
+        if (turn) await turn;
         const { subject, facts } = use;
         additionFor(use).rows.push({ subject, facts, firstMs, lastMs, runs: [[dayOf(lastMs), count]] });
       }

@@ -27,6 +27,7 @@ const WRITES: ReadonlySet<Operation> = new Set(['create', 'update', 'patch']);
 const PLAIN_NAME = /^[\w.-]{1,64}$/;
 const PARAMETERS_MAX = 64;
 const NO_NAMES: readonly string[] = [];
+const NO_POLICIES: Grant['grantingPolicies'] = [];
 const LAST_PARAMETER = /:(\w+)[+*?]?$/;
 
 /** The subject of the roles that tokens come from, whose IDs do not name their mount. */
@@ -38,10 +39,10 @@ export const tokenDigestOf = ({ entityId, saltedId, accessor, createdMs }: Token
 
 /** All that the uses take from a token, as texts that equal tokens share. */
 const keysOf = onceForEach((token: TokenEntry) => {
-  const { namespace, displayName, entityId, actorId, policies, sources } = token;
+  const { namespace, displayName, entityId, actorId, policies, sources, limits } = token;
   const client = [namespace.id, displayName, clientName(token), entityId, actorId];
   return {
-    holder: JSON.stringify([client, policies, sources]),
+    holder: JSON.stringify([client, policies, sources, limits]),
     reader: JSON.stringify([client, tokenDigestOf(token)]),
   };
 });
@@ -66,12 +67,16 @@ function parametersOf({ request, route }: UsedRequest): readonly string[] | unde
   return names.length <= PARAMETERS_MAX && names.every(isName) ? names.sort() : undefined;
 }
 
+/** A route that is open to all has no decision, though its handler may obey the caller's rules. */
+const grantingOf = ({ decision }: UsedRequest): Grant['grantingPolicies'] =>
+  decision && isGrant(decision) ? decision.grantingPolicies : NO_POLICIES;
+
 /** One for each namespace whose policies decided. */
-function grantUses(used: UsedRequest, { token, entity }: Principal, grant: Grant, access?: IndirectAccess): Use[] {
+function grantUses(used: UsedRequest, { token, entity }: Principal, access?: IndirectAccess): Use[] {
   const { request, route } = used;
   const { path } = access ?? request;
   const { operation } = access ?? used;
-  if (grant.root || operation === 'help') return [];
+  if (token.policies.includes('root') || operation === 'help') return [];
   const namespace = access?.namespace ?? request.namespace;
   const reached = (access ?? route)?.mount;
   const mount = reached?.builtIn ? undefined : reached;
@@ -84,18 +89,30 @@ function grantUses(used: UsedRequest, { token, entity }: Principal, grant: Grant
     parameters: access ? undefined : parametersOf(used),
     wrapTtlSeconds: request.wrapTtlSeconds,
   };
-  const byNamespace = Map.groupBy(grant.grantingPolicies, ({ namespaceId }) => namespaceId);
+  const client = clientOf(token, used);
+  const useOf = (
+    namespaceId: string,
+    names: readonly string[],
+    granting: string[],
+    entityId: string,
+  ): Use<'grants'> => {
+    const policies = [...new Set(names)].sort();
+    const facts = { ...common, client: { ...client, entityId, policies }, granting };
+    return { tally: 'grants', namespaceId, subject: subjectOf(...policies), facts };
+  };
+  const byNamespace = Map.groupBy(grantingOf(used), ({ namespaceId }) => namespaceId);
   if (byNamespace.size === 0) byNamespace.set(token.namespace.id, []);
-  return [...byNamespace].map(([namespaceId, sources]): Use<'grants'> => {
-    const names = sources.map(({ name }) => name).sort();
+  const uses = [...byNamespace].map(([namespaceId, sources]) => {
+    const granting = sources.map(({ name }) => name).sort();
     // A member of a group in another namespace holds policies of its own namespace.
     const held = namespaceId === token.namespace.id ? [...token.policies, ...entity.policies] : [];
-    const policies = [...new Set([...held, ...names])].sort();
     // The parts of a copy have no decision of their own.
-    const granting = access ? [] : names;
-    const facts = { ...common, client: { ...clientOf(token, used), policies }, granting };
-    return { tally: 'grants', namespaceId, subject: subjectOf(...policies), facts };
+    return useOf(namespaceId, [...held, ...granting], access ? [] : granting, token.entityId);
   });
+  // The policies that limit an agent must grant its requests, too.
+  for (const limit of token.limits ?? [])
+    if (limit.text === undefined) uses.push(useOf(token.namespace.id, limit.policies, [], limit.entityId));
+  return uses;
 }
 
 const sourceUse = (id: string): Use<'roles'> => ({
@@ -152,19 +169,19 @@ export class Recorder implements UsageRecorder {
   }
 
   authorized(used: UsedRequest): MaybePromise<void> {
-    const { request, operation, principal, decision } = used;
-    if (!principal || !decision || !isGrant(decision)) return undefined;
+    const { request, operation, principal } = used;
+    if (!principal) return undefined;
     const { token, entity } = principal;
     const { namespace, path, connection, wrapTtlSeconds = '' } = request;
     const key =
-      `${namesKeyOf(entity.policies).text}${grantingKeyOf(decision.grantingPolicies).text} ` +
+      `${namesKeyOf(entity.policies).text}${grantingKeyOf(grantingOf(used)).text} ` +
       `${connection.remoteAddress} ${parametersOf(used)?.join() ?? '?'} ${String(wrapTtlSeconds)} ` +
       `${operation} ${namespace.id} ${path}`;
-    this.#count(keysOf(token).holder, key, () => [
-      ...grantUses(used, principal, decision),
-      // Deleting a role ends its tokens, so it is in use as long as they are.
-      ...(token.sources ?? []).map(({ id }) => sourceUse(id)),
-    ]);
+    const { holder } = keysOf(token);
+    this.#count(holder, key, () => grantUses(used, principal));
+    // Deleting a role ends its tokens, so it is in use as long as they are.
+    const { sources } = token;
+    if (sources) this.#count(holder, TOKEN_SOURCES, () => sources.map(({ id }) => sourceUse(id)));
     return this.#session.admit();
   }
 
@@ -187,12 +204,11 @@ export class Recorder implements UsageRecorder {
   }
 
   accessed(used: UsedRequest, accesses: readonly IndirectAccess[]): void {
-    const { principal, decision } = used;
+    const { principal } = used;
     for (const access of accesses) {
       const { mount, path, operation } = access;
       if (mount.type.secrets) this.#countSecret(used, mount, path.slice(mount.prefix.length), operation, undefined);
-      if (!principal || !decision || !isGrant(decision)) continue;
-      for (const use of grantUses(used, principal, decision, access)) this.#countOnce(use);
+      if (principal) for (const use of grantUses(used, principal, access)) this.#countOnce(use);
     }
   }
 
@@ -211,6 +227,8 @@ export class Recorder implements UsageRecorder {
   /** @param path below the mount */
   #countSecret(used: UsedRequest, mount: LiveMount, path: string, operation: Operation, version?: number): void {
     if (operation === 'help' || (operation !== 'read' && !WRITES.has(operation))) return;
+    // Other paths have the metadata and settings.
+    if (!path.startsWith(mount.type.secrets?.readPaths('')[0] ?? '')) return;
     const { accessor, namespace } = mount.entry;
     const token = operation === 'read' ? used.principal?.token : undefined;
     const address = used.request.connection.remoteAddress;

@@ -41,7 +41,7 @@ async function preview(
   // Only its own handler can tell whether the caller may touch those paths.
   if (route.path.checksOtherPaths) throw badRequest(`path: "${path}" acts on other paths: use its own dry run`);
   const targets = await service.targetsOf(route, previewed, true);
-  return targets ? service.find(targets, context) : { dependents: [], dependents_unknown: NOT_TRACKED };
+  return targets ? service.find(targets, context, true) : { dependents: [], dependents_unknown: NOT_TRACKED };
 }
 
 /** `sys/dependents`. */

@@ -94,24 +94,26 @@ function editGaps(usage: PolicyUsage, text: string): readonly string[] {
 }
 
 /** Replays the period's requests under the text that `edit` returns. */
-async function report<Edit extends { readonly text: string; readonly isProposal?: boolean }>(
+async function report<Edit extends { readonly text: string }>(
   deps: PolicyUsageDeps,
-  fields: UsagePeriod & { readonly name: string },
+  fields: UsagePeriod & { readonly name: string; readonly isProposal?: true },
   context: RequestContext,
   edit: (usage: PolicyUsage, isComplete: boolean) => Edit | Promise<Edit>,
 ): Promise<readonly [Infer<typeof REPLAY>, Edit]> {
-  const [{ name }, { request }] = [fields, context];
+  const [{ name, isProposal }, { request }] = [fields, context];
   if (IMMUTABLE.has(name)) throw badRequest(`the "${name}" policy cannot be changed`);
   const policy = await deps.policies.get(request.namespace, name);
   if (!policy) throw new RequestError('not-found', `policy "${name}" not found`);
   if (policy.allowSlashes || policy.allowWildcards)
     context.warn('the result holds only if the policy keeps its allow_*_in_identity_templates settings');
-  const selector = { type: 'policy', name, namespaceId: request.namespace.id, modifiedMs: policy.modifiedMs } as const;
+  // A new rule has had less time to be used. The replay of an edit does not depend on that.
+  const modifiedMs = isProposal ? policy.modifiedMs : 0;
+  const selector = { type: 'policy', name, namespaceId: request.namespace.id, modifiedMs } as const;
   return deps.usage.report(context, fields, selector, async ({ groups, coverage }) => {
     const usage = await PolicyUsage.of(deps, request, policy, groups);
     const gaps = [...coverage.gaps, ...(await gapsOf(usage))];
     const edited = await edit(usage, gaps.length === 0);
-    if (!edited.isProposal) gaps.push(...editGaps(usage, edited.text).filter((gap) => !gaps.includes(gap)));
+    if (!isProposal) gaps.push(...editGaps(usage, edited.text).filter((gap) => !gaps.includes(gap)));
     const found = await usage.regressions(edited.text);
     const replayed = {
       ...coverage,
@@ -167,10 +169,11 @@ export const policyUsagePaths: readonly PathDeclaration<PolicyUsageDeps>[] = [
         proposal: schema.string('A policy in HCL that grants nothing that the current one does not.'),
       }),
       handler: async (deps: PolicyUsageDeps, fields, context) => {
-        const [replayed, { rules, text }] = await report(deps, fields, context, async (usage, isComplete) => {
+        const asked = { ...fields, isProposal: true } as const;
+        const [replayed, { rules, text }] = await report(deps, asked, context, (usage, isComplete) => {
           const isCertain = isComplete || fields.allow_gaps;
           if (!isCertain) context.warn(UNCHANGED);
-          return { ...(await usage.propose(fields.exact_paths, isCertain)), isProposal: true };
+          return usage.propose(fields.exact_paths, isCertain);
         });
         return { data: { ...replayed, rules: rules.map(describeRule), proposal: text } };
       },
