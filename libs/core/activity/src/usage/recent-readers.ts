@@ -44,10 +44,11 @@ export async function* recentReaders(
   const own = caller.principal?.token;
   const ownDigest = own && tokenDigestOf(own);
   const names = new Set<string>();
-  for (const { client, path, mountAccessor = '' } of groups) {
+  for (const { client, version, mountAccessor = '' } of groups) {
     const isCaller = client?.entityId === own?.entityId && client?.tokenDigest === ownDigest && !client?.actorId;
-    const dataPrefix = router.byAccessor(mountAccessor)?.type.secrets?.readPaths('')[0] ?? '';
-    if (client && !isCaller && path.startsWith(dataPrefix)) names.add(client.clientName ?? client.displayName);
+    // A copy or a review reads once, and names no version.
+    const isIndirect = version === undefined && router.byAccessor(mountAccessor)?.type.secrets?.rotatable !== undefined;
+    if (client && !isCaller && !isIndirect) names.add(client.clientName ?? client.displayName);
   }
   for (const name of names) yield { consequence: AFFECTS, name, isVisible };
   if (!coverage.complete) yield `its readers are known only since ${coverage.start_time}`;
