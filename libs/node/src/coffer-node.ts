@@ -448,7 +448,7 @@ export class CofferNode implements NodeOperations, NodeStatus {
     const node = { parts: this.#parts, barrier: this.#barrier, seal: this.#seal, life: this.#life };
     const founded = await foundCluster({ ...node, abandon: () => this.#sealNow() }, request, developmentToken);
     // From here on nothing may keep the shares from those who are to hold them.
-    if (developmentToken === undefined) await this.#sealNow().catch((error: unknown) => this.#sealingFailed(error));
+    if (developmentToken === undefined) await this.#sealInOrder().catch((error: unknown) => this.#sealingFailed(error));
     return founded;
   }
 

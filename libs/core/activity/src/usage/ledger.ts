@@ -1,4 +1,5 @@
 /* Which periods the tallies cover, as pure functions. Times are in milliseconds since 1970. */
+import type { OtherSite } from '@coffer/core-api';
 import { isoTime } from '@coffer/kernel';
 import { DAY_MS, dayOf } from './tally-row.ts';
 
@@ -68,6 +69,12 @@ export function gapText({ reason, fromMs, toMs, session = { id: '', nodeId: '' }
   const cause = reason === 'lost-node' ? `${nodeText(session)} stopped before it stored its tallies` : CAUSES[reason];
   return `${cause}: requests between ${isoTime(fromMs)} and ${isoTime(toMs)} may be missing`;
 }
+
+/** The sites that may serve clients, but of which no node has a session. */
+export const silentSites = (sessions: readonly Session[], sites: readonly OtherSite[]): readonly OtherSite[] =>
+  sites
+    .filter(({ isServing, isUnfenced }) => isServing === true || isUnfenced === true)
+    .filter(({ id }) => !sessions.some(({ siteId }) => siteId === id));
 
 export const withGaps = (ledger: Ledger, gaps: readonly Gap[]): Ledger => ({
   ...ledger,

@@ -8,7 +8,7 @@ import { ANY_SUBJECT, tallyPrefix } from './bucket.ts';
 import type { Bucket } from './bucket.ts';
 import { Coverage } from './coverage.ts';
 import type { UsageDeps } from './deps.ts';
-import { nodeText, withCheckpoint } from './ledger.ts';
+import { nodeText, silentSites, withCheckpoint } from './ledger.ts';
 import type { Checkpoint } from './ledger.ts';
 import type { Addition } from './pending-uses.ts';
 import { countWithin, partsOf } from './tally-row.ts';
@@ -49,9 +49,8 @@ export class TallyReader {
       const why = `${nodeText(session)} did not respond: its requests since ${isoTime(session.storedMs)} are missing`;
       this.coverage.lacks(session.storedMs, Infinity, why);
     }
-    for (const { id, name, isServing, isUnfenced } of this.#deps.sites.others())
-      if ((isServing === true || isUnfenced === true) && !sessions.some(({ siteId }) => siteId === id))
-        this.coverage.lacks(0, Infinity, `site "${name}" may serve clients, and has not sent its tallies`);
+    for (const { name } of silentSites(sessions, this.#deps.sites.others()))
+      this.coverage.lacks(0, Infinity, `site "${name}" may serve clients, and has not sent its tallies`);
   }
 
   async rows<T extends Tally>(

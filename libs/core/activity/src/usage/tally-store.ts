@@ -10,6 +10,7 @@ import {
   LEDGER_RECORD,
   ROUND_RECORD,
   bounded,
+  silentSites,
   withCheckpoint,
   withGaps,
   withLostSessions,
@@ -106,15 +107,18 @@ export class TallyStore {
    * @throws RequestError `standby`
    */
   async collect(ownSessionId: string, round: number): Promise<void> {
-    const { activeNode, barrier, clock } = this.#deps;
-    const othersOf = (ledger: Ledger | undefined): readonly Session[] =>
-      ledger?.sessions.filter(({ id }) => id !== ownSessionId) ?? [];
-    if (othersOf(await readLedger(barrier)).length === 0) return;
+    const { activeNode, barrier, clock, sites } = this.#deps;
+    const awaits = async (oldestRound: number): Promise<boolean> => {
+      const ledger = await readLedger(barrier);
+      if (!ledger) return false;
+      const others = ledger.sessions.filter(({ id }) => id !== ownSessionId);
+      const isBehind = (session: Session): boolean => session.round < round && session.round >= oldestRound;
+      return others.some(isBehind) || silentSites(others, sites.others()).some(({ isServing }) => isServing);
+    };
+    if (!(await awaits(0))) return;
     await activeNode.ask(ROUND_CALL, NEVER_ABORTED);
     const deadlineMs = clock.monotonicMs() + ROUND_MS_MAX;
-    const isAwaited = (session: Session): boolean =>
-      session.round < round && session.round >= round - MISSED_ROUNDS_MAX;
-    while (othersOf(await readLedger(barrier)).some(isAwaited) && clock.monotonicMs() < deadlineMs)
+    while ((await awaits(round - MISSED_ROUNDS_MAX)) && clock.monotonicMs() < deadlineMs)
       await sleep(clock, ROUND_CHECK_MS);
   }
 
