@@ -1,24 +1,26 @@
 #!/usr/bin/env node
 /**
- * `node e2e/bench/usage.mjs [ROUNDS]`: what the usage tallies cost, on one Raft node in this process, without an audit device.
+ * `node e2e/bench/usage.mjs reports|reads`: what the usage tallies cost, on one Raft node in this process, without an audit device.
  * Needs `wrk`.
  *
  * - **Reports.** Three applications read 9,000 of 10,000 secrets. Their stored rows are then extended to each of 90 days.
- * - **Reads.** Rounds with and without the recorder take turns. The figure is this process's CPU time for a read, since
- *   throughput depends on what else the machine runs. The cost of storing the counts, every five minutes, is given apart.
+ * - **Reads.** One application reads 100 secrets. The recorder is switched on and off every 256 reads, and the figure is
+ *   this process's CPU time, so that other load on the machine affects both sides alike. `reports` prints the cost of storing.
  */
 import assert from 'node:assert/strict';
 import { Cluster, must } from '../harness/cluster.mjs';
 import { load, needWrk, requestText } from './wrk.mjs';
 
-const [SECRETS, READ_SECRETS, APPLICATIONS, DAYS] = [10_000, 9000, 3, 90];
+const [, , mode] = process.argv;
+assert.ok(['reports', 'reads'].includes(mode), 'expected reports or reads');
+const [SECRETS, READ_SECRETS, APPLICATIONS] = mode === 'reports' ? [10_000, 9000, 3] : [100, 100, 1];
+const [DAYS, SLICE_READS] = [90, 256];
 const DAY_MS = 86_400_000;
 const POLICY = 'path "kv/data/*" { capabilities = ["read", "delete"] }';
-const rounds = Number(process.argv[2] ?? 30);
-assert.ok(Number.isInteger(rounds) && rounds > 0, 'expected a number of rounds');
 needWrk();
 
 const range = (length) => Array.from({ length }, (_, index) => index);
+const mean = (numbers) => numbers.reduce((sum, each) => sum + each, 0) / numbers.length;
 const median = (numbers) => numbers.toSorted((one, other) => one - other)[Math.floor(numbers.length / 2)];
 const pathOf = (index) => `kv/data/team-${index % 100}/secret-${index}`;
 
@@ -92,33 +94,32 @@ async function measureReports(send) {
   }
 }
 
-async function measureReads(services, port, token) {
-  const requests = range(100).map((index) => requestText('GET', pathOf(index), { token }));
-  const { usage } = services;
+async function measureReads({ usage }, port, requests) {
   const { recorder } = usage;
-  const idle = { authorized: () => undefined, served: () => undefined };
-  async function microsecondsWith(chosen) {
-    usage.recorder = chosen;
-    const { result, cpuMs } = await timed(() => load({ port, requests, seconds: 1 }));
-    assert.equal(result.failed, 0);
-    return (cpuMs * 1000) / result.count;
-  }
-  for (const warmUp of [recorder, idle, recorder, idle]) await microsecondsWith(warmUp);
-  const pairs = [];
-  for (const round of range(rounds)) {
-    const pair = new Map();
-    for (const chosen of round % 2 === 0 ? [recorder, idle] : [idle, recorder])
-      pair.set(chosen, await microsecondsWith(chosen));
-    pairs.push({ without: pair.get(idle), percent: (pair.get(recorder) / pair.get(idle) - 1) * 100 });
-  }
+  const slices = { with: [], without: [] };
+  let [isCounting, reads, begun] = [true, 0, process.cpuUsage()];
+  usage.recorder = {
+    authorized(request) {
+      if (++reads % SLICE_READS === 0) {
+        const { user, system } = process.cpuUsage(begun);
+        slices[isCounting ? 'with' : 'without'].push((user + system) / SLICE_READS);
+        [isCounting, begun] = [!isCounting, process.cpuUsage()];
+      }
+      return isCounting ? recorder.authorized(request) : undefined;
+    },
+    served: (request, response) => (isCounting ? recorder.served(request, response) : undefined),
+  };
+  await load({ port, requests, seconds: 15 });
+  [slices.with, slices.without] = [[], []];
+  assert.equal((await load({ port, requests, seconds: 60 })).failed, 0);
   usage.recorder = recorder;
-  const percents = pairs.map(({ percent }) => percent).sort((one, other) => one - other);
-  const [low, high] = [0.25, 0.75].map((share) => percents[Math.floor(rounds * share)].toFixed(1));
-  console.log(`a read: ${median(pairs.map(({ without }) => without)).toFixed(1)} µs of CPU without tallies`);
-  console.log(
-    `with them: ${median(percents).toFixed(1)} % more (median of ${rounds} pairs; quartiles ${low} and ${high})`,
-  );
-  console.log(`storing those 100 secrets' counts: ${(await timed(() => flush(services))).cpuMs.toFixed(0)} ms of CPU`);
+  for (const [name, average] of Object.entries({ mean, median })) {
+    const [counted, plain] = [average(slices.with), average(slices.without)];
+    const percent = ((counted / plain - 1) * 100).toFixed(1);
+    console.log(
+      `a read, ${name} of ${slices.with.length} slices: ${plain.toFixed(1)} µs of CPU, ${percent} % more with tallies`,
+    );
+  }
 }
 
 const cluster = await Cluster.start({ nodes: 1, runtime: () => ({}) });
@@ -136,9 +137,18 @@ try {
     await forEach(range(READ_SECRETS), (index) => send('GET', pathOf(index), undefined, auth.client_token));
     await flush(services);
   }
-  console.log(`tallies of ${DAYS} days: ${((await backdate(services)) / 1e6).toFixed(1)} MB`);
-  await measureReports(send);
-  await measureReads(services, Number(new URL(url).port), tokens[0]);
+  const paths = range(100).map(pathOf);
+  if (mode === 'reads') {
+    const requests = paths.map((path) => requestText('GET', path, { token: tokens[0] }));
+    await measureReads(services, Number(new URL(url).port), requests);
+  } else {
+    console.log(`tallies of ${DAYS} days: ${((await backdate(services)) / 1e6).toFixed(1)} MB`);
+    await measureReports(send);
+    await forEach(paths, (path) => send('GET', path, undefined, tokens[0]));
+    console.log(
+      `storing the counts of 100 secrets: ${(await timed(() => flush(services))).cpuMs.toFixed(0)} ms of CPU`,
+    );
+  }
 } finally {
   await cluster.stop();
 }

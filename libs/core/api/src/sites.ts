@@ -22,6 +22,8 @@ export interface OtherSite extends SiteRef {
 /** The clusters that hold this state. */
 export interface Sites {
   own(): SiteRef;
+  /** Whether this site is a DR secondary, which serves no clients and has no active node. */
+  isPassive?(): boolean;
   /** On the active node. */
   others(): readonly OtherSite[];
   /** Waits for connected secondaries. @returns a warning for each site that may still honor what was revoked so far */

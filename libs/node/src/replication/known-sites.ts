@@ -8,6 +8,7 @@ export function knownSites(clusterId: () => string | undefined, replication: Nod
   const ownName = (): string | undefined => replication && enabledSite(replication.records)?.id;
   return {
     own: () => ({ id: clusterId() ?? '', name: ownName() }),
+    isPassive: () => replication?.mode === 'secondary' && !replication.gate?.performance,
     others: () => {
       const own = ownName();
       if (own === undefined) return [];

@@ -18,6 +18,8 @@ export const FLUSH_MS = 5 * 60_000;
 const RETRY_MS = 10_000;
 /** How long the first requests, or the sealing, wait for the active node. */
 const WAIT_MS_MAX = 2000;
+const LAST_RETRIES = 3;
+const LAST_RETRY_MS = 100;
 const DELIVERY_CHARACTERS = 512 * 1024;
 const DELIVERY_BUCKETS = 128;
 const ROWS_IN_ADDITION = 32;
@@ -124,7 +126,7 @@ export class NodeSession {
   end(): Promise<void> {
     if (this.#state === 'stopped') return Promise.resolve();
     this.#state = 'ending';
-    return this.#briefly(this.#logged(() => this.#flush()));
+    return this.#briefly(this.#logged(() => this.#flushLast()));
   }
 
   /** Never rejects: what fails is tried again. */
@@ -168,9 +170,20 @@ export class NodeSession {
     }
   }
 
+  /** A node that has just stepped down may not know its successor yet. */
+  async #flushLast(): Promise<void> {
+    for (let retries = LAST_RETRIES; ; retries--)
+      try {
+        return await this.#flush();
+      } catch (error) {
+        if (retries === 0 || !(error instanceof RequestError) || error.code !== 'standby') throw error;
+        await sleep(this.#deps.clock, LAST_RETRY_MS);
+      }
+  }
+
   async #flush(): Promise<void> {
-    const { barrier, clock } = this.#deps;
-    if (!(await formatAllows(barrier, 'usageTallies'))) return;
+    const { barrier, clock, sites } = this.#deps;
+    if (sites.isPassive?.() || !(await formatAllows(barrier, 'usageTallies'))) return;
     await this.#deliver();
     this.#isDue = false;
     const checkpoint = this.#checkpoint(await readRound(barrier));

@@ -12,7 +12,6 @@ import type {
   UsageRecorder,
   UsedRequest,
 } from '@coffer/core-api';
-import { isGrant } from '@coffer/core-authorizer';
 import { namespaceIdOf } from '@coffer/core-records';
 import { clientName, onceForEach } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
@@ -69,7 +68,7 @@ function parametersOf({ request, route }: UsedRequest): readonly string[] | unde
 
 /** A route that is open to all has no decision, though its handler may obey the caller's rules. */
 const grantingOf = ({ decision }: UsedRequest): Grant['grantingPolicies'] =>
-  decision && isGrant(decision) ? decision.grantingPolicies : NO_POLICIES;
+  decision && 'grantingPolicies' in decision ? decision.grantingPolicies : NO_POLICIES;
 
 /** One for each namespace whose policies decided. */
 function grantUses(used: UsedRequest, { token, entity }: Principal, access?: IndirectAccess): Use[] {

@@ -53,7 +53,7 @@ async function readBucket(reader: Pick<Transaction, 'get'>, key: string): Promis
   return bytes ? (JSON.parse(decodeUtf8(bytes)) as Bucket) : EMPTY_BUCKET;
 }
 
-/** The stored tallies and their ledger. Any node reads them, and the active node writes them. All throw StorageError. */
+/** The stored tallies and their ledger. Only the active node writes them. All methods throw StorageError. */
 export class TallyStore {
   readonly #deps: UsageDeps;
   readonly #deliveries = new SerialQueue();

@@ -105,7 +105,7 @@ export class UsageService implements UsageReports {
     try {
       await this.#store.collect(this.#session.id, round);
     } catch (error) {
-      // Without an active node, or on a full disk, no round begins. The report then names the nodes whose requests it lacks.
+      // Without an active node, or on a full disk, no round begins. The report then names the nodes that it lacks.
       if (!(error instanceof StorageError || error instanceof RequestError)) throw error;
       this.deps.log.debug('failed to collect the usage tallies of the other nodes', { error });
     }

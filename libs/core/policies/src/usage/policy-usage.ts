@@ -83,7 +83,7 @@ export class PolicyUsage {
     return usage;
   }
 
-  /** Searches, by which the web UI lists secrets, and transfers check `list` on folders that the tallies do not name. */
+  /** Searches, by which the web UI lists secrets, and transfers check `list` on folders that are not recorded. */
   #keepSecretLists(): void {
     for (const use of this.#uses.uses) {
       const mount = this.#deps.router.mount(this.#request.namespace, use.rule.path);
