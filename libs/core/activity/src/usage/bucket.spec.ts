@@ -67,7 +67,7 @@ it('keeps one row for the further addresses of a client', () => {
 it('bounds the memory of a node, and leaves room for other subjects', async () => {
   const pending = new PendingUses();
   const count = (subject: string, path: string, nowMs: number) =>
-    pending.count(subject, path, nowMs, () => [grant(subject, path)]);
+    pending.count([subject, '', path], nowMs, () => [grant(subject, path)]);
   for (const index of range(10_000)) count('noisy', `${'x'.repeat(4000)}${String(index)}`, index);
   count('quiet', 'a', 1);
   const additions = await pending.additions();

@@ -7,6 +7,8 @@ import type { TallyRow, Use } from './tally-row.ts';
 /** Characters of all uses, as JSON: about 100,000 of them. One subject may take half. */
 const CHARACTERS_MAX = 24 * 2 ** 20;
 const USE_CHARACTERS_MAX = 8192;
+/** The counters that are compared for one caller, address and path. Any other request begins a new one. */
+const ALIKE_MAX = 16;
 const DROPPED_MAX = 1000;
 
 /** What a node adds to one bucket. */
@@ -15,8 +17,17 @@ export interface Addition extends Bucket {
   readonly namespaceId: string;
 }
 
+/** All that tells requests apart. */
+export type RequestKey = readonly [
+  caller: string,
+  address: string,
+  path: string,
+  ...rest: (string | number | undefined)[],
+];
+
 /** Equal requests of one day. */
 interface Counter {
+  readonly key: RequestKey;
   readonly uses: readonly Use[];
   count: number;
   firstMs: number;
@@ -24,6 +35,14 @@ interface Counter {
 }
 
 type Dropped = Omit<Use, 'facts'> & { readonly lastMs: number };
+
+const NO_COUNTERS: readonly Counter[] = [];
+
+/** Of two keys with the same caller, address and path. */
+function areEqual(one: RequestKey, other: RequestKey): boolean {
+  for (let index = 3; index < one.length; index++) if (one[index] !== other[index]) return false;
+  return one.length === other.length;
+}
 
 const placeOf = ({ tally, namespaceId, subject }: Omit<Use, 'facts'>): string => `${tally} ${namespaceId} ${subject}`;
 
@@ -34,8 +53,8 @@ export class PendingUses {
   latestMs = -Infinity;
   /** Requests were dropped, and there was no room to note their subjects. */
   hasOverflowed = false;
-  /** The newest counter, by caller and by the rest of the request. */
-  readonly #index = new Map<string, Map<string, Counter>>();
+  /** The newest counters, by caller, address and path. */
+  readonly #index = new Map<string, Map<string, Map<string, readonly Counter[]>>>();
   readonly #counters: Counter[] = [];
   readonly #dropped = new Map<string, Dropped>();
   readonly #charactersBySubject = new Map<string, number>();
@@ -51,30 +70,42 @@ export class PendingUses {
   }
 
   /**
-   * Every request comes through here, so a repeated one costs two lookups.
+   * Every request comes through here, so a repeated one costs three lookups, and builds no text.
    *
-   * @param caller with `key`, it must determine the result of `describe`
+   * @param key it must determine the result of `describe`
    */
-  count(caller: string, key: string, nowMs: number, describe: () => readonly Use[]): void {
-    this.earliestMs = Math.min(this.earliestMs, nowMs);
-    this.latestMs = Math.max(this.latestMs, nowMs);
-    const known = this.#index.get(caller)?.get(key);
-    if (known && dayOf(known.lastMs) === dayOf(nowMs)) {
+  count(key: RequestKey, nowMs: number, describe: () => readonly Use[]): void {
+    if (nowMs < this.earliestMs) this.earliestMs = nowMs;
+    if (nowMs > this.latestMs) this.latestMs = nowMs;
+    const alike = this.#index.get(key[0])?.get(key[1])?.get(key[2]) ?? NO_COUNTERS;
+    for (const known of alike) {
+      if (!areEqual(known.key, key) || dayOf(known.lastMs) !== dayOf(nowMs)) continue;
       known.count++;
-      known.firstMs = Math.min(known.firstMs, nowMs);
-      known.lastMs = Math.max(known.lastMs, nowMs);
+      if (nowMs < known.firstMs) known.firstMs = nowMs;
+      if (nowMs > known.lastMs) known.lastMs = nowMs;
       return;
     }
     const described = describe();
     const uses = described.filter((use) => this.#admit(use, nowMs));
     if (uses.length === 0) return;
-    const counter = { uses, count: 1, firstMs: nowMs, lastMs: nowMs };
+    // A path is a slice of its request's text, all of which would stay in memory with it.
+    const [caller, address, sliced, ...rest] = key;
+    const path = structuredClone(sliced);
+    const counter = {
+      key: [caller, address, path, ...rest] as const,
+      uses: structuredClone(uses),
+      count: 1,
+      firstMs: nowMs,
+      lastMs: nowMs,
+    };
     this.#counters.push(counter);
+    this.#characters += key.join().length;
     // A repetition must note again what is dropped.
     if (uses.length < described.length) return;
-    const ofCaller = this.#index.get(caller) ?? new Map<string, Counter>();
-    this.#characters += key.length + (ofCaller.size === 0 ? caller.length : 0);
-    this.#index.set(caller, ofCaller.set(key, counter));
+    const byAddress = this.#index.get(caller) ?? new Map<string, Map<string, readonly Counter[]>>();
+    const byPath = byAddress.get(address) ?? new Map<string, readonly Counter[]>();
+    byPath.set(path, [counter, ...alike].slice(0, ALIKE_MAX));
+    this.#index.set(caller, byAddress.set(address, byPath));
   }
 
   /** It leaves out the rows that begin while it runs. */

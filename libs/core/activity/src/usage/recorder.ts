@@ -19,6 +19,7 @@ import { foldName, grantOfLogin } from '@coffer/sdk';
 import type { LoginAuth, NamespaceRef, Operation, Response } from '@coffer/sdk';
 import type { UsageDeps } from './deps.ts';
 import type { NodeSession } from './node-session.ts';
+import type { RequestKey } from './pending-uses.ts';
 import { subjectOf } from './tally-row.ts';
 import type { RoleFacts, Use } from './tally-row.ts';
 
@@ -171,21 +172,24 @@ export class Recorder implements UsageRecorder {
     const { request, operation, principal } = used;
     if (!principal) return undefined;
     const { token, entity } = principal;
-    const { namespace, path, connection, wrapTtlSeconds = '' } = request;
-    const key =
-      `${namesKeyOf(entity.policies).text}${grantingKeyOf(grantingOf(used)).text} ` +
-      `${connection.remoteAddress} ${parametersOf(used)?.join() ?? '?'} ${String(wrapTtlSeconds)} ` +
-      `${operation} ${namespace.id} ${path}`;
+    const { namespace, path, connection, wrapTtlSeconds } = request;
     const { holder } = keysOf(token);
-    this.#count(holder, key, () => grantUses(used, principal));
+    const ofEntity = entity.policies.length === 0 ? '' : namesKeyOf(entity.policies).text;
+    const granting = grantingKeyOf(grantingOf(used)).text;
+    const names = parametersOf(used);
+    const parameters = names === NO_NAMES ? '' : names?.join();
+    this.#count(
+      [holder, connection.remoteAddress, path, operation, namespace.id, ofEntity, granting, parameters, wrapTtlSeconds],
+      () => grantUses(used, principal),
+    );
     // Deleting a role ends its tokens, so it is in use as long as they are.
     const { sources } = token;
-    if (sources) this.#count(holder, TOKEN_SOURCES, () => sources.map(({ id }) => sourceUse(id)));
+    if (sources) this.#count([holder, '', '', TOKEN_SOURCES], () => sources.map(({ id }) => sourceUse(id)));
     return this.#session.admit();
   }
 
   served(used: UsedRequest, response: Response | undefined): MaybePromise<void> {
-    const { route, operation, fields = {} } = used;
+    const { route, operation, fields } = used;
     if (!route) return undefined;
     const { mount, relativePath, path } = route;
     if (mount.type.secrets) {
@@ -193,7 +197,7 @@ export class Recorder implements UsageRecorder {
         this.#countSecret(used, mount, relativePath, operation, versionOf(mount, response));
       // An import writes a secret under another path.
       if (WRITES.has(operation))
-        for (const [ordinary, other] of path?.actsAs?.(fields, operation) ?? [])
+        for (const [ordinary, other] of path?.actsAs?.(fields ?? {}, operation) ?? [])
           if (WRITES.has(ordinary)) this.#countSecret(used, mount, other, ordinary, undefined);
       return this.#session.admit();
     }
@@ -231,8 +235,7 @@ export class Recorder implements UsageRecorder {
     const { accessor, namespace } = mount.entry;
     const token = operation === 'read' ? used.principal?.token : undefined;
     const address = used.request.connection.remoteAddress;
-    const key = `${address} ${String(version)} ${operation} ${namespace.id} ${accessor} ${path}`;
-    this.#count(token ? keysOf(token).reader : '', key, () => {
+    this.#count([token ? keysOf(token).reader : '', address, path, operation, namespace.id, accessor, version], () => {
       const namespaceId = namespace.id;
       // A row for each version would grow with every write. Only a write without a version must be told apart.
       const facts = { path, operation, ...(operation !== 'read' && version !== undefined && { isVersioned: true }) };
@@ -245,10 +248,10 @@ export class Recorder implements UsageRecorder {
   }
 
   #countOnce(use: Use): void {
-    this.#count('', JSON.stringify(use), () => [use]);
+    this.#count(['', '', JSON.stringify(use)], () => [use]);
   }
 
-  #count(caller: string, key: string, describe: () => readonly Use[]): void {
-    this.#session.pending.count(caller, key, this.#deps.clock.nowMs(), describe);
+  #count(key: RequestKey, describe: () => readonly Use[]): void {
+    this.#session.pending.count(key, this.#deps.clock.nowMs(), describe);
   }
 }
