@@ -487,6 +487,7 @@ export interface Requests {
   'POST sys/internal/audit/policy-usage/{name}': {
     name: string;
     exact_paths?: boolean;
+    allow_gaps?: boolean;
     start_time?: string;
     end_time?: string;
     device?: string;
@@ -519,6 +520,13 @@ export interface Requests {
     start_time?: string;
     end_time?: string;
     device?: string;
+  };
+  'POST sys/internal/audit/unused-roles': {
+    path?: string;
+    after?: string;
+    limit?: number;
+    start_time?: string;
+    end_time?: string;
   };
   'POST sys/internal/explain': {
     path: string;

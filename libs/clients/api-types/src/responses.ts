@@ -201,6 +201,7 @@ export interface Responses {
   'POST sys/internal/audit/search': SysWriteInternalAuditSearchResult;
   'POST sys/internal/audit/secret-readers': SysWriteInternalAuditSecretReadersResult;
   'POST sys/internal/audit/unread-secrets': SysWriteInternalAuditUnreadSecretsResult;
+  'POST sys/internal/audit/unused-roles': SysWriteInternalAuditUnusedRolesResult;
   'POST sys/internal/audit/verify': SysWriteInternalAuditVerifyResult;
   'POST sys/internal/explain': SysWriteInternalExplainResult;
   'POST sys/leases/lookup': SysWriteLeasesLookupResult;
@@ -2883,7 +2884,8 @@ type SysWriteControlGroupReviewResult = Envelope & {
         | 'alias'
         | 'mount'
         | 'policy'
-        | 'policy-holder';
+        | 'policy-holder'
+        | 'reader';
       readonly effect: 'deleted' | 'replaced' | 'moved' | 'left' | 'broken';
       readonly count: number;
       readonly names: readonly string[];
@@ -2908,7 +2910,8 @@ type SysWriteDependentsResult = Envelope & {
         | 'alias'
         | 'mount'
         | 'policy'
-        | 'policy-holder';
+        | 'policy-holder'
+        | 'reader';
       readonly effect: 'deleted' | 'replaced' | 'moved' | 'left' | 'broken';
       readonly count: number;
       readonly names: readonly string[];
@@ -3098,9 +3101,9 @@ type SysWriteInitResult = {
 
 type SysWriteInternalAuditPolicyReplayByNameResult = Envelope & {
   readonly data: {
-    readonly device: string;
     readonly start_time: string;
     readonly end_time: string;
+    readonly days: number;
     readonly complete: boolean;
     readonly gaps: readonly string[];
     readonly version: number;
@@ -3127,9 +3130,9 @@ type SysWriteInternalAuditPolicyReplayByNameResult = Envelope & {
 
 type SysWriteInternalAuditPolicyUsageByNameResult = Envelope & {
   readonly data: {
-    readonly device: string;
     readonly start_time: string;
     readonly end_time: string;
+    readonly days: number;
     readonly complete: boolean;
     readonly gaps: readonly string[];
     readonly version: number;
@@ -3213,9 +3216,9 @@ type SysWriteInternalAuditSearchResult = Envelope & {
 
 type SysWriteInternalAuditSecretReadersResult = Envelope & {
   readonly data: {
-    readonly device: string;
     readonly start_time: string;
     readonly end_time: string;
+    readonly days: number;
     readonly complete: boolean;
     readonly gaps: readonly string[];
     readonly changed_time: string | null;
@@ -3249,13 +3252,14 @@ type SysWriteInternalAuditSecretReadersResult = Envelope & {
 
 type SysWriteInternalAuditUnreadSecretsResult = Envelope & {
   readonly data: {
-    readonly device: string;
     readonly start_time: string;
     readonly end_time: string;
+    readonly days: number;
     readonly complete: boolean;
     readonly gaps: readonly string[];
     readonly secrets: readonly {
       readonly path: string;
+      readonly unread_since: string;
       readonly changed_time: string | null;
       readonly synced_copies?: readonly {
         readonly destination: string;
@@ -3269,6 +3273,25 @@ type SysWriteInternalAuditUnreadSecretsResult = Envelope & {
           | 'EXTERNAL_SERVICE_ERROR'
           | 'INTERNAL_VAULT_ERROR';
       }[];
+    }[];
+    readonly next: string | null;
+  };
+  readonly auth: null;
+};
+
+type SysWriteInternalAuditUnusedRolesResult = Envelope & {
+  readonly data: {
+    readonly start_time: string;
+    readonly end_time: string;
+    readonly days: number;
+    readonly complete: boolean;
+    readonly gaps: readonly string[];
+    readonly roles: readonly {
+      readonly path: string;
+      readonly type: 'auth' | 'credential';
+      readonly status: 'unused' | 'unknown';
+      readonly unused_since: string | null;
+      readonly note: string;
     }[];
     readonly next: string | null;
   };
@@ -3471,7 +3494,8 @@ type SysWriteSecretsCopyResult = Envelope & {
         | 'alias'
         | 'mount'
         | 'policy'
-        | 'policy-holder';
+        | 'policy-holder'
+        | 'reader';
       readonly effect: 'deleted' | 'replaced' | 'moved' | 'left' | 'broken';
       readonly count: number;
       readonly names: readonly string[];
