@@ -1,4 +1,4 @@
-import { randomBytes } from 'node:crypto';
+import { generateKeyPairSync, randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -140,10 +140,76 @@ describe('a leaked value', () => {
     ['a URL', (value: string) => `https://shop:${encodeURIComponent(value)}@example.com/`],
     ['a line of a file', (value: string) => `export MAIL_KEY="${value}"`],
     ['base64', base64],
+    ['a variable of any name', (value: string) => `PORT=3000\nMAILER=${value}`],
+    ['a quoted text', (value: string) => `"${value}",`],
+    ['JSON', (value: string) => JSON.stringify({ mailer: value, region: 'eu-central-1' })],
   ])('may be pasted as %s', async (name, paste) => {
     const value = newValue();
     await put(`kv/pasted ${name}`.replaceAll(' ', '-'), { key: value });
     expect((await run('report', { value: paste(value) })).copies).toHaveLength(1);
+  });
+
+  it.each([
+    ['a key file', (pem: string) => JSON.stringify({ type: 'service_account', private_key: pem })],
+    ['a string of a program', (pem: string) => `const pem = ${JSON.stringify(pem)};`],
+    ['an indented block', (pem: string) => `tls: |\n${pem.replaceAll(/^/gm, '  ')}`],
+  ])('may be a private key in %s', async (name, paste) => {
+    const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+    const pem = String(privateKey.export({ type: 'pkcs8', format: 'pem' }));
+    await put(`kv/pem ${name}`.replaceAll(' ', '-'), { pem });
+    expect((await run('report', { value: paste(pem) })).copies).toHaveLength(1);
+  });
+
+  it('includes the short password of a stored URL, but confirms no guess of one', async () => {
+    const value = 'postgres://app:winter77@db1/shop';
+    await server.write('v1/weak', { url: value });
+    await put('kv/weak-copy', { password: 'winter77' });
+    expect((await run('report', { value: value.replace('db1', 'guess') })).copies).toEqual([]);
+    await run('respond', { value });
+    await server.write('v1/weak', { url: value.replace('db1', 'db2') });
+    expect(lines((await run('respond', { value })).still_exposed)).toEqual(['kv/weak-copy exposed', 'v1/weak exposed']);
+    await server.write('v1/weak', { url: value.replace('winter77', 'spring78') });
+    await put('kv/weak-copy', { password: 'spring78' });
+    expect(await run('respond', { value })).toMatchObject({ contained: true });
+  });
+
+  it('is not contained while the configuration of a mount holds it', async () => {
+    const value = newValue();
+    const connect = (password: string) =>
+      server.write('db/config/shop', {
+        plugin_name: 'postgresql-database-plugin',
+        connection_url: `postgres://shop:${encodeURIComponent(password)}@127.0.0.1:1/shop`,
+        verify_connection: false,
+      });
+    await server.write('sys/mounts/db', { type: 'database' });
+    await connect(value);
+    await put('kv/connection', { password: value });
+    const token = await reader('kv/connection');
+    await put('kv/connection', { password: 'replaced' });
+    for (const subject of [{ value }, { token }])
+      expect(lines((await run('respond', subject)).still_exposed)).toEqual(['db/config/shop needs-review']);
+    const narrow = await run('report', { value }, await tokenWith({ 'sys/incidents/*': 'update sudo' }));
+    expect([narrow.copies, narrow.contained]).toEqual([[], false]);
+    await connect(newValue());
+    expect(await run('respond', { value })).toMatchObject({ contained: true });
+  });
+
+  it('does not tell a secret letter by letter to a caller that may not read it', async () => {
+    const password = randomBytes(12).toString('hex');
+    await put('kv/spelled', { url: `postgres://spell:${password}@db.example.com/shop` });
+    await server.write('v1/spelled', { host: 'known.example.com' });
+    await server.write('v1/spelled', { url: `postgres://other:${password}@db` });
+    const token = await tokenWith({ 'sys/incidents/*': 'update sudo', 'kv/metadata/*': 'list', 'v1/*': 'list' });
+    const exposedBy = async (value: string, caller = token) =>
+      (await run('report', { value }, caller)).copies.filter(({ status }) => status === 'pending');
+    const guesses = [`postgres://spell:${password.slice(0, 1)}`, `${password.slice(-1)}@db.example.com`];
+    for (const guess of guesses) {
+      expect(await exposedBy(guess)).toEqual([]);
+      expect(await exposedBy(guess, ROOT_TOKEN)).toHaveLength(1);
+    }
+    expect(await exposedBy(`key=known.example.com key=postgres://other:${password.slice(0, 1)}`)).toEqual([]);
+    expect(await exposedBy(password)).toHaveLength(2);
+    expect(await exposedBy(password.slice(2, -2))).toHaveLength(2);
   });
 
   it('names the clients that read a version with it, also in a wrapped response', async () => {
@@ -273,6 +339,16 @@ describe('a token that read a value', () => {
     expect([lines(report.still_exposed), report.contained]).toEqual([[`${copy} exposed`], false]);
     await put(copy, { url: 'none' });
     expect(await run('respond', { token })).toMatchObject({ contained: true, copies: [{ status: 'replaced' }] });
+  });
+
+  it('finds the copies of credentials within what it read, and none of a generated host name', async () => {
+    const [encoded, member, user] = [newValue(), newValue(), randomBytes(12).toString('hex')];
+    const host = 'shop.c9akciq32xq.eu-west-1.rds.amazonaws.com';
+    const json = JSON.stringify({ mailer: member });
+    await put('kv/inner/read', { file: base64(encoded), json, remote: `https://${user}@example.com/a.git`, host });
+    for (const [name, text] of Object.entries({ encoded, member, user, host })) await put(`kv/inner/${name}`, { text });
+    const { copies } = await run('report', { token: await reader('kv/inner/read') });
+    expect(lines(copies)).toEqual(['encoded', 'member', 'user'].map((name) => `kv/inner/${name} pending`));
   });
 
   it('finds a short password only as a whole, and leaves a dismissed copy dismissed', async () => {

@@ -33,6 +33,7 @@ const fields = {
   folded: field.string('Has no case.', { spelling: 'folded' }),
   written: field.string('Has no case, and is shown as sent.', { spelling: 'folded', asWritten: true }),
   file: field.string('Is a JSON object.', { jsonText: true }),
+  compared: field.string('Is never read as a key.', { onlyCompared: true }),
   few: field.strings('Has few items.', { itemsMax: 2 }),
   until: field.time('May be empty.', { clearable: true }),
   since: field.time('May not be empty.'),
@@ -196,6 +197,11 @@ const PROBES: Readonly<Record<keyof FieldOptions<unknown>, () => Promise<void>>>
     expect((await node.ask('POST', 'probe/fields', { plain: file })).status).toBe(400);
     const odd = JSON.stringify({ key: '-----BEGIN PRIVATE KEY-----\n!\n-----END PRIVATE KEY-----' });
     expect((await node.ask('POST', 'probe/fields', { file: odd })).status).toBe(400);
+  },
+  async onlyCompared() {
+    const compared = '-----BEGIN PRIVATE KEY-----\n!\n-----END PRIVATE KEY-----';
+    expect(await write({ compared })).toMatchObject({ compared });
+    expect((await node.ask('POST', 'probe/fields', { plain: compared })).status).toBe(400);
   },
   async itemsMax() {
     expect(await write({ few: ['a', 'b'] })).toMatchObject({ few: ['a', 'b'] });

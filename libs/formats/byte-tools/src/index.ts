@@ -1,6 +1,6 @@
 export { base64Fault, checkBase64, decodeBase64 } from './base64.ts';
 export { byteToolPaths } from './byte-tools.path.ts';
 export { HASHES } from './hashes.ts';
-export { credentialsIn, leavesOf, secretValuesOf } from './secret-values.ts';
+export { credentialsIn, leavesOf, secretValuesOf, withInnerLeaves } from './secret-values.ts';
 export type { Leaf } from './secret-values.ts';
-export { MIN_SEARCHED_LENGTH, ValueFinder, formsOf, withLineFeeds } from './value-forms.ts';
+export { MIN_SEARCHED_LENGTH, ValueFinder, formsOf, withLineFeeds, withoutJsonEscapes } from './value-forms.ts';

@@ -1,7 +1,8 @@
 /* Tells the credentials in a secret from its settings, such as a port or a host name. */
 import { unescape } from 'node:querystring';
+import { jsonObjectIn } from '@coffer/kernel';
 import { isRawJson } from '@coffer/sdk';
-import { withLineFeeds } from './value-forms.ts';
+import { MIN_SEARCHED_LENGTH, withLineFeeds } from './value-forms.ts';
 
 /** A text or a number of a secret, at any depth. */
 export interface Leaf {
@@ -13,6 +14,10 @@ export interface Leaf {
 }
 
 const URL_PASSWORD = /:\/\/[^\s:/@]*:([^\s@]{1,256})@/g;
+/** Git hosts and some APIs take a token in place of the user. */
+const URL_USER = /https?:\/\/([^\s:/@]{16,256})@/g;
+const PEM_DASHES = '-----';
+const PRIVATE_KEY_BEGIN = /^BEGIN [A-Z ]{0,30}PRIVATE KEY/;
 /** As in a connection string, an environment file, JSON or YAML. */
 const ASSIGNED_SECRET = /(?:pass(?:word|wd)?|pwd|secret|token|key)["']? *[=:] *(?:"([^"]*)"|'([^']*)'|([^\s;&]+))/gi;
 const AUTHORIZATION = /\b(?:Bearer|Basic) +([\w+/.~=-]+)/g;
@@ -27,6 +32,10 @@ const NUMBER_OF_A_SETTING = /^\d{1,12}$/;
 const BETWEEN_WORDS = /[^\p{L}\d]+/u;
 /** A path, a URL or a host name says where something is, even under a key such as `TLS_KEY`. */
 const LOCATION = /^(?:\.{0,2}\/|[a-z][a-z\d+.-]*:\/\/)/;
+const URL_HOST = /^([a-z][a-z\d+.:-]{0,30}:\/\/)[^\s/?#@]+(?=[/?#]|$)/;
+const HOST_OR_EMAIL = /^(?:[\w.+-]{1,64}@)?(?:[a-z\d-]{1,63}\.){1,20}[a-z]{2,}(?::\d+)?$/;
+/** How often a text may be JSON or base64 within another. */
+const LAYERS_MAX = 3;
 
 /** The texts and numbers of a secret's data, trimmed, in no particular order. */
 export function leavesOf(data: unknown): readonly Leaf[] {
@@ -47,12 +56,39 @@ export function leavesOf(data: unknown): readonly Leaf[] {
   return leaves;
 }
 
+/** The text that a value is the base64 of, if it is. */
+function base64Decoded(value: string): string | undefined {
+  const decoded = Buffer.from(value, 'base64').toString();
+  return Buffer.from(decoded).toString('base64') === value ? decoded.trim() : undefined;
+}
+
+/** A leaf, and those within it if its text is a JSON object or base64. They keep its `key`. */
+export function withInnerLeaves(leaf: Leaf, layers = LAYERS_MAX): readonly Leaf[] {
+  const { key, text } = leaf;
+  if (layers === 0 || text.length < MIN_SEARCHED_LENGTH) return [leaf];
+  const members = text.startsWith('{') ? leavesOf(jsonObjectIn(text)) : [];
+  const decoded = base64Decoded(text);
+  const inner = decoded === undefined ? members : [{ ...leaf, text: decoded }];
+  return [leaf, ...inner.flatMap((each) => withInnerLeaves({ ...each, key }, layers - 1))];
+}
+
+/** Their bodies, which a copy may have without the lines around them. */
+function privateKeysIn(text: string): readonly string[] {
+  if (!text.includes('PRIVATE KEY')) return [];
+  const parts = text.split(PEM_DASHES);
+  const isBody = (index: number): boolean =>
+    PRIVATE_KEY_BEGIN.test(parts[index - 1] ?? '') && parts[index + 1]?.startsWith('END ') === true;
+  return parts.filter((_, index) => isBody(index)).map((body) => body.trim());
+}
+
 /** The credentials within a text, such as the password of a URL. They outlast a change of the text around them. */
 export function credentialsIn(text: string): readonly string[] {
   return [
     ...text.matchAll(URL_PASSWORD).map(([, password = '']) => unescape(password)),
     ...text.matchAll(ASSIGNED_SECRET).map(([, double, single, bare = '']) => double ?? single ?? bare),
     ...text.matchAll(AUTHORIZATION).map(([, credential = '']) => credential),
+    ...text.matchAll(URL_USER).flatMap(([, user = '']) => (isOrdinary(unescape(user)) ? [] : [unescape(user)])),
+    ...privateKeysIn(text),
   ];
 }
 
@@ -62,6 +98,9 @@ const isOrdinaryWord = (word: string): boolean =>
 /** Whether a text consists of words and numbers, as host names, addresses, paths and sentences do. */
 const isOrdinary = (text: string): boolean => text.split(BETWEEN_WORDS).every(isOrdinaryWord);
 
+/** Clouds give hosts generated names, which are no secret. */
+const isSetting = (text: string): boolean => HOST_OR_EMAIL.test(text) || isOrdinary(text.replace(URL_HOST, '$1'));
+
 /**
  * What is worth searching for in a leaf: itself, unless it is an ordinary setting, and the credentials within it.
  * Under a key such as `PASSWORD`, words count too. The caller leaves out what is too short for its purpose.
@@ -69,6 +108,6 @@ const isOrdinary = (text: string): boolean => text.split(BETWEEN_WORDS).every(is
 export function secretValuesOf({ name, text }: Leaf): readonly string[] {
   if (IDENTIFIER_NAME.test(name) || (PUBLIC_KEY.test(text) && !text.includes('PRIVATE KEY'))) return [];
   const isNamedCredential = CREDENTIAL_NAME.test(name) && !LOCATION.test(text);
-  const whole = isNamedCredential || !isOrdinary(text) ? [text] : [];
+  const whole = isNamedCredential || !isSetting(text) ? [text] : [];
   return [...new Set([...whole, ...credentialsIn(text)].map(withLineFeeds))].filter((value) => value !== '');
 }

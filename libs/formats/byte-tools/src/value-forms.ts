@@ -14,6 +14,12 @@ const BASE64_RUN = /[\w+/-]{16}[\w+/-]*/g;
 const READABLE_RUN = /[^\uFFFD]{12}[^\uFFFD]*/g;
 const PERCENT_ESCAPE = /%[\da-f]{2}/i;
 const JSON_ESCAPE = /\\(?:["\\/bfnrt]|u[\da-fA-F]{4})/g;
+/** What stands between a credential and the text around it, and seldom within a generated one. */
+const DELIMITER = /[\s:@/=;,&"'`.?<>()[\]{}]/;
+
+/** Undoes the escapes of JSON strings, wherever they are in a text. */
+export const withoutJsonEscapes = (text: string): string =>
+  text.replace(JSON_ESCAPE, (escape) => JSON.parse(`"${escape}"`) as string);
 
 function* base64Decodings(text: string): Generator<string> {
   for (const run of text.replace(LINE_BREAK, '').match(BASE64_RUN) ?? []) {
@@ -26,7 +32,7 @@ function* base64Decodings(text: string): Generator<string> {
 /** The results of undoing one encoding. */
 function* decodings(text: string): Generator<string> {
   if (PERCENT_ESCAPE.test(text)) yield unescape(text);
-  if (text.includes('\\')) yield text.replace(JSON_ESCAPE, (escape) => JSON.parse(`"${escape}"`) as string);
+  if (text.includes('\\')) yield withoutJsonEscapes(text);
   yield* base64Decodings(text);
 }
 
@@ -48,6 +54,21 @@ export function formsOf(text: string): ReadonlySet<string> {
   // An HTML form encodes a space as a plus sign.
   for (const form of [...forms]) if (form.includes('+')) forms.add(withLineFeeds(unescape(form.replaceAll('+', ' '))));
   return forms;
+}
+
+/** How many characters without a delimiter follow each other from an index on, up to `max`. @param step 1 or -1 */
+function runLength(text: string, index: number, step: number, max: number): number {
+  let length = 0;
+  while (length < max && !DELIMITER.test(text[index + length * step] ?? ' ')) length++;
+  return length;
+}
+
+/** Whether a match ends at a delimiter, or has most of the run that it ends in. @param outward 1 or -1 */
+function isUnguessableEnd(text: string, endIndex: number, outward: number, matchLength: number): boolean {
+  const inside = runLength(text, endIndex, -outward, matchLength);
+  const outside = runLength(text, endIndex + outward, outward, inside + 1);
+  if (inside === 0 || outside === 0) return true;
+  return inside >= MIN_SEARCHED_LENGTH && inside >= outside;
 }
 
 /** Searches texts for any number of values at once. The time does not grow with their number. */
@@ -73,6 +94,22 @@ export class ValueFinder {
 
   /** The values that a text holds in any of its forms. */
   valuesIn(text: string): ReadonlySet<string> {
+    return this.#find(text, () => true);
+  }
+
+  /**
+   * Like `valuesIn`, for a text that the client who chose the values may not read. A value must not reach only a little
+   * into a run of characters: otherwise `postgres://shop:a`, `postgres://shop:b` and so on would spell out a password.
+   */
+  unguessableValuesIn(text: string): ReadonlySet<string> {
+    return this.#find(
+      text,
+      (form, index, length) =>
+        isUnguessableEnd(form, index, -1, length) && isUnguessableEnd(form, index + length - 1, 1, length),
+    );
+  }
+
+  #find(text: string, counts: (form: string, index: number, length: number) => boolean): ReadonlySet<string> {
     const found = new Set<string>();
     if (text.length < this.#startLength) return found;
     for (const form of formsOf(text)) {
@@ -82,7 +119,7 @@ export class ValueFinder {
         if (!lengths) continue;
         for (const length of lengths) {
           const part = form.slice(index, index + length);
-          if (this.#values.has(part)) found.add(part);
+          if (this.#values.has(part) && counts(form, index, part.length)) found.add(part);
         }
       }
     }

@@ -83,7 +83,7 @@ export interface Reader {
 /** A KV secret or a static role that holds a leaked value, or once did. */
 export interface CopyRow
   extends InNamespace, Synced, Result<Exposure | RoleRow['status']>, Pick<RotationOutcome, 'rotation'> {
-  readonly type: 'secret' | 'static-role';
+  readonly type: 'secret' | 'static-role' | 'configuration';
   readonly path: string;
   /** Only for a caller who may read the secret. */
   readonly keys?: readonly string[];

@@ -1,5 +1,12 @@
 /* What an exposure mark stores of leaked values, and how it finds them again without knowing them. */
-import { MIN_SEARCHED_LENGTH, credentialsIn, formsOf, leavesOf, secretValuesOf } from '@coffer/byte-tools';
+import {
+  MIN_SEARCHED_LENGTH,
+  credentialsIn,
+  formsOf,
+  leavesOf,
+  secretValuesOf,
+  withInnerLeaves,
+} from '@coffer/byte-tools';
 import { loopShare } from '@coffer/kernel';
 import type { KeyedHash } from '@coffer/kernel';
 
@@ -20,7 +27,8 @@ interface Substring {
   readonly checksum: number;
 }
 
-const isDistinct = ({ length }: string): boolean => length >= PART_LENGTH_MIN;
+/** Whether a credential is long enough to be searched for, at least as a whole. */
+export const isDistinct = ({ length }: string): boolean => length >= PART_LENGTH_MIN;
 
 export const digestOf = (key: KeyedHash, value: string): string => key.hex(value).slice(0, DIGEST_LENGTH);
 
@@ -47,7 +55,10 @@ function valuesOf(data: unknown): readonly string[] {
 
 /** The values of a secret that make another secret a copy. Settings such as a host name do not. */
 export const credentialsOf = (data: unknown): readonly string[] =>
-  leavesOf(data).flatMap(secretValuesOf).filter(isDistinct);
+  leavesOf(data)
+    .flatMap((leaf) => withInnerLeaves(leaf))
+    .flatMap(secretValuesOf)
+    .filter(isDistinct);
 
 async function digestsOf(key: KeyedHash, texts: readonly string[]): Promise<ReadonlySet<string>> {
   const digests = new Set<string>();

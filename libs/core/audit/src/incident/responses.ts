@@ -94,9 +94,9 @@ export const reportResponse = returns.data(
       ...readShape,
       rotation,
     }),
-    copies: schema.array('The KV secrets and static roles that hold a leaked value, or once did.', {
+    copies: schema.array('The KV secrets, static roles and configurations that hold a leaked value, or once did.', {
       ...heldShape,
-      type: schema.enum('What it is.', ['secret', 'static-role']),
+      type: schema.enum('What it is.', ['secret', 'static-role', 'configuration']),
       keys: schema.strings('The keys that have the value, if you may read the secret.').optional(),
       versions: schema.array('The stored versions that have it.', schema.int('A version.')).optional(),
       rotation,

@@ -49,7 +49,7 @@ export const exposedLeases = (leases: readonly LeaseRow[]): readonly ExposedRow[
 
 export const exposedCopies = (copies: readonly CopyRow[]): readonly ExposedRow[] =>
   copies.flatMap((row) =>
-    row.type === 'secret' ? rowsOf('copy', 'mark', row, COPY_MARKED) : rowsOf('static-role', 'rotate', row),
+    row.type === 'secret' ? rowsOf('copy', 'mark', row, COPY_MARKED) : rowsOf(row.type, 'rotate', row),
   );
 
 /** One row for all that is still exposed where the caller may not see it. @param others how many besides the copies */

@@ -38,7 +38,10 @@ export const logSearchPaths: readonly PathDeclaration<LogSearch>[] = [
       remote_address: field.string('IP address of the client.'),
       request_id: field.string('Request ID.'),
       outcome: field.string('Outcome of the request. A failed login is "refused".', { allowedValues: OUTCOMES }),
-      value: field.string('A plaintext value, such as a token, whose HMAC appears in the entry.', { secret: true }),
+      value: field.string('A plaintext value, such as a token, whose HMAC appears in the entry.', {
+        secret: true,
+        onlyCompared: true,
+      }),
       type: field.string('Entry type: "response", or "request" to include requests that got no response.', {
         default: 'response',
         allowedValues: ['response', 'request'],

@@ -85,7 +85,7 @@ export function coerce(name: string, declared: Field<unknown>, sent: unknown): u
   const typed = typedValue(name, declared, sent);
   refuseLongSpelling(name, declared, typed);
   const members = declared.jsonText && typeof typed === 'string' && jsonObjectIn(typed);
-  refuseDearKeys(name, members ? [members] : typed);
+  if (!declared.onlyCompared) refuseDearKeys(name, members ? [members] : typed);
   return declared.spelling === undefined || declared.asWritten ? typed : spell(typed, declared.spelling);
 }
 

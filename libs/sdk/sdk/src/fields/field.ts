@@ -110,6 +110,8 @@ export interface FieldOptions<D> {
    * applies to the decoded members, since the text has their line breaks escaped.
    */
   readonly jsonText?: boolean;
+  /** The handler only compares or hashes the text, and reads no key from it. So the check of PEM does not apply. */
+  readonly onlyCompared?: boolean;
   /** How many texts a list may have; 10,000 if left out. */
   readonly itemsMax?: number;
   /** Of a time: an empty text stands for 0, which is no time. Otherwise it is rejected. */

@@ -23,6 +23,7 @@ describe('a password', () => {
     ['alone', PASSWORD],
     ['in a URL', `postgres://shop:${encodeURIComponent(PASSWORD)}@db/shop`],
     ['in a connection string', `Server=db;User Id=shop;Password=${PASSWORD};`],
+    ['as the user of a URL', `https://${encodeURIComponent(PASSWORD)}@git.example.com/shop.git`],
     ['nested', { db: [{ auth: PASSWORD }] }],
     ['in a JSON text', JSON.stringify({ db: { auth: PASSWORD } })],
     ['in base64', btoa(PASSWORD)],

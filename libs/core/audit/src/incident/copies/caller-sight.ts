@@ -1,6 +1,6 @@
 /* A search for a value finds objects that the responder has no right to. Those are counted, and not named. */
 import type { LiveMount } from '@coffer/core-api';
-import { forbids, isVisible, mayRequest } from '@coffer/core-authorizer';
+import { forbids, isVisible, mayRequest, permits } from '@coffer/core-authorizer';
 import type { Requester } from '@coffer/core-authorizer';
 import type { NamespaceRef } from '@coffer/sdk';
 import { rotatePathOf } from '../exposed-targets.ts';
@@ -13,6 +13,10 @@ const read = ({ entry, prefix }: LiveMount, path: string) =>
 /** Whether the caller may read the data of a secret, and so know its keys. */
 export const readsSecret = (caller: Requester, { mount, tree, name }: StoredSecret): boolean =>
   mayRequest(caller, read(mount, tree.readPaths(name)[0]));
+
+/** Whether the caller would get the data of a secret without an approval or further MFA. */
+export const readsSecretAtOnce = (caller: Requester, { mount, tree, name }: StoredSecret): boolean =>
+  permits(caller, read(mount, tree.readPaths(name)[0]));
 
 /** Whether the caller may list or read a secret, and no rule denies its data. */
 export function seesSecret(caller: Requester, { mount, tree, name }: StoredSecret): boolean {

@@ -11,8 +11,8 @@ import { rotateLeakedRole, rotationFor } from '../role-rotation.ts';
 import { rowsOf, sorted } from '../rows.ts';
 import type { LeakedRotations } from '../secret-rotation.ts';
 import type { SyncedCopies } from '../synced-copies.ts';
-import { readsSecret, seesRole, seesSecret } from './caller-sight.ts';
-import type { CopySearch, RoleCopy, SecretCopy } from './copy-search.ts';
+import { readsSecret, seesPath, seesRole, seesSecret } from './caller-sight.ts';
+import type { ConfigurationCopy, CopySearch, RoleCopy, SecretCopy } from './copy-search.ts';
 
 export interface CopyResponseDeps {
   readonly caller: Requester;
@@ -30,6 +30,7 @@ export interface CopyResponseDeps {
 type Outcome = Pick<CopyRow, 'status' | 'error' | 'remedy' | 'rotation'>;
 
 const STALE_SYNC = 'a sync destination may still have the value: wait until its status is SYNCED, or fix its error';
+const RECONFIGURE = 'the mount itself uses it: rotate this credential, or change it at its source and write it here';
 
 /** Marks and rotates the copies that a search found. Without actions it is the preview. */
 export class CopyResponse {
@@ -41,11 +42,12 @@ export class CopyResponse {
     this.#actions = actions;
   }
 
-  async run({ roles, secrets, gaps, notes, leaked }: CopySearch): Promise<Copies> {
+  async run({ roles, secrets, configurations, gaps, notes, leaked }: CopySearch): Promise<Copies> {
     const values = [...leaked.values];
     const found = [
       ...(await rowsOf(roles.values(), (role) => this.#roleRow(role))),
       ...(await rowsOf(secrets.values(), (secret) => this.#secretRow(secret, values))),
+      ...configurations.map((configuration) => this.#configurationRow(configuration)),
     ];
     const named = found.filter(({ isNamed }) => isNamed).map(({ row }) => row);
     return {
@@ -114,6 +116,15 @@ export class CopyResponse {
       ...(isReplaced && isBehind && { remedy: STALE_SYNC }),
       ...outcome,
       ...(synced && { synced_copies: synced }),
+    };
+  }
+
+  #configurationRow({ mount, path }: ConfigurationCopy): { row: CopyRow; isNamed: boolean } {
+    const { namespace } = mount.entry;
+    const place = { namespace: namespace.path, path: mount.prefix + path };
+    return {
+      row: { type: 'configuration', ...place, status: 'manual', remedy: RECONFIGURE },
+      isNamed: seesPath(this.#deps.caller, namespace, place.path),
     };
   }
 

@@ -3,12 +3,13 @@ import type { Leaf } from '@coffer/byte-tools';
 import type { KnownParts, LiveMount } from '@coffer/core-api';
 import { isVisible } from '@coffer/core-authorizer';
 import type { Requester } from '@coffer/core-authorizer';
-import { inParallel, loopShare } from '@coffer/kernel';
+import { inParallel, jsonObjectIn, loopShare } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
 import { RequestError, recordKeys } from '@coffer/sdk';
 import type { NamespaceRef, SecretTree, SecretVersion } from '@coffer/sdk';
 import type { ExposureMarks, StoredSecret } from '../exposure-marks.ts';
 import { namespacesWithin } from '../stored-tokens.ts';
+import { readsSecretAtOnce } from './caller-sight.ts';
 
 export interface CopySearchDeps extends Pick<KnownParts, 'mounts' | 'namespaces' | 'router'> {
   readonly clock: Clock;
@@ -42,16 +43,26 @@ export interface RoleCopy {
   readMs: number;
 }
 
+/** A record of a secrets engine or an auth method, such as a database's connection, that holds a leaked value. */
+export interface ConfigurationCopy {
+  readonly mount: LiveMount;
+  /** Below the mount. */
+  readonly path: string;
+}
+
+/** Engines store their own credentials below this prefix, under the path by which they are set. */
+const CONFIGURATION = 'config';
 const OUT_OF_TIME =
   'the search for copies ran out of time: repeat it in each namespace, or raise max_request_duration of the listener';
 
 export const keyOf = ({ entry }: LiveMount, name: string): string => `${entry.accessor} ${name}`;
 
-/** Reads all versions of all KV secrets and all static roles of a namespace and those below. It keeps only matches. */
+/** Reads all KV versions, static roles and configurations of a namespace and those below. It keeps only matches. */
 export class CopySearch {
   /** By `keyOf`. */
   readonly secrets = new Map<string, SecretCopy>();
   readonly roles = new Map<string, RoleCopy>();
+  readonly configurations: ConfigurationCopy[] = [];
   /** The mounts of secrets engines, also those that have nothing to search. */
   readonly mounts: LiveMount[] = [];
   /** Why copies may be missing. */
@@ -81,8 +92,7 @@ export class CopySearch {
     for await (const namespace of namespacesWithin(namespaces, within)) {
       if (this.#isLate()) return;
       await mounts.awaken(namespace);
-      for (const mount of router.all(namespace))
-        if (mount.entry.table === 'secret' && !mount.partOfCore) await this.#searchMount(mount, signal);
+      for (const mount of router.all(namespace)) if (!mount.partOfCore) await this.#searchMount(mount, signal);
     }
   }
 
@@ -108,6 +118,11 @@ export class CopySearch {
     return copy;
   }
 
+  /** Whether the caller could read the secret itself, so that no match tells it more. */
+  isReadable(secret: StoredSecret): boolean {
+    return readsSecretAtOnce(this.#caller, secret);
+  }
+
   #isLate(): boolean {
     const isLate = this.#deps.clock.monotonicMs() >= this.#deadlineMs;
     if (isLate) this.gaps.add(OUT_OF_TIME);
@@ -123,16 +138,16 @@ export class CopySearch {
     const { entry, type, unavailable } = mount;
     const skip = (cause: string): void =>
       void this.gaps.add(`${this.#nameOf(mount)} was not searched for copies: ${cause}. Repeat when it serves again`);
-    this.mounts.push(mount);
+    if (entry.table === 'secret') this.mounts.push(mount);
     if (entry.external) {
       this.notes.add(`${this.#nameOf(mount)} is an external plugin, whose storage cannot be searched for copies`);
       return;
     }
     if (unavailable !== undefined || mount.behind) return skip('it is unavailable');
-    if (!type.secrets && !type.staticCredentials) return;
     if (entry.tainted) return skip('it is being moved or disabled');
     try {
       if (type.secrets) await this.#searchTree(mount, type.secrets, signal);
+      else await this.#searchConfiguration(mount);
       await this.#searchRoles(mount);
     } catch (error) {
       if (!(error instanceof RequestError) || signal.aborted) throw error;
@@ -163,7 +178,9 @@ export class CopySearch {
     for (const leaf of leavesOf(data)) {
       const turn = loopShare();
       if (turn) await turn;
-      const values = this.#valuesIn(leaf);
+      const anywhere = this.#valuesIn(leaf, 'valuesIn');
+      if (anywhere.length === 0) continue;
+      const values = this.isReadable(secret) ? anywhere : this.#valuesIn(leaf, 'unguessableValuesIn');
       if (values.length === 0) continue;
       const copy = this.secretAt(secret);
       for (const value of values) copy.fingerprints.add(this.#deps.marks.fingerprintOf(value));
@@ -173,14 +190,29 @@ export class CopySearch {
     }
   }
 
-  #valuesIn(leaf: Leaf): readonly string[] {
+  #valuesIn(leaf: Leaf, find: 'valuesIn' | 'unguessableValuesIn'): readonly string[] {
     const short =
       this.#shortValues.size === 0 ? [] : secretValuesOf(leaf).filter((each) => this.#shortValues.has(each));
-    return [...this.#finder.valuesIn(leaf.text), ...this.#finder.valuesIn(leaf.name), ...short];
+    return [...this.#finder[find](leaf.text), ...this.#finder[find](leaf.name), ...short];
+  }
+
+  /** The audit log would miss a password within a connection's URL, and one that is older than the log. */
+  async #searchConfiguration(mount: LiveMount): Promise<void> {
+    const { view } = mount.context;
+    for await (const rest of recordKeys(view, CONFIGURATION)) {
+      await loopShare();
+      if (this.#isLate()) return;
+      const path = CONFIGURATION + rest;
+      const text = new TextDecoder().decode(await view.get(path));
+      const leaves = leavesOf(jsonObjectIn(text) ?? text);
+      if (leaves.some((leaf) => this.#valuesIn(leaf, 'unguessableValuesIn').length > 0))
+        this.configurations.push({ mount, path });
+    }
   }
 
   async #searchRoles(mount: LiveMount): Promise<void> {
-    const isLeaked = (text: string): boolean => this.#shortValues.has(text) || this.#finder.valuesIn(text).size > 0;
+    const isLeaked = (text: string): boolean =>
+      this.#shortValues.has(text) || this.#finder.unguessableValuesIn(text).size > 0;
     for await (const { role, path, values } of mount.type.staticCredentials?.(mount.context.view) ?? []) {
       await loopShare();
       if (this.#isLate()) return;

@@ -1,10 +1,16 @@
 /* What is searched for a pasted value, and how it is kept out of the report. */
 import { isUtf8 } from 'node:buffer';
 import { unescape } from 'node:querystring';
-import { MIN_SEARCHED_LENGTH, ValueFinder, credentialsIn, withLineFeeds } from '@coffer/byte-tools';
+import { MIN_SEARCHED_LENGTH, ValueFinder, credentialsIn, withLineFeeds, withoutJsonEscapes } from '@coffer/byte-tools';
+import { jsonObjectIn } from '@coffer/kernel';
+import { credentialsOf, isDistinct } from '../leaked-values.ts';
 import { REDACTED, withoutTokens } from '../redaction.ts';
 
 const CONTROL_CHARACTER = /[^\P{Cc}\t\r\n]/u;
+const INDENTATION = /^[ \t]+/gm;
+/** A line of an environment file. */
+const VARIABLE = /^(?:export +)?([A-Z][A-Z\d_]{2,})=(.+)$/gm;
+const QUOTED = /^(["'`])(.*)\1[,;]?$/s;
 
 /** The text that all of a value is the base64 of, if there is one. */
 function base64Text(value: string): string | undefined {
@@ -14,16 +20,34 @@ function base64Text(value: string): string | undefined {
   return isExact && isUtf8(bytes) && !CONTROL_CHARACTER.test(bytes.toString()) ? bytes.toString() : undefined;
 }
 
+const unquoted = (text: string): string => text.replace(QUOTED, '$2');
+
+/** The credentials among the members of a JSON object, or among the variables of an environment file. */
+function credentialsAmongMembers(text: string): readonly string[] {
+  const variables = text.matchAll(VARIABLE).map(([, name = '', value = '']) => ({ [name]: unquoted(value.trim()) }));
+  return credentialsOf(jsonObjectIn(text) ?? [...variables]);
+}
+
 /**
- * A value as it was pasted, decoded as a whole, and the credentials within it, such as the password of a URL. Parts
- * are not decoded: the header of a JWT is that of many others.
+ * A value as it was pasted, decoded as a whole, and the credentials within it, such as the password of a URL. The
+ * parts of a JWT are not decoded: its header is that of many others.
  */
 export function searchedValuesOf(pasted: string): ReadonlySet<string> {
   const value = withLineFeeds(pasted);
-  const wholes = [value, unescape(value), base64Text(value) ?? ''].map((text) => withLineFeeds(text).trim());
-  const values = wholes.flatMap((whole) => [whole, ...credentialsIn(whole)]);
+  const bare = unquoted(value);
+  const decoded = [unescape(bare), base64Text(bare) ?? '', withoutJsonEscapes(bare), bare.replace(INDENTATION, '')];
+  const wholes = [value, bare, ...decoded].map((text) => withLineFeeds(text).trim());
+  const values = [...new Set(wholes)].flatMap((whole) => [
+    whole,
+    ...credentialsIn(whole),
+    ...credentialsAmongMembers(whole),
+  ]);
   return new Set(values.filter(({ length }) => length >= MIN_SEARCHED_LENGTH));
 }
+
+/** The credentials within a value that could be guessed, so that `searchedValuesOf` leaves them out. */
+export const shortCredentialsIn = (value: string): readonly string[] =>
+  credentialsIn(value).filter((credential) => isDistinct(credential) && credential.length < MIN_SEARCHED_LENGTH);
 
 /** Returns a function that redacts tokens and the values. A text with an encoded value is redacted as a whole. */
 export function redactorOf(values: ReadonlySet<string>): (text: string) => string {

@@ -22,7 +22,7 @@ import { LeakedRotations } from '../secret-rotation.ts';
 import { NEEDS_REVIEW, exposedCopies, exposedLeases, hiddenRows } from '../still-exposed.ts';
 import type { ExposedRow } from '../still-exposed.ts';
 import { SyncedCopies } from '../synced-copies.ts';
-import { redactorOf, searchedValuesOf } from './searched-values.ts';
+import { redactorOf, searchedValuesOf, shortCredentialsIn } from './searched-values.ts';
 import { ValueTrail } from './value-trail.ts';
 import type { OtherUse } from './value-trail.ts';
 
@@ -59,7 +59,6 @@ const reviewRow = (type: string, remedy: string): ExposedRow => ({
 export class ValueIncident {
   readonly #deps: ValueIncidentDeps;
   readonly #values: ReadonlySet<string>;
-  readonly #redact: (text: string) => string;
   readonly #scope: Scope;
   readonly #trail: LogTrail;
   readonly #sessions: OpenSessions;
@@ -67,7 +66,6 @@ export class ValueIncident {
   constructor(deps: ValueIncidentDeps, value: Secret<string>, scope: Scope) {
     this.#deps = deps;
     this.#values = searchedValuesOf(value.reveal());
-    this.#redact = redactorOf(this.#values);
     this.#scope = scope;
     this.#trail = new LogTrail(deps, scope);
     this.#sessions = new OpenSessions(scope.signal);
@@ -77,9 +75,8 @@ export class ValueIncident {
   async run(actions: Actions | undefined, doubts: () => readonly string[]): Promise<IncidentReport> {
     const deps = this.#deps;
     const scope = this.#scope;
-    const fingerprints = new Set(this.#values.values().map((value) => deps.marks.fingerprintOf(value)));
-    const search = new CopySearch(deps, deps.context, { values: this.#values, fingerprints });
-    await search.run(scope.namespace, this.#deadlineAt(COPY_SEARCH_SHARE), scope.signal);
+    const search = await this.#searchCopies();
+    const redact = redactorOf(search.leaked.values);
     const oldestLeaseMs = await this.#oldestLeaseMs(search.mounts);
     const mounts = await scopeMounts(deps, scope.namespace);
     const logged = new ValueTrail({ ...deps, mounts, trail: this.#trail, scope }, search);
@@ -89,7 +86,7 @@ export class ValueIncident {
 
     const leases = await this.#endLeases(logged, caller, actions);
     const copies = await this.#replaceCopies(search, logged, caller, actions);
-    const hasTrace = search.secrets.size + search.roles.size + logged.leases.size > 0;
+    const hasTrace = search.secrets.size + search.roles.size + search.configurations.length + logged.leases.size > 0;
     // A wrapped response that is unwrapped is one more read of its origin.
     const others = logged.others.filter(({ isUnwrapping }) => !isUnwrapping || !hasTrace);
     const namedOthers = others.filter(({ route }) => seesPath(caller, route.mount.entry.namespace, route.spelledPath));
@@ -109,18 +106,35 @@ export class ValueIncident {
     const notes = [...copies.notes, ...this.#readerNotes(search), ...this.#sessions.notes, ...failures];
     return {
       contained: gaps.length === 0 && exposed.length === 0,
-      still_exposed: await redactedRows(exposed, this.#redact),
+      still_exposed: await redactedRows(exposed, redact),
       generated_time: timeOf(deps.clock.nowMs()),
       subject_type: 'value',
       device: scope.device?.path ?? '',
       complete: gaps.length === 0,
-      warnings: [...gaps, ...notes].map(this.#redact),
+      warnings: [...gaps, ...notes].map(redact),
       nodes: nodeRows(this.#trail),
       ...{ tokens: [], credentials: [], static_roles: [], secrets: [], requests: [] },
-      leases: await redactedRows(leases.named, this.#redact),
-      copies: await redactedRows(copies.rows, this.#redact),
+      leases: await redactedRows(leases.named, redact),
+      copies: await redactedRows(copies.rows, redact),
       hidden: copies.hidden.length + leases.hidden.length + hiddenOthers,
     };
+  }
+
+  /** A short password is searched once the text around it is found: the caller then knows it, and does not guess. */
+  async #searchCopies(): Promise<CopySearch> {
+    const deps = this.#deps;
+    const deadlineMs = this.#deadlineAt(COPY_SEARCH_SHARE);
+    const searchFor = async (values: ReadonlySet<string>): Promise<CopySearch> => {
+      const fingerprints = new Set(values.values().map((value) => deps.marks.fingerprintOf(value)));
+      const search = new CopySearch(deps, deps.context, { values, fingerprints });
+      await search.run(this.#scope.namespace, deadlineMs, this.#scope.signal);
+      return search;
+    };
+    const first = await searchFor(this.#values);
+    const stored = new Set(first.secrets.values().flatMap(({ fingerprints }) => fingerprints));
+    const found = this.#values.values().filter((value) => stored.has(deps.marks.fingerprintOf(value)));
+    const short = new Set(found.flatMap(shortCredentialsIn));
+    return short.size === 0 ? first : searchFor(this.#values.union(short));
   }
 
   #deadlineAt(share: number): number {
@@ -178,7 +192,7 @@ export class ValueIncident {
         marks,
         sessions: this.#sessions,
         rotations: new LeakedRotations(secretRotations(), []),
-        synced: new SyncedCopies(sync(), caller, [], this.#redact),
+        synced: new SyncedCopies(sync(), caller, [], redactorOf(search.leaked.values)),
         keepsDismissals: false,
         ...(this.#scope.device && { readersOf: (copy) => logged.readersOf(copy) }),
       },

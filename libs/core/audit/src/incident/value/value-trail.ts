@@ -141,8 +141,10 @@ export class ValueTrail {
     if (!tree || !path.startsWith(dataPrefix)) return;
     const copy = this.#copies.secretAt({ mount, tree, name: path.slice(dataPrefix.length) });
     // Nothing that is stored has the value, but an old file may bring it back.
-    if (copy.fingerprints.size === 0)
-      for (const fingerprint of this.#copies.leaked.fingerprints) copy.fingerprints.add(fingerprint);
+    const { fingerprints } = this.#copies.leaked;
+    // The log does not tell which of several values it was. The others may be guesses, which a mark would confirm.
+    if (copy.fingerprints.size === 0 && (fingerprints.size === 1 || this.#copies.isReadable(copy)))
+      for (const fingerprint of fingerprints) copy.fingerprints.add(fingerprint);
     if (operation === 'read') this.#readers.set(keyOf(mount, copy.name), readers);
   }
 }
