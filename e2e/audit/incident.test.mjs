@@ -59,7 +59,7 @@ describe('a leaked token on three nodes', { skip: noMounts && 'needs Linux and r
   };
   const readEverywhere = async (name, auth) => {
     const path = `secret/data/${name}`;
-    await write(path, { data: { key: VALUE } });
+    await write(path, { data: { key: `${VALUE}-${name}-end` } });
     await Promise.all(
       cluster.nodes.map(async (node) => {
         for (let at = 0; at < READS_EACH; at++) {
@@ -122,7 +122,7 @@ describe('a leaked token on three nodes', { skip: noMounts && 'needs Linux and r
       await read('database/creds/app', others.sibling),
       await read('database/static-creds/hr', others.sibling),
     ];
-    await write('secret/data/planted', { data: { key: VALUE } }, leaked.orphan.client_token);
+    await write('secret/data/planted', { data: { key: `${VALUE}-planted` } }, leaked.orphan.client_token);
     await write('auth/token/revoke', { token: leaked.revoked.client_token });
     await write('auth/token/renew', { token: leaked.expired.client_token, increment: '1s' });
     await eventually('the token expires', async () => {

@@ -86,7 +86,7 @@ async function mountEngines() {
   for (const type of ['database', 'pki', 'ssh', 'totp']) await write(`sys/mounts/${type}`, { type });
   await write('sys/mounts/secret', { type: 'kv-v2' });
   for (const name of ['read', 'guarded', 'service', 'agent'])
-    await write(`secret/data/${name}`, { data: { key: 'canary' } });
+    await write(`secret/data/${name}`, { data: { key: `canary-of-${name}-1` } });
   await write('database/config/shop', {
     plugin_name: 'postgresql-database-plugin',
     connection_url: `postgresql://keeper:first@127.0.0.1:${postgresql.port}/postgres?sslmode=disable`,
@@ -206,7 +206,7 @@ async function servicesOf({ name, token }) {
   await write(`auth/userpass/users/${name}-bot`, { password: 'p' }, token);
   const url = `http://127.0.0.1:${receiver.address().port}`;
   await write(`sys/events/webhooks/${name}`, { url, event_types: 'kv*' }, token);
-  await write(`secret/data/synced-${name}`, { data: { key: 'canary' } });
+  await write(`secret/data/synced-${name}`, { data: { key: `canary-synced-${name}-1` } });
   await write(`${DESTINATION}/associations/set`, { mount: 'secret', secret_name: `synced-${name}` }, token);
   return {
     certificate: async () => !(await read(`pki/cert/${serial}`)).data.revocation_time,
