@@ -3062,7 +3062,7 @@ type SysWriteIncidentsReportResult = Envelope & {
           | 'INTERNAL_VAULT_ERROR';
       }[];
       readonly remedy?: string;
-      readonly type: 'secret' | 'static-role';
+      readonly type: 'secret' | 'static-role' | 'configuration';
       readonly keys?: readonly string[];
       readonly versions?: readonly number[];
       readonly rotation?: 'pending' | 'rotated' | 'unknown';
