@@ -77,7 +77,9 @@ interface Filled {
 
 /** An id of the same form that nothing has. */
 const unknownOf = (id: unknown): unknown =>
-  String(id).replace(/[0-9a-f]{8}(?=[-.]|$)|[0-9a-f]{64}|[0-9A-Za-z]{24,}/, (part) => 'f'.repeat(part.length));
+  String(id).replace(/[0-9a-f]{8}(?=[-.]|$)|[0-9a-f]{64}|[0-9A-Za-z]{24}(?![0-9A-Za-z])/, (part) =>
+    'f'.repeat(part.length),
+  );
 
 /** A request for what there is. @param valueOf undefined for what is not sent */
 function filled({ template, fields }: Route, valueOf: (name: string) => unknown): Filled {
