@@ -1,8 +1,9 @@
-/** The usage tallies of three nodes: what standbys serve, and what a failover, a crash or a restore does to them. */
+/** The usage tallies of three nodes: what standbys serve, and what a failover, a switchover, a crash or a restore does to them. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { Cluster, must } from '../harness/cluster.mjs';
 import { eventually } from '../harness/program.mjs';
+import { DR, Site, caughtUp, link, switchOver } from '../harness/sites.mjs';
 import { restore, save } from '../harness/snapshots.mjs';
 
 const POLICY = 'path "kv/*" {\n  capabilities = ["read", "delete"]\n}\n';
@@ -87,4 +88,55 @@ describe('usage tallies', () => {
     assert.match(gaps.join(), /a restore or a promotion/);
     assert.ok(start > readAt);
   });
+
+  it('lose nothing when a running node is removed', async () => {
+    const since = now();
+    const [node] = await cluster.standbys();
+    await readNew('removed', node);
+    await cluster.must('POST', 'sys/storage/raft/remove-peer', { server_id: node.id });
+    const { gaps, secrets } = await report('unread-secrets', { start_time: since });
+    assert.deepEqual(gaps, []);
+    assert.ok(!secrets.some(({ path }) => path === 'kv/removed'));
+  });
+});
+
+it('planned switchovers lose no read that a standby served, and leave no gap', async (t) => {
+  const a = await Site.start({ nodes: 2 });
+  t.after(() => a.stop());
+  const b = await Site.start();
+  t.after(() => b.stop());
+  const { token } = a.cluster;
+  await a.cluster.mountKv();
+  await a.must('POST', 'kv/busy', { key: 'value' });
+  const [standby] = await a.cluster.standbys();
+  const read = async () => (await a.cluster.request(standby, 'GET', 'kv/busy')).status;
+
+  // This cluster is no primary yet, so the demotion is rejected, and its nodes go on counting.
+  await assert.rejects(a.must('POST', `${DR}/primary/demote`));
+  assert.equal(await read(), 200);
+  let served = 1;
+
+  await a.must('POST', `${DR}/primary/enable`);
+  await link(a, b, 'b');
+  const load = async () => {
+    while ((await read()) === 200) served++;
+  };
+  await Promise.all([load(), switchOver(a, b)]);
+
+  async function assertAllCounted({ cluster }) {
+    const ask = async () =>
+      must({ url: (await cluster.active()).url, token }, 'POST', 'sys/internal/audit/secret-readers', {
+        path: 'kv/busy',
+      });
+    const { gaps, readers } = (await eventually('the site serves', ask)).data;
+    assert.deepEqual(gaps, []);
+    assert.ok(readers[0].reads >= served, `${readers[0].reads} of ${served} reads`);
+  }
+  await assertAllCounted(b);
+
+  await caughtUp(b, a);
+  await switchOver(b, a);
+  await eventually('the standby serves', async () => (await read()) === 200);
+  served++;
+  await assertAllCounted(a);
 });

@@ -613,7 +613,7 @@ tasks:
   cluster/revocation: { tier: rotating, seconds: 26 }
   cluster/secret-expiry: { tier: rotating, seconds: 45, cores: 0.5 }
   cluster/steady-writes: { tier: rotating, seconds: 88 }
-  cluster/usage: { tier: rotating, seconds: 30 }
+  cluster/usage: { tier: rotating, seconds: 55 }
   damage/every-byte: { tier: rotating, seconds: 15 }
 
   conformance/commands:

@@ -155,7 +155,7 @@ function storagePaths(services: () => NodeServices, parts: SystemParts): readonl
   if (!raft) return [];
   const decryption = (): DecryptionCheck['status'] => parts.decryptionCheck?.status;
   return withEffect('site', [
-    ...raftPaths(raft),
+    ...raftPaths(raft, (serverId, remove) => services().usage.withNodesLeaving((id) => id === serverId, remove)),
     ...raftStatusPaths(raft, () => services().audit.figures.freeBytes, decryption),
     ...raftVerifyPaths(raft, decryption, (keys, context) => nameRecords(keys, services(), context)),
     ...autopilotPaths(raft),

@@ -93,7 +93,9 @@ const demotePath = (available: Available): PathDeclaration<unknown> =>
     fields: { timeout: field.duration('How long to wait for a secondary.', { default: 30 }) },
     async run({ timeout }, { site, replication }) {
       const differing = new Map([...site.shipper.verifications].filter(([, { isEqual }]) => !isEqual));
-      const ids = await site.demote(inRange('timeout', timeout, 0, 80) * 1000);
+      const timeoutMs = inRange('timeout', timeout, 0, 80) * 1000;
+      const demote = (): Promise<readonly string[]> => site.demote(timeoutMs);
+      const ids = await (replication.deps.services()?.usage.withNodesLeaving(() => true, demote) ?? demote());
       const warning =
         'no secondary has the last write yet. This cluster goes on serving it to them: promote one when its status ' +
         'says primary_demoted, or promote this cluster again';

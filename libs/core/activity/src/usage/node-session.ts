@@ -18,6 +18,9 @@ export const FLUSH_MS = 5 * 60_000;
 const RETRY_MS = 10_000;
 /** How long the first requests, or the sealing, wait for the active node. */
 const WAIT_MS_MAX = 2000;
+/** How long a node that is about to leave service holds back requests. It then assumes that it stays. */
+const SUSPENSION_MS_MAX = 5000;
+const SUSPENSION_CHECK_MS = 20;
 const LAST_RETRIES = 3;
 const LAST_RETRY_MS = 100;
 const DELIVERY_CHARACTERS = 512 * 1024;
@@ -69,7 +72,10 @@ export class NodeSession {
   /** When `pending` began, by both clocks. */
   #since: { readonly wallMs: number; readonly monotonicMs: number };
   #outbox: Outbox | undefined;
-  #state: 'new' | 'open' | 'ending' | 'stopped' = 'new';
+  #state: 'new' | 'open' | 'suspended' | 'ending' | 'stopped' = 'new';
+  /** Settles when the latest suspension is over. */
+  #suspension = Promise.resolve();
+  #suspendedUntilMs = 0;
   #opening: Promise<void> | undefined;
   /** The ledger lacks the session, or its response to a round. */
   #isDue = true;
@@ -108,10 +114,11 @@ export class NodeSession {
    * What a request must wait for, if anything. A crash is noticed only once the ledger has the session, and nothing
    * can be stored after its last checkpoint.
    *
-   * @throws RequestError `sealed`
+   * @throws RequestError `sealed`; `standby` if its site was demoted meanwhile
    */
   admit(): Promise<void> | undefined {
     if (this.#state === 'open') return undefined;
+    if (this.#state === 'suspended') return this.#admitAfterSuspension();
     if (this.#state !== 'new') return this.#stopped.promise.then(() => Promise.reject(new RequestError('sealed')));
     return (this.#opening ??= this.open());
   }
@@ -129,10 +136,51 @@ export class NodeSession {
     return this.#briefly(this.#logged(() => this.#flushLast()));
   }
 
+  /**
+   * Before the node is removed, or its site demoted: as `end`, but the session opens again if the node stays in service.
+   */
+  suspend(): Promise<void> {
+    const { clock, sites } = this.#deps;
+    if (this.#state === 'ending' || this.#state === 'stopped' || sites.isPassive?.()) return Promise.resolve();
+    this.#suspendedUntilMs = clock.monotonicMs() + SUSPENSION_MS_MAX;
+    if (this.#state !== 'suspended') {
+      this.#state = 'suspended';
+      this.#suspension = this.#awaitResumption();
+    }
+    return this.#briefly(this.#logged(() => this.#flushLast()));
+  }
+
+  /** Ends a suspension early. */
+  resume(): void {
+    this.#suspendedUntilMs = 0;
+  }
+
+  async #awaitResumption(): Promise<void> {
+    const { clock, sites } = this.#deps;
+    do await sleep(clock, SUSPENSION_CHECK_MS);
+    while (this.#state === 'suspended' && !sites.isPassive?.() && clock.monotonicMs() < this.#suspendedUntilMs);
+    if (this.#state !== 'suspended') return;
+    this.#state = 'new';
+    this.#opening = undefined;
+    this.#isDue = true;
+  }
+
+  async #admitAfterSuspension(): Promise<void> {
+    await this.#suspension;
+    // The request was let in while the site still served, and its count could no longer be stored.
+    if (this.#deps.sites.isPassive?.()) throw new RequestError('standby', undefined, { retryAfterSeconds: 1 });
+    await this.admit();
+  }
+
+  /** It serves no request, so its next checkpoint takes it out of the ledger. */
+  get #isLeaving(): boolean {
+    return this.#state === 'ending' || this.#state === 'suspended';
+  }
+
   /** Never rejects: what fails is tried again. */
   flushIfDue(): Promise<void> {
     return this.#logged(async () => {
-      if (this.#state === 'ending') return;
+      if (this.#isLeaving) return;
       const { clock, sites } = this.#deps;
       const isOld = clock.monotonicMs() - this.#since.monotonicMs >= FLUSH_MS;
       // The primary can tell the nodes of a secondary from lost ones only by hearing from them.
@@ -215,7 +263,7 @@ export class NodeSession {
     const { id: siteId, name: siteName } = sites.own();
     const place = { nodeId: otherNodes.nodeId, siteId, siteName };
     const session = { id: this.id, ...place, startMs: this.#startMs, storedMs: clock.nowMs(), round };
-    return { session, gaps: this.#gaps(), isLast: this.#state === 'ending' };
+    return { session, gaps: this.#gaps(), isLast: this.#isLeaving };
   }
 
   /** After a jump of the clock, requests have wrong times, and the days that it skipped have none. */

@@ -2,7 +2,7 @@ import { EXPENSIVE_WAITING, USAGE_FIELDS } from '@coffer/core-api';
 import type { UsagePeriod, UsageRecorder, UsageReports, UsageScan, UsageSelector } from '@coffer/core-api';
 import { coreContext, reauthorize } from '@coffer/core-authorizer';
 import { parseFrozen } from '@coffer/core-records';
-import { Semaphore } from '@coffer/kernel';
+import { Semaphore, within } from '@coffer/kernel';
 import type { CancelTimer } from '@coffer/kernel';
 import { ROOT_NAMESPACE, RequestError, badRequest, overloaded } from '@coffer/sdk';
 import type { RequestContext } from '@coffer/sdk';
@@ -16,7 +16,14 @@ import type { Delivery } from './tally-store.ts';
 
 /** Reports show what a search of the audit log would, so they need the right to it. */
 export const SEARCH_PATH = 'sys/internal/audit/search';
+const SUSPEND_CALL = 'usage/suspend';
+const RESUME_CALL = 'usage/resume';
+/** A little longer than a node waits for its counts to be stored. */
+const CALL_MS_MAX = 2500;
+const NOTHING = new Uint8Array(0);
 const BUSY = 'another usage report is in progress; try again';
+
+type SessionCall = typeof SUSPEND_CALL | typeof RESUME_CALL;
 
 /** Counts what clients use, and reports it. docs/internals/design/usage.md explains how. */
 export class UsageService implements UsageReports {
@@ -39,6 +46,8 @@ export class UsageService implements UsageReports {
     // A member of this cluster or of its replication set wrote it: mutual TLS vouches for the form.
     this.deps.activeNode.serve(DELIVERY_CALL, (told) => this.#store.receive(parseFrozen(told) as Delivery));
     this.deps.activeNode.serve(ROUND_CALL, () => this.#store.beginRound());
+    for (const call of [SUSPEND_CALL, RESUME_CALL] as const)
+      this.deps.otherNodes.answer(call, () => this.#obey(call).then(() => NOTHING));
     this.#session.start();
   }
 
@@ -55,6 +64,42 @@ export class UsageService implements UsageReports {
   /** Stores this node's counts before it is sealed. From now on, requests wait for that. Never rejects. */
   end(): Promise<void> {
     return this.#session.end();
+  }
+
+  /**
+   * On the leader: has nodes store their counts and hold back requests, and then runs what takes them out of service.
+   * A node that does not respond leaves a gap.
+   *
+   * @param isLeaving selects the nodes of this cluster by their IDs
+   * @throws what `takeOut` throws
+   */
+  async withNodesLeaving<T>(isLeaving: (nodeId: string) => boolean, takeOut: () => Promise<T>): Promise<T> {
+    await this.#tell(isLeaving, SUSPEND_CALL);
+    try {
+      return await takeOut();
+    } catch (error) {
+      await this.#tell(isLeaving, RESUME_CALL);
+      throw error;
+    }
+  }
+
+  async #tell(isMeant: (nodeId: string) => boolean, call: SessionCall): Promise<void> {
+    const { clock, log, otherNodes } = this.deps;
+    const late = new Error('timed out waiting for a response');
+    const others = otherNodes
+      .list()
+      .filter(({ nodeId }) => isMeant(nodeId))
+      .map((node) =>
+        within(clock, CALL_MS_MAX, late, (signal) => otherNodes.askNode(node, call, NOTHING, signal)).catch(
+          (error: unknown) => log.debug('a node did not respond', { call, nodeId: node.nodeId, error }),
+        ),
+      );
+    await Promise.all([...others, isMeant(otherNodes.nodeId) ? this.#obey(call) : undefined]);
+  }
+
+  async #obey(call: SessionCall): Promise<void> {
+    if (call === SUSPEND_CALL) await this.#session.suspend();
+    else this.#session.resume();
   }
 
   stop(): void {

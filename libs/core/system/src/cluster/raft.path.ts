@@ -215,14 +215,17 @@ function answerPath(raft: RaftOperations): PathDeclaration<unknown> {
   });
 }
 
+/** Runs the removal of a node once that has stored what it holds in memory. */
+type Draining = (serverId: string, remove: () => Promise<void>) => Promise<void>;
+
 /** `sys/storage/raft/…`. */
-export function raftPaths(raft: RaftOperations): readonly PathDeclaration<unknown>[] {
+export function raftPaths(raft: RaftOperations, drain: Draining): readonly PathDeclaration<unknown>[] {
   const turns = new JudgedTurns();
   return [
     configurationPath(raft),
     joinPath(raft),
     changePath('remove-peer', 'Removes a node from the cluster.', (id, context) =>
-      turns.take(() => removePeer(raft, id, context)),
+      turns.take(() => drain(id, () => removePeer(raft, id, context))),
     ),
     changePath('promote', 'Promotes a non-voter to a voter.', (id) => turns.take(() => raft.promotePeer(id))),
     changePath('demote', 'Demotes a voter to a non-voter.', (id) => turns.take(() => raft.demotePeer(id))),
