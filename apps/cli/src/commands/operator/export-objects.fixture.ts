@@ -25,6 +25,7 @@ const mounts = (table: string, types: string): Writes =>
 const system = (host: string): Writes => ({
   'sys/mounts/apps/kv': { type: 'kv', options: { version: '2' }, config: { max_lease_ttl: '2h' }, description: 'Apps' },
   'sys/auth/noted': { type: 'userpass', description: `See https://ann:${SECRET}@wiki.example.com` },
+  'sys/auth/tuned': { type: 'userpass', local: true, config: { max_lease_ttl: '1h', token_type: 'batch' } },
   'sys/policies/acl/reader': { policy: 'path "apps/kv/data/${x}/*" {\n  capabilities = ["read"]\n}\n' },
   'sys/policies/acl/team/writer': { policy: 'path "apps/kv/data/*" { capabilities = ["update"] }' },
   'sys/policies/password/digits': { policy: 'length = 20\nrule "charset" { charset = "0123456789" }' },
@@ -65,6 +66,8 @@ const system = (host: string): Writes => ({
 
 const methods = (host: string): Writes => ({
   'auth/token/roles/ci': { allowed_policies: ['reader'], orphan: true },
+  'auth/token/roles/short': { token_ttl: '5m', token_max_ttl: '10m' },
+  'auth/token/roles/periodic': { token_period: '1h', token_ttl: '5m' },
   'auth/approle/role/web': { token_policies: ['reader'], token_ttl: 600, alias_metadata: { team: 'shop' } },
   'auth/approle/role/web/role-id': { role_id: SECRET },
   'auth/approle/role/web/custom-secret-id': { secret_id: SECRET },
@@ -115,6 +118,11 @@ const engines = (host: string): Writes => ({
   'database/config/words': {
     plugin_name: 'postgresql-database-plugin',
     connection_url: `host=127.0.0.1 port=${host.split(':')[1] ?? ''} user=shop password='a ${SECRET}' dbname=shop`,
+    verify_connection: false,
+  },
+  'database/config/spaced': {
+    plugin_name: 'postgresql-database-plugin',
+    connection_url: `host = 127.0.0.1 port = ${host.split(':')[1] ?? ''} user = shop password = ${SECRET}`,
     verify_connection: false,
   },
   'database/config/mysql': {
@@ -186,6 +194,13 @@ async function writeIdentity(send: Send): Promise<void> {
   await writeAll(send, {
     'identity/entity-alias': { name: 'ann', mount_accessor: accessor, canonical_id: ann.id },
     'identity/group-alias': { name: 'sre', mount_accessor: ldap.accessor, canonical_id: sre.id },
+    'auth/token/roles/on-call': {
+      temporary_access_group: 'staff',
+      allowed_policies: ['reader'],
+      renewable: false,
+      token_type: 'service',
+      token_explicit_max_ttl: '1h',
+    },
     'retail/identity/group': { name: 'visitors', member_entity_ids: [ann.id] },
     'identity/mfa/method/duo': { integration_key: SECRET, secret_key: SECRET, api_hostname: 'duo.invalid' },
     'identity/mfa/login-enforcement/ldap': { mfa_method_ids: [totp.method_id], auth_method_accessors: [ldap.accessor] },

@@ -3,8 +3,12 @@
 export const HIDDEN = '[hidden]';
 
 const SECRET_WORD =
-  '(?:pass(?:word|wd|phrase)?|pwd|secret|token|credentials?|authorization|(?:api|private|secret|account|hmac)[_-]?key)';
+  '(?:pass(?:word|wd|phrase)?|pwd|secret|token|credentials?|authorization|(?:api|private|secret|secret[_-]?access|account|hmac)[_-]?key)';
 const SECRET_FIELD = new RegExp(`(?:^|[_.-]|(?<=bind|user|client|access|auth|db))(?:${SECRET_WORD}|pin|jwt)$`, 'i');
+
+/** What stands before a password in a statement of SQL. */
+const IDENTIFIED_BY = String.raw`identified\s{1,64}(?:with \w+ )?by`;
+const SQL_PASSWORD = String.raw`(?:password|${IDENTIFIED_BY})[\s=]{1,64}`;
 
 /** Each pattern matches only the secret. `{{password}}` is a placeholder, and stays. */
 const SECRET_PARTS: readonly RegExp[] = [
@@ -13,8 +17,13 @@ const SECRET_PARTS: readonly RegExp[] = [
   /(?<=:\/\/)(?!\{\{)[^\s"/:@]+(?=@)/g,
   // A setting in a connection string.
   new RegExp(`(?<=${SECRET_WORD}=)(?!['"]?\\{\\{)(?:'[^']*'|"[^"]*"|[^\\s&;"']+)`, 'gi'),
-  // A literal password in SQL or LDIF.
-  /(?<=(?:password|identified (?:with \w+ )?by)[ =]{1,8}N?')(?!\{\{)(?:[^']|'')+(?=')/gi,
+  // A literal password in SQL: in single quotes, with backslashes, in dollar quotes, in double quotes, or bare.
+  new RegExp(String.raw`(?<=${SQL_PASSWORD}N?')(?!\{\{)(?:[^']|'')+(?=')`, 'gi'),
+  new RegExp(String.raw`(?<=${SQL_PASSWORD}E')(?!\{\{)(?:[^'\\]|''|\\.)+(?=')`, 'gis'),
+  new RegExp(String.raw`(?<=${SQL_PASSWORD}(\$\w{0,64}\$))(?!\{\{).+?(?=\1)`, 'gis'),
+  new RegExp(String.raw`(?<=${IDENTIFIED_BY}\s{1,64}")(?!\{\{)[^"]+(?=")`, 'gi'),
+  new RegExp(String.raw`(?<=\buser \S{1,256} ${IDENTIFIED_BY}\s{1,64})(?!password\b|random\b)\w[\w$#]*`, 'gi'),
+  // The same in LDIF.
   /(?<=^(?:userPassword|unicodePwd)::? )(?!\{\{).+/gim,
 ];
 

@@ -23,7 +23,7 @@ const LEFT_OUT: Readonly<Record<string, readonly string[]>> = {
     'auth/approle/role/\\*/secret-id',
     'auth/aws/(identity-(access|white)list|roletag-(deny|black)list)(/\\*)?',
     'auth/passkey/users/\\*/passkeys(/\\*)?',
-    'auth/token/(accessors|lookup|lookup-self)',
+    'auth/token/(accessors|lookup|lookup-self|roles/\\*/tokens)',
     'gcp/cleanup(/\\*)?',
     'pki/(acme/mgmt/.+|cert-metadata.*|certs.*|eab)',
     'sys/(leases|locked-users|control-group/re(quest|view)s|incidents/exposed|policies/history)(/.+)?',

@@ -46,17 +46,21 @@ const authMethod: Importer = ({ name, data: { type, description, local }, settin
 const TOKEN_ROLE_FIELDS = [
   ...['allowed_entity_aliases', 'allowed_policies', 'allowed_policies_glob', 'disallowed_policies'],
   ...['disallowed_policies_glob', 'orphan', 'path_suffix', 'renewable', 'token_bound_cidrs', 'token_explicit_max_ttl'],
-  ...['token_no_default_policy', 'token_num_uses', 'token_period', 'token_type'],
+  ...['token_no_default_policy', 'token_num_uses', 'token_type'],
 ];
+/** The provider rejects `token_period` beside `token_ttl`, even if one of them is 0. It resets what is left out. */
+const TOKEN_ROLE_TIMES = ['token_max_ttl', 'token_period', 'token_ttl'];
 
-/** Terraform would generate both `token_period` and `token_ttl`, which conflict. */
-const tokenRole: Importer = ({ name, data }) => [
-  {
-    type: 'token_auth_backend_role',
-    id: `auth/token/roles/${name}`,
-    attributes: { role_name: name, ...Object.fromEntries(TOKEN_ROLE_FIELDS.map((field) => [field, data[field]])) },
-  },
-];
+/** A role that the provider cannot describe in full would lose a limit, at the first apply or when it is recreated. */
+const tokenRole: Importer = ({ name, data }) => {
+  if (data.temporary_access_group || (data.token_period && data.token_ttl)) return [];
+  const fields = [...TOKEN_ROLE_FIELDS, ...TOKEN_ROLE_TIMES.filter((field) => data[field])];
+  const attributes = { role_name: name, ...Object.fromEntries(fields.map((field) => [field, data[field]])) };
+  return [{ type: 'token_auth_backend_role', id: `auth/token/roles/${name}`, attributes }];
+};
+
+/** What the database engine shows in place of a password in a connection string. */
+const SERVER_MASK = 'xxxxx';
 
 /**
  * Other plugins require a password in Terraform's configuration. A URL whose password the server has masked would be
@@ -64,8 +68,8 @@ const tokenRole: Importer = ({ name, data }) => [
  */
 const connection: Importer = (object) => {
   const { plugin_name: plugin, connection_details: details } = object.settings;
-  const isImportable =
-    /^(postgresql|mysql)-database-plugin$/.test(String(plugin)) && !JSON.stringify(details).includes(HIDDEN);
+  const isMasked = [HIDDEN, SERVER_MASK].some((mask) => JSON.stringify(details).includes(mask));
+  const isImportable = /^(postgresql|mysql)-database-plugin$/.test(String(plugin)) && !isMasked;
   return isImportable ? byPath('database_secret_backend_connection')(object) : [];
 };
 
