@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { visibleLine } from '@coffer/kernel';
 import type { Values } from '@coffer/secret-files';
 import type { CommandContext } from '../../../command.ts';
 import { CommandError, unlessNotFound, withErrorPrefix } from '../../../command-error.ts';
@@ -35,8 +36,11 @@ export async function importMount(context: CommandContext, mount: KvPath, file: 
 
   // All are read first, so that a denied read writes nothing.
   const updates: Update[] = [];
-  for (const { at, data } of secrets)
-    updates.push({ stored: await inspectSecret(context, at, 'write'), incoming: data, createsEmpty: true });
+  for (const { at, data } of secrets) {
+    if (mount.version === 1 && Object.keys(data).length === 0)
+      print.error(`WARNING! ${visibleLine(at.path)} has no keys, so KV version 1 cannot hold it.`);
+    else updates.push({ stored: await inspectSecret(context, at, 'write'), incoming: data, createsEmpty: true });
+  }
   const code = await updateSecrets(context, updates, true);
   if (mount.version === 2 && !flags.bool('dry-run'))
     for (const { at, custom_metadata: metadata = {} } of described)

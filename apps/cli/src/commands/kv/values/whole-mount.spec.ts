@@ -54,6 +54,13 @@ it('takes custom metadata and empty secrets along, and names deleted ones', asyn
   expect(await exported(copy)).toBe(out);
 });
 
+it('leaves out an empty secret, which KV version 1 cannot hold, and imports the others', async () => {
+  const [source, copy] = [await newMount(2, { empty: {}, later: { k: 'v' } }), await newMount(1)];
+  const { code, err } = await coffer(`kv import ${copy} ${fileWith('empty.json', await exported(source))}`);
+  expect([code, err]).toEqual([0, `WARNING! ${copy}/empty has no keys, so KV version 1 cannot hold it.\n`]);
+  expect(JSON.parse(await exported(copy))).toEqual({ secrets: { later: { data: { k: 'v' } } } });
+});
+
 it('names what it may not read, and does not let that pass for a whole mount', async () => {
   const mount = await newMount(2, { a: { k: 'v' }, b: { k: 'v' }, 'c/d': { k: 'v' } });
   const env = await server.callerWith(`path "${mount}/*" { capabilities = ["read", "list"] }
