@@ -160,6 +160,7 @@ const engines = (host: string): Writes => ({
   'pki/root/generate/internal': { common_name: 'Root', key_type: 'ec', issuer_name: 'root-2027', key_name: 'root-key' },
   'pki/config/urls': { issuing_certificates: ['https://pki.example.com/ca'] },
   'pki/roles/web': { allowed_domains: ['example.com'], allow_subdomains: true, key_type: 'ec' },
+  'pki/roles/bare': { allowed_domains: ['example.com'], key_usage: [] },
   'ssh/config/ca': { generate_signing_key: true, key_type: 'ed25519' },
   'ssh/roles/admin': { key_type: 'ca', allow_user_certificates: true, allowed_users: 'root' },
   'spiffe/config': { trust_domain: 'example.org', jwt_signing_algorithm: 'ES256' },

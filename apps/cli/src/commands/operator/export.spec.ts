@@ -161,9 +161,10 @@ it('writes import blocks, and names what has none', async () => {
   expect(written['sys_policies_acl_reader.import.tf']).toContain('to = vault_policy.sys_policies_acl_reader\n');
   expect(Object.values(written).join()).not.toContain(SECRET);
 
-  // Terraform would write back a masked password, or create a role without its limits.
-  const unsafe = ['database/config/mysql', 'database/config/spaced', 'auth/token/roles/on-call'];
-  for (const path of [...unsafe, 'auth/token/roles/periodic']) expect(out).toContain(`  * ${path}\n`);
+  // Terraform would write back a masked password, or a role without its limits.
+  const connections = ['database/config/mysql', 'database/config/spaced'];
+  const roles = ['auth/token/roles/on-call', 'auth/token/roles/periodic', 'pki/roles/bare'];
+  for (const path of [...connections, ...roles]) expect(out).toContain(`  * ${path}\n`);
   expect(written['auth_token_roles_short.import.tf']).toMatch(/token_max_ttl += 600\n.*token_ttl += 300\n/s);
 });
 

@@ -73,6 +73,12 @@ const connection: Importer = (object) => {
   return isImportable ? byPath('database_secret_backend_connection')(object) : [];
 };
 
+/** The provider takes an empty `key_usage` for an unset one, and would add the default usages. */
+const pkiRole: Importer = (object) => {
+  const { key_usage: usages } = object.data;
+  return Array.isArray(usages) && usages.length > 0 ? byPath('pki_secret_backend_role')(object) : [];
+};
+
 const entity: Importer = ({ name, data }) => [
   { type: 'identity_entity', id: name },
   ...itemsOf(data.aliases).map((alias) => ({
@@ -147,7 +153,7 @@ export const IMPORTERS: Readonly<Record<string, Importer>> = {
   'pki/config/issuers': byPath('pki_secret_backend_config_issuers'),
   'pki/config/urls': byPath('pki_secret_backend_config_urls'),
   'pki/issuer/': ({ mount: at, name }) => [{ type: 'pki_secret_backend_issuer', id: `${at}issuer/${name}` }],
-  'pki/roles/': byPath('pki_secret_backend_role'),
+  'pki/roles/': pkiRole,
   'rabbitmq/roles/': byPath('rabbitmq_secret_backend_role'),
   'spiffe/config': byPath('spiffe_secret_backend_config'),
   'spiffe/role/': byPath('spiffe_secret_backend_role'),
