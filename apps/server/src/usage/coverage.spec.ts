@@ -1,4 +1,5 @@
 import { encodeDataFormat, DATA_FORMAT_RECORD } from '@coffer/core-records';
+import { jest } from '@jest/globals';
 import { DAY_MS, UsageWorld, rule } from './usage-world.fixture.ts';
 
 const HOUR_MS = 3_600_000;
@@ -161,4 +162,15 @@ it('names the recent readers in the preview of a deletion, to a caller who may k
   expect(await preview('kv/metadata/b')).toEqual([]);
   const hidden = await preview('kv/metadata/a', await world.token('janitor', rule('kv/*', 'delete')));
   expect(hidden).toMatchObject([{ type: 'reader', names: [], count: 0, hidden: true }]);
+});
+
+it('does not reject a committed write because its node is being sealed', async () => {
+  const usage = world.whole.node.services()?.usage;
+  if (!usage) throw new Error('the node is sealed');
+  const served = usage.recorder.served.bind(usage.recorder);
+  jest.spyOn(usage.recorder, 'served').mockImplementationOnce((...args) => {
+    usage.stop();
+    return served(...args);
+  });
+  expect((await world.send('kv/data/late', { data: { key: 'value' } })).status).toBe(200);
 });

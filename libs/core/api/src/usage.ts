@@ -113,10 +113,15 @@ export interface UsedRequest {
 
 /** Counts requests in memory, on every node. A promise is returned only while the node starts or stops counting. */
 export interface UsageRecorder {
-  /** Before the request is served or held. @throws RequestError `sealed` */
+  /** Before the request is served or held. @throws RequestError `sealed`, `standby` */
   authorized(request: UsedRequest): MaybePromise<void>;
-  /** After a handler has succeeded. @param response before it was wrapped @throws RequestError `sealed` */
-  served(request: UsedRequest, response: Response | undefined): MaybePromise<void>;
+  /**
+   * After a handler has succeeded.
+   *
+   * @param response before it was wrapped
+   * @throws RequestError `sealed` or `standby`, unless the request has written
+   */
+  served(request: UsedRequest, response: Response | undefined, hasWritten: boolean): MaybePromise<void>;
   /** What a request does at other paths than its own. */
   accessed(request: UsedRequest, accesses: readonly IndirectAccess[]): void;
   loggedIn(mount: LiveMount, login: LoginAuth): void;

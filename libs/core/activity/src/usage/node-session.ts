@@ -114,10 +114,12 @@ export class NodeSession {
    * What a request must wait for, if anything. A crash is noticed only once the ledger has the session, and nothing
    * can be stored after its last checkpoint.
    *
+   * @param hasWritten a 503 says that a request had no effect, so such a request only waits for another flush
    * @throws RequestError `sealed`; `standby` if its site was demoted meanwhile
    */
-  admit(): Promise<void> | undefined {
+  admit(hasWritten = false): Promise<void> | undefined {
     if (this.#state === 'open') return undefined;
+    if (hasWritten && this.#state !== 'new') return this.#leave();
     if (this.#state === 'suspended') return this.#admitAfterSuspension();
     if (this.#state !== 'new') return this.#stopped.promise.then(() => Promise.reject(new RequestError('sealed')));
     return (this.#opening ??= this.open());
@@ -133,12 +135,10 @@ export class NodeSession {
   end(): Promise<void> {
     if (this.#state === 'stopped') return Promise.resolve();
     this.#state = 'ending';
-    return this.#briefly(this.#logged(() => this.#flushLast()));
+    return this.#leave();
   }
 
-  /**
-   * Before the node is removed, or its site demoted: as `end`, but the session opens again if the node stays in service.
-   */
+  /** As `end`, before the node is removed or its site demoted. The session opens again if the node stays. */
   suspend(): Promise<void> {
     const { clock, sites } = this.#deps;
     if (this.#state === 'ending' || this.#state === 'stopped' || sites.isPassive?.()) return Promise.resolve();
@@ -147,12 +147,17 @@ export class NodeSession {
       this.#state = 'suspended';
       this.#suspension = this.#awaitResumption();
     }
-    return this.#briefly(this.#logged(() => this.#flushLast()));
+    return this.#leave();
   }
 
   /** Ends a suspension early. */
   resume(): void {
     this.#suspendedUntilMs = 0;
+  }
+
+  /** Stores the counts with a last checkpoint. Never rejects, and waits only briefly. */
+  #leave(): Promise<void> {
+    return this.#briefly(this.#logged(() => this.#flushLast()));
   }
 
   async #awaitResumption(): Promise<void> {

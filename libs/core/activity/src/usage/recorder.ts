@@ -188,7 +188,7 @@ export class Recorder implements UsageRecorder {
     return this.#session.admit();
   }
 
-  served(used: UsedRequest, response: Response | undefined): MaybePromise<void> {
+  served(used: UsedRequest, response: Response | undefined, hasWritten: boolean): MaybePromise<void> {
     const { route, operation, fields } = used;
     if (!route) return undefined;
     const { mount, relativePath, path } = route;
@@ -199,11 +199,11 @@ export class Recorder implements UsageRecorder {
       if (WRITES.has(operation))
         for (const [ordinary, other] of path?.actsAs?.(fields ?? {}, operation) ?? [])
           if (WRITES.has(ordinary)) this.#countSecret(used, mount, other, ordinary, undefined);
-      return this.#session.admit();
+      return this.#session.admit(hasWritten);
     }
     const facts = roleFactsOf(route, operation);
     if (facts) this.#countOnce(roleUse(mount.entry, facts));
-    return facts || path?.login ? this.#session.admit() : undefined;
+    return facts || path?.login ? this.#session.admit(hasWritten) : undefined;
   }
 
   accessed(used: UsedRequest, accesses: readonly IndirectAccess[]): void {

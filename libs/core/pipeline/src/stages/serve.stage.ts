@@ -40,7 +40,7 @@ export async function serve(run: ServingRun): Promise<Answered> {
     run.isCommitted = true;
     reauthorization.afterCommit();
     await leadership.afterCommit(hasWritten);
-    const counting = run.services.usage.recorder.served(run, run.content);
+    const counting = run.services.usage.recorder.served(run, run.content, hasWritten);
     if (counting) await counting;
     const work = outcome.response?.afterCommit;
     return work ? await afterCommit(run, outcome, work) : outcome;
