@@ -60,7 +60,11 @@ export interface OwnedObjects {
 }
 
 export interface Owners {
-  /** The caller as an owner. For an approved request, that is the requester. */
+  /**
+   * The caller as the owner of a sync association. For an approved request, that is the requester.
+   *
+   * @throws RequestError `permission-denied` for a token for temporary access
+   */
   of(context: CoreRequestContext): Promise<Owner>;
   /**
    * The caller as the owner of a sync destination, a webhook or a secret rotation.
