@@ -158,3 +158,26 @@ it('closes the connection when the time is up, also after a failover', async () 
   assert.match(stderr, /terminating connection/);
   await eventually('no access is listed', async () => (await listed()).length === 0);
 });
+
+it('takes all other access away while a lease cannot be revoked', async () => {
+  const exists = async (path) => (await start(['read', path], cluster.token).ended).code === 0;
+  async function failsForLease(line) {
+    const { code, stderr } = await start(line.split(' '), cluster.token).ended;
+    assert.equal(code, 2);
+    assert.match(stderr, /may still be valid: db\/creds\/shop\//);
+  }
+  await write('sys/mfa/method/totp/phone', { issuer: 'Coffer' });
+  await must('project create -emergency-mfa=phone shop');
+  const { ended, user } = await openSession();
+  postgresql.run('ALTER ROLE manager NOSUPERUSER');
+  await failsForLease('project create -remove-on-call=prod -protect=dev shop');
+  assert.equal(await exists('auth/token/roles/project.shop.prod.emergency'), false);
+  const put = await start(['kv', 'put', 'secret/shop/dev', 'A=1'], people.olga.token).ended;
+  assert.match(put.stderr, /approval/);
+  for (let run = 0; run < 2; run++) await failsForLease('project delete -yes shop');
+  assert.equal(await exists('sys/policies/acl/project.shop.approver'), false);
+  postgresql.run('ALTER ROLE manager SUPERUSER');
+  await must('project delete -yes shop');
+  assertNoRole(user);
+  await ended;
+});

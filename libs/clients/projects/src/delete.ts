@@ -42,13 +42,14 @@ async function planSteps(send: SendRequest, stored: StoredSettings): Promise<Del
     if (data?.type === 'internal') groups.push(data);
   }
   for (const group of groups) steps.push(deleteStep(`group ${group.name}`, groupIdPath(group)));
+  const { deletions, endings } = await planRoleRemovals(send, project);
+  steps.push(...endings);
   // The settings go last, so that the next run finds what an interrupted one left.
   steps.push(deleteStep(`group ${found.data.name}`, stored.path, found.etag));
   // The mark stops other commands from adding objects, so only the reads that follow it find them all.
   const mark = settingsStep(stored, { ...settings, coffer_project: BEING_DELETED });
   // Tokens can be issued until their role is gone, so the rest waits for a read that finds none.
-  const { steps: endings } = await planRoleRemovals(send, project);
-  const all = endings.length > 0 ? [...endings, ...steps.map(provisional)] : steps;
+  const all = deletions.length > 0 ? [...deletions, ...steps.map(provisional)] : steps;
   const ordered = stored.isBeingDeleted ? all : [mark, ...all.map(provisional)];
   return { ...mergePlans([{ steps: ordered }]), settings, groups: [...groups, found.data] };
 }

@@ -84,6 +84,6 @@ export async function planObjects(
     plans.push(...(await Promise.all([planPolicy(send, named, rules), planGroup(send, named)])));
   }
   // Access is taken away first, and a role comes after the policies that guard it.
-  const removals = stored ? await planRoleRemovals(send, stored, project) : {};
-  return mergePlans([removals, ...plans, await planRoles(send, project, stored)]);
+  const { deletions = [], endings = [] } = stored ? await planRoleRemovals(send, stored, project) : {};
+  return mergePlans([{ steps: deletions }, ...plans, await planRoles(send, project, stored), { steps: endings }]);
 }

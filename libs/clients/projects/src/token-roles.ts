@@ -1,7 +1,7 @@
 /* Compares the token roles for temporary access with those on the server. */
 import { accessRoleName, readerRole, roleName, tokenRolePath } from './names.ts';
 import { deleteStep, mergePlans, nameTaken, ownedObjectStep } from './plan.ts';
-import type { Plan } from './plan.ts';
+import type { Plan, Step } from './plan.ts';
 import { ACCESS_KINDS, offersAccess, onCallEnvironments } from './project.ts';
 import type { AccessKind, Project, ProjectEnvironment } from './project.ts';
 import { read } from './request.ts';
@@ -26,14 +26,25 @@ const roleFields = ({ name }: Project, environment: ProjectEnvironment): RoleFie
 const hasFields = (stored: RoleFields, wanted: RoleFields): boolean =>
   Object.entries(wanted).every(([field, value]) => JSON.stringify(stored[field]) === JSON.stringify(value));
 
-/** Deleting a role ends its tokens. Ending each of them as well waits for its leases. */
-async function planRemoval(send: SendRequest, project: string, environment: string, kind: AccessKind): Promise<Plan> {
+export interface RoleRemovals {
+  /** Deleting a role ends its tokens at once. */
+  readonly deletions: readonly Step[];
+  /** Each waits for a token's leases, and fails while a database is down. So no step that takes access away follows. */
+  readonly endings: readonly Step[];
+}
+
+async function planRemoval(
+  send: SendRequest,
+  project: string,
+  environment: string,
+  kind: AccessKind,
+): Promise<RoleRemovals> {
   const name = accessRoleName(project, environment, kind);
   const { data, etag } = await read(send, tokenRolePath(name));
-  const deletion = data ? [deleteStep(`token role ${name}`, tokenRolePath(name), etag)] : [];
+  const deletions = data ? [deleteStep(`token role ${name}`, tokenRolePath(name), etag)] : [];
   const accesses = await listAccessOfRole(send, { project, environment, kind });
   const endings = accesses.map((access) => deleteStep(describeAccess(access), accessPath(access)));
-  return mergePlans([{ steps: [...deletion, ...endings] }]);
+  return { deletions, endings };
 }
 
 /**
@@ -43,12 +54,16 @@ async function planRemoval(send: SendRequest, project: string, environment: stri
  * @param project the wanted ones; undefined if the project is deleted
  * @throws ProjectError
  */
-export async function planRoleRemovals(send: SendRequest, stored: Project, project?: Project): Promise<Plan> {
-  const plans: Plan[] = [];
+export async function planRoleRemovals(send: SendRequest, stored: Project, project?: Project): Promise<RoleRemovals> {
+  const removals: RoleRemovals[] = [];
   for (const { name } of onCallEnvironments(stored))
     for (const kind of ACCESS_KINDS)
-      if (!project || !offersAccess(project, name, kind)) plans.push(await planRemoval(send, stored.name, name, kind));
-  return mergePlans(plans);
+      if (!project || !offersAccess(project, name, kind))
+        removals.push(await planRemoval(send, stored.name, name, kind));
+  return {
+    deletions: removals.flatMap(({ deletions }) => deletions),
+    endings: removals.flatMap(({ endings }) => endings),
+  };
 }
 
 /** Writes the roles that the project offers. @param stored the settings on the server, if any @throws ProjectError */
