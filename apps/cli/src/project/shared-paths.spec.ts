@@ -57,6 +57,33 @@ it.each([
   expect(await coffer(`project create -shared=dev=${path} shop`)).toMatchObject(failure(code, text));
 });
 
+it("shares another project's environment only whole, as a part would hide the rules of its writers", async () => {
+  const part = await coffer('project create -force -shared=dev=secret/shop/dev/db other');
+  expect(part).toMatchObject(failure(2, 'Share secret/shop/dev whole'));
+  await must('project create -force -shared=dev=secret/shop/dev other');
+  await must('project add -role=viewer other entity/developer');
+  await must('kv put secret/shop/dev/db A=1', team.developer);
+  await must('project create -remove-shared=dev=secret/shop/dev other');
+  await must('project remove other entity/developer');
+});
+
+it('creates no environment unasked whose secrets another project already shares', async () => {
+  await must('project create -shared=dev=secret/bank -shared=dev=secret/till/prod/db early');
+  const reason = 'The project early shares secret/bank, so its owners can let anybody read secret/bank/prod';
+  expect(await coffer('project create -protect=prod bank')).toMatchObject(failure(2, reason));
+  await must('project create -force -protect=prod bank');
+  await must('project create bank');
+  const remedy = 'project create -remove-shared=dev=secret/till/prod/db early';
+  expect(await coffer('project create -force till')).toMatchObject(failure(2, remedy));
+  await must(remedy);
+  await must('project create till');
+});
+
+it('says that a path to remove is not granted', async () => {
+  const output = await must('project create -remove-shared=dev=secret/mial -remove-credentials=dev=db/creds/x shop');
+  for (const path of ['secret/mial', 'db/creds/x']) expect(output).toContain(`dev does not grant ${path}`);
+});
+
 it('shares only with -force what the administrator may not read', async () => {
   const rules = ['sys/policies/acl/project.*', 'identity/*', 'secret/metadata/*'].map(
     (path) => `path "${path}" { capabilities = ["create", "read", "update", "list"] }`,

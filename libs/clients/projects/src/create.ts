@@ -2,7 +2,7 @@ import { checksum } from './checksum.ts';
 import { connectionsOf, unboundConnections } from './connect/stored-connections.ts';
 import { holdersOf } from './dependents.ts';
 import { planObjects, policyNames } from './objects.ts';
-import { projectWith, resolveOptions } from './options.ts';
+import { projectWith, resolveOptions, unmatchedRemovals } from './options.ts';
 import type { ProjectOptions, ResolvedOptions } from './options.ts';
 import { mergePlans, nameTaken, planFailure, savesSettings, settingsStep, writeStep } from './plan.ts';
 import type { CommandPlan, ConditionalPlan, Plan, Progress, Step } from './plan.ts';
@@ -20,7 +20,7 @@ import {
   withSettings,
 } from './settings.ts';
 import type { StoredSettings } from './settings.ts';
-import { sharingRisks } from './shared-paths.ts';
+import { checkSharing } from './shared-paths.ts';
 
 export interface ProjectPlan extends CommandPlan {
   readonly project: Project;
@@ -104,12 +104,14 @@ async function planChange(send: SendRequest, settings: StoredSettings, options: 
   const added = policyNames(project).filter((policy) => !stored || !policyNames(stored).includes(policy));
   const { holders, unknown } = await holdersOf(send, added);
   const risks = holders.map((text) => `${text} They get its access.`);
-  risks.push(...(await sharingRisks(send, project, stored)));
+  const sharing = await checkSharing(send, project, stored);
+  risks.push(...sharing.risks);
   if (stored && stored.mount !== project.mount) risks.push(`The project's secrets stay in ${stored.mount}.`);
   const metadata = { ...withSettings(settings.metadata, project), checksum: checksumOf(project) };
   return mergePlans([
     found.data && !stored ? nameTaken(`group ${settings.groupName}`) : {},
     { conflicts: unboundConnections(project, connectionsOf(project, found.data)) },
+    { conflicts: sharing.conflicts, warnings: unmatchedRemovals(stored, options) },
     mount,
     // The settings reserve the other names, so that the next run recognizes what an interrupted one wrote.
     { steps: isSameMetadata(metadata, settings.metadata) ? [] : [settingsStep(settings, metadata)] },

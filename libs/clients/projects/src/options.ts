@@ -107,6 +107,20 @@ function checkNamedEnvironments(project: Project, options: ProjectOptions): void
     for (const name of names) checkEnvironment(field, project, name);
 }
 
+/** Warns of the paths to remove that are not granted: after a misspelling, the access stays. */
+export function unmatchedRemovals(stored: Project | undefined, options: ProjectOptions): readonly string[] {
+  const { removeCredentials = [], removeShared = [] } = options;
+  const settingsOf = (name: string): ProjectEnvironment | undefined =>
+    stored?.environments.find((each) => each.name === name);
+  const unmatched = [
+    ...removeCredentials.filter(({ environment, path }) => !settingsOf(environment)?.credentials?.includes(path)),
+    ...removeShared.filter(
+      ({ environment, path }) => !settingsOf(environment)?.shared?.map(sharedPathText).includes(path),
+    ),
+  ];
+  return unmatched.map(({ environment, path }) => `${environment} does not grant ${path}, so it is not removed.`);
+}
+
 /** @throws ProjectError */
 export function projectWith(stored: Project | undefined, options: ResolvedOptions): Project {
   const existing = stored?.environments.map(({ name }) => name) ?? [];

@@ -1,9 +1,10 @@
 /* KV secrets outside of a project that the readers of an environment may read too. */
 import { checkPath, groupPath, invalid, isName, settingsName } from './names.ts';
-import { sharedPathText } from './project.ts';
+import { environmentPath, sharedPathText } from './project.ts';
 import type { Project, SharedPath } from './project.ts';
 import { optionalRequest, read, readMounts } from './request.ts';
 import type { SendRequest } from './request.ts';
+import { listProjects, projectOf } from './settings.ts';
 import type { Group } from './settings.ts';
 
 /** @param path such as `secret/shared/stripe` @throws ProjectError unless it is below a KV version 2 mount */
@@ -16,12 +17,12 @@ export async function findSharedPath(send: SendRequest, path: string): Promise<S
   return { mount, name: path.slice(mount.length) };
 }
 
-/** The name of the project in whose folder a path is, if any. */
-async function owningProject(send: SendRequest, { mount, name }: SharedPath): Promise<string | undefined> {
+/** The project in whose folder a path is, if any. */
+async function owningProject(send: SendRequest, { mount, name }: SharedPath): Promise<Project | undefined> {
   const [folder = ''] = name.split('/');
   if (!isName(folder)) return undefined;
   const { data } = await read<Group>(send, groupPath(settingsName(folder)));
-  return data?.metadata?.coffer_project && data.metadata.mount === mount ? folder : undefined;
+  return data?.metadata?.mount === mount ? projectOf(folder, data) : undefined;
 }
 
 /** Whether the caller reads both the secret and the folder of that name. */
@@ -32,21 +33,65 @@ async function mayRead(send: SendRequest, { mount, name }: SharedPath): Promise<
   return paths.every((path) => capabilities[path]?.some((each) => each === 'read' || each === 'root'));
 }
 
-const sharedPathsOf = ({ environments }: Project): ReadonlyMap<string, SharedPath> =>
-  new Map(
-    environments.flatMap(({ name, shared = [] }) => shared.map((path) => [`${name}=${sharedPathText(path)}`, path])),
-  );
+interface Share {
+  readonly environment: string;
+  readonly path: SharedPath;
+}
 
-/** Owners choose who reads a shared path, so a new one must be the caller's to give. @throws ProjectError */
-export async function sharingRisks(send: SendRequest, project: Project, stored?: Project): Promise<readonly string[]> {
-  const known = stored ? sharedPathsOf(stored) : new Map<string, SharedPath>();
-  const risks: string[] = [];
-  for (const [grant, path] of sharedPathsOf(project)) {
-    if (known.has(grant)) continue;
-    const effect = `the owners of ${project.name} could then let anybody read it.`;
-    const owner = await owningProject(send, path);
-    if (owner) risks.push(`${sharedPathText(path)} belongs to the project ${owner}, and ${effect}`);
-    if (!(await mayRead(send, path))) risks.push(`You may not read ${sharedPathText(path)} yourself, and ${effect}`);
+/** `-force` accepts the risks, but not the conflicts. */
+type Objections = Readonly<Record<'risks' | 'conflicts', string[]>>;
+
+const sharesOf = ({ environments }: Project): readonly Share[] =>
+  environments.flatMap(({ name, shared = [] }) => shared.map((path) => ({ environment: name, path })));
+
+/** As `-shared` takes it. */
+const shareText = ({ environment, path }: Share): string => `${environment}=${sharedPathText(path)}`;
+
+const environmentPaths = (project: Project): readonly string[] =>
+  project.environments.map(({ name }) => environmentPath(project, name));
+
+const isBelow = (path: string, folder: string): boolean => path.startsWith(`${folder}/`);
+
+/** The rules for a part of an environment would be more specific than those of its writers. */
+const HIDES_WRITES = 'so members of both projects could no longer change it';
+
+/** Owners choose who reads a shared path, so a new one must be the caller's to give. */
+async function checkNewShare(send: SendRequest, project: Project, path: SharedPath, found: Objections): Promise<void> {
+  const text = sharedPathText(path);
+  const effect = `the owners of ${project.name} could then let anybody read it.`;
+  const owner = await owningProject(send, path);
+  const whole = owner && environmentPaths(owner).find((folder) => isBelow(text, folder));
+  if (whole)
+    found.conflicts.push(
+      `${text} is a part of an environment, ${HIDES_WRITES}. Share ${whole} whole, or move the secret out of it.`,
+    );
+  else if (owner) found.risks.push(`${text} belongs to the project ${owner.name}, and ${effect}`);
+  if (!(await mayRead(send, path))) found.risks.push(`You may not read ${text} yourself, and ${effect}`);
+}
+
+/** A path may have been shared before it became a project's environment. */
+function checkNewEnvironment(folder: string, other: Project, found: Objections): void {
+  for (const share of sharesOf(other)) {
+    const text = sharedPathText(share.path);
+    const fact = `The project ${other.name} shares ${text}`;
+    const remedy = `project create -remove-shared=${shareText(share)} ${other.name}`;
+    if (isBelow(text, folder)) found.conflicts.push(`${fact}, ${HIDES_WRITES}. Run "${remedy}" first.`);
+    else if (text === folder || isBelow(folder, text))
+      found.risks.push(`${fact}, so its owners can let anybody read ${folder}.`);
   }
-  return risks;
+}
+
+/** Checks the project's new shared paths, and what others share of its new environments. @throws ProjectError */
+export async function checkSharing(send: SendRequest, project: Project, stored?: Project): Promise<Objections> {
+  const found: Objections = { risks: [], conflicts: [] };
+  const knownShares = stored ? sharesOf(stored).map(shareText) : [];
+  for (const share of sharesOf(project))
+    if (!knownShares.includes(shareText(share))) await checkNewShare(send, project, share.path, found);
+
+  const knownFolders = stored ? environmentPaths(stored) : [];
+  const newFolders = environmentPaths(project).filter((folder) => !knownFolders.includes(folder));
+  const projects = newFolders.length > 0 ? await listProjects(send) : [];
+  for (const other of projects.filter(({ name }) => name !== project.name))
+    for (const folder of newFolders) checkNewEnvironment(folder, other, found);
+  return found;
 }
