@@ -203,6 +203,20 @@ describe('the token', () => {
         await expect(hold(token, { type }, path)).rejects.toThrow('cannot create tokens');
   });
 
+  it("syncs no secret, even if its entity's policies allow that", async () => {
+    const destination = 'sys/sync/destinations/gh/ci';
+    const repository = { repository_owner: 'acme', repository_name: 'shop' };
+    await server.write(destination, { ...repository, access_token: 'example', enterprise_url: receiver.url });
+    const policy = `path "${destination}/associations/set" { capabilities = ["update"] }`;
+    await server.write('sys/policies/acl/sync', { policy });
+    const ann = await person(['on-call']);
+    await server.write(`identity/entity/id/${ann.id}`, { policies: ['sync'] });
+    const { client_token: token } = await grant(ann);
+    const set = post(token, `${destination}/associations/set`, { mount: 'secret', secret_name: 'shop/prod' });
+    await expect(set).rejects.toThrow('temporary access cannot sync');
+    expect(JSON.stringify(await server.read(`${destination}/associations`))).not.toContain('shop/prod');
+  });
+
   it('takes what it has wrapped with it, also after a rewrap', async () => {
     const ann = await person(['on-call']);
     const { client_token: token } = await grant(ann);
@@ -316,5 +330,39 @@ describe('project create -on-call', () => {
     await server.write('auth/token/roles/project.taken.prod.on-call', {});
     expect(await coffer('project create -on-call=prod=1h taken')).toMatchObject(failure(2, 'not part of the project'));
     expect(await must('project create -on-call=dev=1h taken')).toContain('-protect=dev');
+  });
+});
+
+describe('standing access', () => {
+  it('is named by "create", "add" and "show", without the roles that give temporary access', async () => {
+    await server.write('sys/policies/acl/wide', { policy: 'path "secret/data/bank/*" { capabilities = ["read"] }' });
+    const [max, ann, bob] = [await person([], ['wide']), await person([]), await person([])];
+    await server.write(`identity/entity/id/${max.id}`, { policies: ['wide'] });
+    const readersIn = (output: string): string | undefined =>
+      /secret\/bank\/prod can be read without asking by: (.*)/.exec(output)?.[1];
+    expect(readersIn(await must('project create -protect=prod bank'))).toBeUndefined();
+    expect(readersIn(await must('project create -on-call=prod=1h bank'))).toContain(max.name);
+    expect(readersIn(await must(`project add -role=on-call bank entity/${ann.name}`))).toBeUndefined();
+    expect(readersIn(await must(`project add -role=on-call bank entity/${max.name}`))).toContain(max.name);
+    expect(await must(`project add -role=approver bank entity/${bob.name}`)).toContain(
+      'The role approver reads secret/bank/prod without asking',
+    );
+    const shown = readersIn(await must('project show bank'));
+    expect(shown).toContain(bob.name);
+    expect(shown).not.toMatch(new RegExp(`${ann.name}|project\\.bank`));
+  });
+
+  it("leaves an environment's credentials and shared paths out of the role approver", async () => {
+    await server.write('totp/keys/till', { generate: true, issuer: 'Coffer', account_name: 'till' });
+    for (const name of ['mail', 'till/prod']) await server.write(`secret/data/${name}`, { data: { A: name } });
+    await must('project create -protect=prod -credentials=prod=totp/code/till -shared=prod=secret/mail till');
+    const bob = await person(['approver'], ['default'], 'till');
+    const paths = ['secret/data/till/prod', 'totp/code/till', 'secret/data/mail'];
+    const readable = (): Promise<boolean[]> => Promise.all(paths.map((path) => reads(bob.token, path)));
+    expect(await readable()).toEqual([true, true, true]);
+    await must('project create -on-call=prod=1h till');
+    expect(await readable()).toEqual([true, false, false]);
+    await must(`project add -role=reader -env=prod till entity/${bob.name}`);
+    expect(await readable()).toEqual([true, true, true]);
   });
 });

@@ -2,10 +2,10 @@ import { repositoryWarnings } from './connect/auth-mount.ts';
 import { listConnections } from './connect/stored-connections.ts';
 import { displayName, ensureIdentity, findCandidate, loginWarnings } from './identities.ts';
 import type { Candidate, Identity } from './identities.ts';
-import { invalid, rolesOf, settingsName } from './names.ts';
+import { invalid, readerRole, rolesOf, settingsName } from './names.ts';
 import type { Role } from './names.ts';
 import { USER_METHODS } from './policies.ts';
-import { offersAccess } from './project.ts';
+import { environmentPath, offersAccess, readOnRequest } from './project.ts';
 import type { Project } from './project.ts';
 import { checkProtection } from './protection.ts';
 import { ProjectError, adviceRequest } from './request.ts';
@@ -42,6 +42,15 @@ const mayBeWorkload = ({ login, found }: Candidate): boolean =>
     (method) => method !== undefined && (method === 'jwt' || !USER_METHODS.includes(method)),
   );
 
+/** It needs no access review, so it also reaches owners, and covers a group whose members have not logged in. */
+const standingRoleWarnings = (project: Project, role: Role): readonly string[] =>
+  readOnRequest(project)
+    .filter(({ name }) => role === 'approver' || role === readerRole(name))
+    .map(
+      ({ name }) =>
+        `The role ${role} reads ${environmentPath(project, name)} without asking, and without a time limit.`,
+    );
+
 /** Checks all names before it writes. @throws ProjectError */
 export async function addMembers(
   send: SendRequest,
@@ -66,6 +75,8 @@ export async function addMembers(
       );
     if (!found || !group[`member_${type}_ids`]?.includes(found.id)) added.set(found?.id ?? name, candidate);
   }
+  const byRole = added.size > 0 ? standingRoleWarnings(project, role) : [];
+  warnings.push(...byRole);
   if (!dryRun && added.size > 0) {
     const add: Member[] = [];
     for (const each of added.values()) add.push({ ...each, role, id: (await ensureIdentity(send, each)).id });
@@ -77,6 +88,7 @@ export async function addMembers(
       entities.map(({ id }) => id),
     );
     warnings.push(...protection.warnings, ...protection.unknown.map((text) => `Could not check ${text}.`));
+    if (byRole.length === 0) warnings.push(...protection.standingAccess);
     warnings.push(...(await repositoryWarnings(send, protection.groupMembers, connections)));
   }
   return { changed: [...added.values()].map(({ name }) => ({ name, role })), warnings };

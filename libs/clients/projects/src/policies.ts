@@ -1,6 +1,6 @@
 import { accessRoleName, groupPath, readerRole, roleName, rolesOf, settingsName, tokenRolePath } from './names.ts';
 import type { Role } from './names.ts';
-import { ACCESS_KINDS, offersAccess, onCallEnvironments } from './project.ts';
+import { ACCESS_KINDS, offersAccess, onCallEnvironments, readOnRequest } from './project.ts';
 import type { Project, ProjectEnvironment, SharedPath } from './project.ts';
 import { checkProject } from './settings.ts';
 
@@ -66,12 +66,13 @@ function environmentRules(project: Project, environment: ProjectEnvironment, rol
   const access = { mayRead, mayWrite: role === 'developer' || role === 'owner', needsApproval: isProtected };
   const own = secretRules(project, { mount: project.mount, name: `${project.name}/${name}` }, access);
   if (!mayRead) return own;
-  return [
-    ...own,
+  const grants = [
     ...credentials.map((path) => rule(path, ['read'])),
     ...shared.flatMap((path) => secretRules(project, path, { mayRead })),
-    rule('sys/events/subscribe/kv*', ['read']),
   ];
+  // Approvers read the secrets to review changes. They need no standing access to what others must request.
+  const onlyReviews = role === 'approver' && readOnRequest(project).includes(environment);
+  return [...own, ...(onlyReviews ? [] : grants), rule('sys/events/subscribe/kv*', ['read'])];
 }
 
 /** An approval is for a need of the moment, so it cannot be kept for later. */

@@ -18,7 +18,7 @@ export interface ProjectReport {
   /** Undefined if the caller may not read them. */
   readonly members: readonly Member[] | undefined;
   readonly connections: readonly Connection[];
-  /** Manual edits, unfinished changes, missing approvers, and clients that need no approval. */
+  /** Manual edits, unfinished changes, missing approvers, and clients that need no approval or temporary access. */
   readonly warnings: readonly string[];
   /** What the token or the server could not check. */
   readonly unknown: readonly string[];
@@ -61,7 +61,7 @@ export async function showProject(send: SendRequest, name: string): Promise<Proj
     ...(objects ? [] : ['whether the policies match the settings']),
   ];
   const protection = await checkProtection(send, project);
-  warnings.push(...protection.warnings);
+  warnings.push(...protection.warnings, ...protection.standingAccess);
   unknown.push(...protection.unknown);
   const connections = await listConnections(send, project);
   const names = [...(members ?? []).map((member) => member.name), ...protection.groupMembers];
