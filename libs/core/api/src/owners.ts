@@ -61,7 +61,7 @@ export interface OwnedObjects {
 
 export interface Owners {
   /**
-   * The caller as the owner of a sync association. For an approved request, that is the requester.
+   * The caller as an owner. For an approved request, that is the requester.
    *
    * @throws RequestError `permission-denied` for a token for temporary access
    */
@@ -69,7 +69,7 @@ export interface Owners {
   /**
    * The caller as the owner of a sync destination, a webhook or a secret rotation.
    *
-   * @throws RequestError `bad-request` if it would be paused at once
+   * @throws RequestError as `of`; `bad-request` if it would be paused at once
    */
   ofReceiver(context: CoreRequestContext): Promise<Owner>;
   /**

@@ -1,6 +1,6 @@
 /* Finds, authorizes and reads the secret of an association. */
 import type { CoreRequestContext, IndirectAccess, LiveMount } from '@coffer/core-api';
-import { isVisible, permits, requireAccess } from '@coffer/core-authorizer';
+import { isVisible, permits, requireAccess, requireLastingAccess } from '@coffer/core-authorizer';
 import type { Requester } from '@coffer/core-authorizer';
 import { ReadOnlyMountView, pauseError } from '@coffer/core-records';
 import { asFolder, trustedMs, withoutSlashes } from '@coffer/kernel';
@@ -59,6 +59,7 @@ export function requireRead(context: CoreRequestContext, mount: LiveMount, name:
   const access = { namespace: context.request.namespace, path, operation: 'read' } as const;
   const message = `permission denied: the request also needs read on ${what}, without MFA or a control group`;
   requireAccess(context, { ...access, data: {} }, message);
+  requireLastingAccess(context, 'a synced copy');
   return { ...access, mount };
 }
 

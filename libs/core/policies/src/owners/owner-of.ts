@@ -1,16 +1,17 @@
 import type { CoreRequestContext, KnownParts, Owner } from '@coffer/core-api';
+import { requireLastingAccess } from '@coffer/core-authorizer';
 import { assert, clientName } from '@coffer/kernel';
-import { RequestError } from '@coffer/sdk';
 
 /** Clients choose how deep a tree of tokens is. */
 const ANCESTORS_MAX = 256;
 
-/** The caller as an owner. */
+/** See `Owners.of`. */
 export async function ownerOf(
   { tokens, router }: Pick<KnownParts, 'tokens' | 'router'>,
   { token, request, nowMs }: CoreRequestContext,
 ): Promise<Owner> {
   assert(token !== undefined, 'only a request with a token can own something');
+  requireLastingAccess({ token }, 'what it sets up');
   const { namespace, policies, entityId, loginAlias, noIdentityPolicies, actorId, makerId, laterMakerIds } = token;
   let first = token;
   // Terraform works with a child token, and revokes it.
@@ -30,14 +31,4 @@ export async function ownerOf(
     makerIds: makerId ? [makerId, ...(laterMakerIds ?? [])] : [],
     origin: { saltedId, type, expiresMs, role, mountAccessor, names, policies: first.policies },
   };
-}
-
-/** See `Owners.of`. */
-export async function associationOwnerOf(
-  deps: Pick<KnownParts, 'tokens' | 'router'>,
-  context: CoreRequestContext,
-): Promise<Owner> {
-  if (context.token?.temporaryGroupId === undefined) return ownerOf(deps, context);
-  const reason = 'a token for temporary access cannot sync a secret, since the copy would outlast it';
-  throw new RequestError('permission-denied', `permission denied: ${reason}. Use a login that may read the secret`);
 }

@@ -1,7 +1,7 @@
 import type { Finding, Owners } from '@coffer/core-api';
 import { definePart } from '@coffer/core-define-part';
 import { departureOf, receiverOwnerOf } from './departure.ts';
-import { associationOwnerOf } from './owner-of.ts';
+import { ownerOf } from './owner-of.ts';
 import { OwnerRights } from './owner-rights.ts';
 import { ownerLostAccess, pacedScan } from './owners.conditions.ts';
 
@@ -11,7 +11,7 @@ export const owners = definePart({
   needs: ['authorizer', 'identity', 'mounts', 'router', 'tokens'],
   uses: ['events', 'secretRotations', 'sync'],
   create: (deps): Owners & { readonly findings: () => Promise<readonly Finding[]> } => ({
-    of: (context) => associationOwnerOf(deps, context),
+    of: (context) => ownerOf(deps, context),
     ofReceiver: (context) => receiverOwnerOf(deps, context),
     departureOf: (owner) => departureOf(deps, owner),
     rights: () => new OwnerRights(deps),

@@ -1,7 +1,7 @@
 /* A rotation follows its secret to a new path. */
 import { ROTATIONS_PATH } from '@coffer/core-api';
 import type { CoreRequestContext, SecretsMove } from '@coffer/core-api';
-import { requireAccess } from '@coffer/core-authorizer';
+import { requireAccess, requireLastingAccess } from '@coffer/core-authorizer';
 import { loopShare } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import { RotatedSecret } from './rotated-secret.ts';
@@ -17,6 +17,7 @@ function requireSet(context: CoreRequestContext, { path }: RotatedSecret): void 
     `permission denied: moving a rotated secret also needs update and sudo on "${access.path}", without MFA, a ` +
       'control group or parameter rules. Or first unset its rotation',
   );
+  requireLastingAccess(context, 'a rotation at the new path');
 }
 
 /** See `SecretRotations.followMove`. */
