@@ -8,6 +8,10 @@ import type { Review } from '../commands/approval-text.ts';
 /** Each poll is in the audit log, so a long wait slows down. */
 const [POLL_MS_MIN, POLL_MS_MAX] = [250, 3000];
 
+const OUTDATED =
+  "The project's token role has changed or is missing. Request again. " +
+  'If this repeats, an administrator can repair it with "project create".';
+
 /** A request that waits for approval. */
 export interface PendingRequest {
   readonly client: ApiClient;
@@ -76,7 +80,6 @@ export async function awaitApproval(request: PendingRequest, signal: AbortSignal
   });
   if (!review) throw new CommandError(await withdraw(request), signal.reason as number);
   if (review.outcome) throw closedError(review);
-  if (review.outdated)
-    throw new CommandError(`The project's settings have changed: request again. ${await withdraw(request)}`);
+  if (review.outdated) throw new CommandError(`${OUTDATED} ${await withdraw(request)}`);
   return withErrorPrefix('Error collecting the approved request', send(request, 'run'));
 }

@@ -11,10 +11,10 @@ import type { Project } from './project.ts';
 import { optionalRequest, readMounts } from './request.ts';
 import type { SendRequest } from './request.ts';
 import {
-  SETTINGS_VERSIONS,
   deletedMeanwhile,
   isSameMetadata,
   metadataOf,
+  newerRelease,
   readSettings,
   unfinishedDeletion,
   withSettings,
@@ -77,12 +77,7 @@ const planRisks = (risks: readonly string[], force = false): Partial<Plan> =>
 /** Returns why the stored settings must not be replaced by those of `project`, if so. */
 function obstacleTo(project: Project, settings: StoredSettings, force = false): string | undefined {
   if (settings.isBeingDeleted && !force) return unfinishedDeletion(project.name);
-  if (
-    settings.project &&
-    !settings.isBeingDeleted &&
-    !SETTINGS_VERSIONS.includes(settings.metadata?.coffer_project ?? '')
-  )
-    return `A newer release wrote the project ${project.name}: upgrade this client.`;
+  if (settings.project?.state === 'newer') return newerRelease(project.name);
   // Vault Community has no approvals. Only Coffer sends ETags, and they need no further rights.
   if (settings.found.etag === undefined && project.environments.some(({ isProtected }) => isProtected))
     return 'To protect an environment, the server must be Coffer.';

@@ -7,7 +7,7 @@ import type { CommandPlan, ConditionalPlan } from './plan.ts';
 import type { Project } from './project.ts';
 import { optionalRequest, read } from './request.ts';
 import type { SendRequest } from './request.ts';
-import { BEING_DELETED, readSettings } from './settings.ts';
+import { BEING_DELETED, readSettings, rejectNewer } from './settings.ts';
 import type { Group, StoredSettings } from './settings.ts';
 import { planRoleRemovals } from './token-roles.ts';
 
@@ -29,6 +29,7 @@ interface Deletion extends ConditionalPlan {
 
 async function planSteps(send: SendRequest, stored: StoredSettings): Promise<Deletion> {
   const { project, metadata: settings, found } = stored;
+  rejectNewer(project);
   if (!project || !found.data) return { ...mergePlans([]), settings, groups: [] };
   const steps = [...roleDeletions(await findRoles(send, connectionsOf(project, found.data)))];
   // The workloads' policy only restricts, so it goes last. Groups follow, as owners could otherwise recreate them.

@@ -12,6 +12,7 @@ import { ProjectError, adviceRequest } from './request.ts';
 import type { SendRequest } from './request.ts';
 import { changeMembers, listMembers, readIdentity, readRoleGroup } from './role-groups.ts';
 import type { Member } from './role-groups.ts';
+import { rejectNewer } from './settings.ts';
 import { endAccess, listAccess } from './temporary-access.ts';
 import type { TemporaryAccess } from './temporary-access.ts';
 
@@ -161,6 +162,7 @@ export async function removeMembers(
   project: Project,
   { names, role, dryRun }: MemberOptions,
 ): Promise<MemberChanges> {
+  rejectNewer(project);
   checkRole(project, role);
   const members = await listMembers(send, project);
   const identities = new Map<string, Identity>();

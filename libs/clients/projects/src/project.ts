@@ -7,6 +7,8 @@ export interface Project {
   readonly environments: readonly ProjectEnvironment[];
   /** The name or ID of the MFA method for emergency access. Without one, there is none. */
   readonly emergencyMfa?: string | undefined;
+  /** Set if a deletion has begun, or if a newer release wrote the settings. */
+  readonly state?: 'being-deleted' | 'newer' | undefined;
 }
 
 /** A secret and all secrets below it. */

@@ -25,9 +25,14 @@ export interface Alias {
 }
 
 /** Add one with a change that an older client must not undo. A project has the lowest that its settings need. */
-export const SETTINGS_VERSIONS: readonly string[] = ['1', '2'];
+const SETTINGS_VERSIONS: readonly string[] = ['1', '2'];
 /** Takes the place of the version while a project is deleted, so that older clients write nothing either. */
 export const BEING_DELETED = 'deleting';
+/**
+ * Follows the environments of a project with the role on-call. The client of 0.6.0 checks the version only in `create`,
+ * and would report a removal that leaves a person on call. It stops at this invalid name, and prints it.
+ */
+const NEEDS_NEWER_CLIENT = '(upgrade this client)';
 /** A group's metadata has up to 64 values of 512 characters. */
 const VALUE_LENGTH_MAX = 512;
 const ENVIRONMENTS_MAX = 32;
@@ -59,10 +64,11 @@ export function withSettings(stored: Metadata | undefined, project: Project): Me
 export function metadataOf(project: Project): Metadata {
   const { mount, environments } = project;
   const newer = version2Metadata(project);
+  const names = environments.map(({ name }) => name);
   return {
     coffer_project: Object.keys(newer).length > 0 ? '2' : '1',
     mount,
-    environments: environments.map(({ name }) => name).join(),
+    environments: (newer.on_call ? [...names, NEEDS_NEWER_CLIENT] : names).join(),
     protected: environments.flatMap(({ name, isProtected }) => (isProtected ? name : [])).join(),
     ...Object.fromEntries(
       environments.map(({ name, credentials = [] }) => [`credentials_${name}`, credentials.join()]),
@@ -116,13 +122,19 @@ function parseSharedPath(stored: string): SharedPath {
   return { mount, name };
 }
 
+function stateOf(version: string): Project['state'] {
+  if (version === BEING_DELETED) return 'being-deleted';
+  return SETTINGS_VERSIONS.includes(version) ? undefined : 'newer';
+}
+
 /** @returns undefined for a group that is not a project's @throws ProjectError */
 export function projectOf(name: string, group: Pick<Group, 'metadata'> | undefined): Project | undefined {
   const metadata = group?.metadata;
   if (!metadata?.coffer_project) return undefined;
   const list = (key: string): readonly string[] => (metadata[key] ?? '').split(',').filter(Boolean);
   const onCall = new Map(list('on_call').map((pair) => [pair.split('=')[0], Number(pair.split('=')[1])]));
-  const environments = list('environments').map((environment) => ({
+  const names = list('environments').filter((environment) => environment !== NEEDS_NEWER_CLIENT);
+  const environments = names.map((environment) => ({
     name: environment,
     isProtected: list('protected').includes(environment),
     credentials: list(`credentials_${environment}`),
@@ -134,6 +146,7 @@ export function projectOf(name: string, group: Pick<Group, 'metadata'> | undefin
     mount: metadata.mount ?? '',
     environments,
     emergencyMfa: metadata.emergency_mfa || undefined,
+    state: stateOf(metadata.coffer_project),
   };
   try {
     checkProject(project);
@@ -177,6 +190,13 @@ export async function readSettings(send: SendRequest, name: string): Promise<Sto
 
 export const deletedMeanwhile = (name: string): string =>
   `Another command has deleted the project ${name}, or is deleting it.`;
+
+export const newerRelease = (name: string): string => `A newer release wrote the project ${name}: upgrade this client.`;
+
+/** A removal would miss the roles and objects that only that release knows. @throws ProjectError */
+export function rejectNewer(project: Project | undefined): void {
+  if (project?.state === 'newer') throw new ProjectError('conflict', newerRelease(project.name));
+}
 
 export const unfinishedDeletion = (name: string): string =>
   `The project ${name} is being deleted. If that has stopped, finish it with "project delete ${name}", ` +

@@ -2,6 +2,7 @@ import { repositoryWarnings } from './connect/auth-mount.ts';
 import { planProject } from './create.ts';
 import type { Connection } from './connect/connection.ts';
 import { findRoles, listConnections, roleWarnings } from './connect/stored-connections.ts';
+import { checkEmergencyMfa } from './emergency-mfa.ts';
 import { approverHint } from './members.ts';
 import { mergePlans } from './plan.ts';
 import { environmentPath, offersAccess } from './project.ts';
@@ -60,6 +61,9 @@ export async function showProject(send: SendRequest, name: string): Promise<Proj
     ...(members ? [] : ['the members']),
     ...(objects ? [] : ['whether the policies match the settings']),
   ];
+  const mfa = await checkEmergencyMfa(send, project);
+  warnings.push(...mfa.warnings);
+  unknown.push(...mfa.unknown);
   const protection = await checkProtection(send, project);
   warnings.push(...protection.warnings, ...protection.standingAccess);
   unknown.push(...protection.unknown);

@@ -4,7 +4,7 @@ import { ACCESS_KINDS, offersAccess, onCallEnvironments } from './project.ts';
 import type { AccessKind, Project } from './project.ts';
 import { ProjectError, request } from './request.ts';
 import type { SendRequest } from './request.ts';
-import { ownPolicies } from './settings.ts';
+import { ownPolicies, unfinishedDeletion } from './settings.ts';
 
 /** A token for temporary access that is valid, or whose leases are not yet revoked. */
 export interface TemporaryAccess {
@@ -39,7 +39,7 @@ export const accessPath = (access: AccessRole & Pick<TemporaryAccess, 'entityId'
 /**
  * Returns the path that issues the token. The server checks the same, but could only say "permission denied".
  *
- * @throws ProjectError for an environment without such access, and for a caller who is not on call
+ * @throws ProjectError during a deletion, for an environment without such access, and for a caller who is not on call
  */
 export async function accessRequestPath(
   send: SendRequest,
@@ -48,6 +48,7 @@ export async function accessRequestPath(
   kind: AccessKind,
 ): Promise<string> {
   const { name } = project;
+  if (project.state === 'being-deleted') throw new ProjectError('conflict', unfinishedDeletion(name));
   checkEnvironment('env', project, environment);
   if (!offersAccess(project, environment, 'on-call')) {
     const remedy = `An administrator can run "project create -on-call=${environment}=1h ${name}"`;
