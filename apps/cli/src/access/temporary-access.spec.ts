@@ -203,20 +203,6 @@ describe('the token', () => {
         await expect(hold(token, { type }, path)).rejects.toThrow('cannot create tokens');
   });
 
-  it("syncs no secret, even if its entity's policies allow that", async () => {
-    const destination = 'sys/sync/destinations/gh/ci';
-    const repository = { repository_owner: 'acme', repository_name: 'shop' };
-    await server.write(destination, { ...repository, access_token: 'example', enterprise_url: receiver.url });
-    const policy = `path "${destination}/associations/set" { capabilities = ["update"] }`;
-    await server.write('sys/policies/acl/sync', { policy });
-    const ann = await person(['on-call']);
-    await server.write(`identity/entity/id/${ann.id}`, { policies: ['sync'] });
-    const { client_token: token } = await grant(ann);
-    const set = post(token, `${destination}/associations/set`, { mount: 'secret', secret_name: 'shop/prod' });
-    await expect(set).rejects.toThrow('temporary access cannot sync');
-    expect(JSON.stringify(await server.read(`${destination}/associations`))).not.toContain('shop/prod');
-  });
-
   it('takes what it has wrapped with it, also after a rewrap', async () => {
     const ann = await person(['on-call']);
     const { client_token: token } = await grant(ann);
@@ -227,6 +213,92 @@ describe('the token', () => {
     expect((await post(String(kept?.wrap_info?.token), 'sys/wrapping/unwrap'))?.data?.data).toEqual({ A: 'shop/prod' });
     await must('access end shop', ann.env);
     await expect(post(String(rewrapped?.wrap_info?.token), 'sys/wrapping/unwrap')).rejects.toThrow('not valid');
+  });
+});
+
+describe("the token, with wide rights from its holder's entity,", () => {
+  const destination = 'sys/sync/destinations/gh/ci';
+  const set = (token: string, name: string) =>
+    post(token, `${destination}/associations/set`, { mount: 'secret', secret_name: name });
+  const move = (token: string, from: string, to: string) => post(token, 'sys/secrets/move', { from, to });
+  const OUTLASTS = 'would outlast a token for temporary access';
+  let ann: Person;
+  let token: string;
+
+  beforeAll(async () => {
+    const repository = { repository_owner: 'acme', repository_name: 'shop' };
+    await server.write(destination, { ...repository, access_token: 'example', enterprise_url: receiver.url });
+    // It is paused, since no store runs here.
+    await server.write('sys/sync/config', { disabled: true });
+    const policy = `
+      path "sys/sync/*" { capabilities = ["update"] }
+      path "sys/secrets/*" { capabilities = ["create", "update", "sudo"] }
+      path "sys/events/webhooks/*" { capabilities = ["create", "update", "sudo"] }
+      path "secret/+/own/*" { capabilities = ["create", "read", "update", "delete"] }
+      path "secret/data/shop/prod/*" { capabilities = ["create"] }`;
+    await server.write('sys/policies/acl/wide-tools', { policy });
+    ann = await person(['on-call']);
+    await server.write(`identity/entity/id/${ann.id}`, { policies: ['wide-tools'] });
+    token = (await grant(ann)).client_token;
+    for (const name of ['own/synced', 'own/rotated', 'shop/prod/synced'])
+      await server.write(`secret/data/${name}`, { data: { A: name } });
+  });
+
+  it('syncs no secret', async () => {
+    await expect(set(token, 'shop/prod')).rejects.toThrow(OUTLASTS);
+    expect(JSON.stringify(await server.read(`${destination}/associations`))).not.toContain('shop/prod');
+  });
+
+  it('moves no synced secret into the environment, whose later values would be synced', async () => {
+    await set(ann.token, 'own/synced');
+    await expect(move(token, 'secret/own/synced', 'secret/shop/prod/new')).rejects.toThrow(OUTLASTS);
+    await move(ann.token, 'secret/own/synced', 'secret/own/moved');
+  });
+
+  it.each([{ access_token: 'of another account' }, { secret_name_template: 'OTHER_{{ .SecretKey }}' }])(
+    'does not change a destination that gets the environment: %j',
+    async (change) => {
+      await set('root', 'shop/prod/synced');
+      await expect(post(ann.token, destination, change)).rejects.toThrow('also needs read');
+      await expect(post(token, destination, change)).rejects.toThrow(OUTLASTS);
+    },
+  );
+
+  it('sets up no webhook, which the login can', async () => {
+    await server.write('sys/events/config', { allowed_internal_addresses: '127.0.0.1/32' });
+    const [path, webhook] = ['sys/events/webhooks/own', { url: `${receiver.url}/hook`, event_types: 'none' }];
+    await expect(post(token, path, webhook)).rejects.toThrow(OUTLASTS);
+    await post(ann.token, path, webhook);
+    await client.send({ method: 'DELETE', path });
+  });
+
+  it('sets up and moves no rotation, which the login can', async () => {
+    const path = 'sys/secrets/rotations/secret/own/rotated';
+    const endpoint = { url: `${receiver.url}/rotate`, allowed_internal_addresses: '127.0.0.1/32' };
+    const rotation = { ...endpoint, keys: 'A', period: '720h' };
+    await expect(post(token, path, rotation)).rejects.toThrow(OUTLASTS);
+    await post(ann.token, path, rotation);
+    await expect(move(token, 'secret/own/rotated', 'secret/shop/prod/rotated')).rejects.toThrow(OUTLASTS);
+    await move(ann.token, 'secret/own/rotated', 'secret/own/renamed');
+  });
+
+  it('leaves no held request that runs with its rights', async () => {
+    const approvers = 'identity { group_names = ["project.shop.approver"] \n approvals = 1 }';
+    const rule = `capabilities = ["update"] \n control_group = { factor "a" { ${approvers} } }`;
+    await server.write('sys/policies/acl/held-copy', { policy: `path "sys/secrets/copy" { ${rule} }` });
+    const bob = await person(['on-call']);
+    await server.write(`identity/entity/id/${bob.id}`, { policies: ['wide-tools', 'held-copy'] });
+    const { client_token: held } = await grant(bob);
+    const copy = { from: 'secret/shop/prod', to: 'secret/own/copy' };
+    const accessor = await hold(held, copy, 'sys/secrets/copy');
+    const wrapping = (await post(held, 'sys/secrets/copy', copy))?.wrap_info;
+    const inTime = await hold(held, { ...copy, to: 'secret/own/in-time' }, 'sys/secrets/copy');
+    for (const each of [accessor, String(wrapping?.accessor), inTime]) await approve(each);
+    await collect(held, inTime);
+    await must('access end shop', bob.env);
+    await expect(collect(bob.token, accessor)).rejects.toThrow('did not run');
+    await expect(post(String(wrapping?.token), 'sys/wrapping/unwrap')).rejects.toMatchObject({ status: 403 });
+    expect(await server.read('secret/data/own/copy')).toBe(404);
   });
 });
 
@@ -330,6 +402,72 @@ describe('project create -on-call', () => {
     await server.write('auth/token/roles/project.taken.prod.on-call', {});
     expect(await coffer('project create -on-call=prod=1h taken')).toMatchObject(failure(2, 'not part of the project'));
     expect(await must('project create -on-call=dev=1h taken')).toContain('-protect=dev');
+  });
+});
+
+describe("a project's settings", () => {
+  const metadataOf = async (name: string): Promise<Record<string, string>> =>
+    ((await server.read(`identity/group/name/project.${name}`)) as { metadata: Record<string, string> }).metadata;
+  const setVersion = async (name: string, version: string): Promise<unknown> =>
+    server.write(`identity/group/name/project.${name}`, {
+      metadata: { ...(await metadataOf(name)), coffer_project: version },
+    });
+
+  it('name an MFA method that does not exist', async () => {
+    const missing = 'The MFA method fob does not exist';
+    expect(await must('project create -on-call=prod=1h -emergency-mfa=fob lost')).toContain(missing);
+    await server.write('sys/mfa/method/totp/fob', { issuer: 'Coffer' });
+    expect(await must('project show lost')).not.toContain('does not exist');
+    const { id } = (await server.read('sys/mfa/method/totp/fob')) as { id: string };
+    expect(await must(`project create -on-call=prod=1h -emergency-mfa=${id} by-id`)).not.toContain('does not exist');
+    await client.send({ method: 'DELETE', path: 'sys/mfa/method/totp/fob' });
+    expect(await must('project show lost')).toContain(missing);
+    expect(await must('project show by-id')).toContain(`${id} does not exist`);
+    expect(await must('project create -emergency-mfa=phone lost')).not.toContain('does not exist');
+    expect(await must('project show shop', approver.env)).toContain('whether the MFA method phone exists');
+  });
+
+  it('may name the MFA method of an ancestor namespace', async () => {
+    await server.write('sys/namespaces/team', {});
+    const create = (method: string) =>
+      must(`project create -on-call=prod=1h -emergency-mfa=${method} shop`, { VAULT_NAMESPACE: 'team' });
+    expect(await create('phone')).not.toContain('does not exist');
+    expect(await create('nope')).toContain('The MFA method nope does not exist');
+  });
+
+  it('stop a request at once during a deletion, and say how to go on', async () => {
+    await must('project create -on-call=prod=1h going');
+    const ann = await person(['on-call'], ['default'], 'going');
+    await setVersion('going', 'deleting');
+    await client.send({ method: 'DELETE', path: 'auth/token/roles/project.going.prod.emergency' });
+    await client.send({ method: 'DELETE', path: 'auth/token/roles/project.going.prod.on-call' });
+    expect(await coffer(`${REQUEST} going`, ann.env)).toMatchObject(failure(2, 'project create -force going'));
+    await must('project create -force going');
+    await must(`${REQUEST} -emergency -mfa=${await passcodeOf(ann)} going`, ann.env);
+  });
+
+  it('that lack their token role end a request with a remedy', async () => {
+    await must('project create -on-call=prod=1h partial');
+    const ann = await person(['on-call'], ['default'], 'partial');
+    await client.send({ method: 'DELETE', path: 'auth/token/roles/project.partial.prod.on-call' });
+    expect(await coffer(`${REQUEST} partial`, ann.env)).toMatchObject(failure(2, 'repair it with "project create"'));
+    expect(await must('project create partial')).toContain('created token role project.partial.prod.on-call');
+  });
+
+  it('are invalid for a client that does not know the role on-call', async () => {
+    await must('project create -environments=prod plain');
+    expect(await metadataOf('plain')).toMatchObject({ environments: 'prod' });
+    await must('project create -on-call=prod=1h plain');
+    expect(await metadataOf('plain')).toMatchObject({ environments: 'prod,(upgrade this client)' });
+    expect(await jsonOf('project show plain')).toMatchObject({ environments: [{ name: 'prod' }] });
+  });
+
+  it.each(['remove newer entity/ann', 'delete -yes newer'])('of a newer release stop "project %s"', async (words) => {
+    await coffer('project create newer');
+    await server.write('identity/entity/name/ann', {});
+    await setVersion('newer', '99');
+    expect(await coffer(`project ${words}`)).toMatchObject(failure(2, 'upgrade this client'));
+    expect(await metadataOf('newer')).toMatchObject({ coffer_project: '99' });
   });
 });
 
