@@ -107,7 +107,7 @@ async function measureReads({ usage }, port, requests) {
       }
       return isCounting ? recorder.authorized(request) : undefined;
     },
-    served: (request, response) => (isCounting ? recorder.served(request, response) : undefined),
+    served: (...args) => (isCounting ? recorder.served(...args) : undefined),
   };
   await load({ port, requests, seconds: 15 });
   [slices.with, slices.without] = [[], []];

@@ -27,7 +27,7 @@ it('no flag of a command has the name of a global flag, or of another of its own
   const repeated = COMMANDS.flatMap((command) => {
     const names = flagsOf(command).flatMap(({ name, aliases = [] }) => [name, ...aliases]);
     // These are taken from the command line before the command is known.
-    const taken = ['h', 'help', ...(command.output ? [] : ['format'])];
+    const taken = ['h', 'help', ...(command.output || command.ownFormats ? [] : ['format'])];
     const repeats = names.filter((name, index) => taken.includes(name) || names.indexOf(name) !== index);
     return repeats.map((name) => `${command.name} -${name}`);
   });
