@@ -10,7 +10,11 @@ function respond(send: () => Promise<unknown>, print: object = { value: () => tr
   const context = {
     args: ['id'],
     client: { send },
-    flags: { bool: (name: string) => name !== 'accessor', boolOr: () => undefined, text: () => undefined },
+    flags: {
+      bool: (name: string) => name === 'entity' || name === 'yes',
+      boolOr: () => undefined,
+      text: () => undefined,
+    },
     print: { warn: () => undefined, ...print },
   };
   return incidentCommands.find(({ name }) => name === 'incident respond')?.run(context as unknown as CommandContext);
@@ -43,4 +47,21 @@ describe('incident respond for an enabled entity', () => {
     const request = { method: 'POST', url: '', status: 503 };
     expect(await respond(() => Promise.reject(new ApiError(request, ['unconfirmed'], { data: REPORT })))).toBe(2);
   });
+});
+
+it.each([
+  ['incident report', [], '-'],
+  ['incident respond', [], '-'],
+  ['incident report', ['-'], undefined],
+])('%s prints no piped secret in a curl command (%j)', async (command, args, value) => {
+  const context = {
+    args,
+    flags: {
+      bool: (name: string) => name === 'output-curl-string',
+      text: (name: string) => (name === 'value' ? value : undefined),
+    },
+    readInput: () => 'a-leaked-value',
+  };
+  const run = incidentCommands.find(({ name }) => name === command)?.run(context as unknown as CommandContext);
+  await expect(run).rejects.toThrow('-output-curl-string would print');
 });

@@ -46,6 +46,10 @@ function subjectOf({ flags, args: [argument], readInput }: CommandContext): Read
   const value = flags.text('value');
   if ([flags.bool('accessor'), flags.bool('entity'), value !== undefined].filter(Boolean).length > 1)
     throw new UsageError('Use only one of -accessor, -entity and -value');
+  if (flags.bool('output-curl-string') && (value === '-' || argument === '-'))
+    throw new UsageError(
+      '-output-curl-string would print what you piped. To send it with curl, pipe the JSON body to "curl -d @-"',
+    );
   if (value === undefined) {
     if (argument === undefined) throw new UsageError('Not enough arguments: name a token, or use "-value -"');
     const field = flags.bool('accessor') ? 'accessor' : flags.bool('entity') ? 'entity_id' : 'token';

@@ -1,3 +1,4 @@
+import { isIP } from 'node:net';
 import { asFolder, assert } from '@coffer/kernel';
 import { coreContext, reauthorize } from '@coffer/core-authorizer';
 import { badRequest, definePath, field } from '@coffer/sdk';
@@ -101,6 +102,8 @@ function filterOf(sent: Sent): Omit<EntryFilter, 'namespacePath'> {
   if (sent.outcome && !outcome) throw badRequest(`outcome: expected ${OUTCOMES.join(', ')}, found "${sent.outcome}"`);
   if (sent.type !== 'response' && sent.type !== 'request')
     throw badRequest(`type: expected response or request, found "${sent.type}"`);
+  if (sent.remote_address && isIP(sent.remote_address) === 0)
+    throw badRequest(`remote_address: expected an IP address, found "${sent.remote_address}"`);
   const filter = {
     sinceMs: sent.start_time,
     untilMs: sent.end_time,
