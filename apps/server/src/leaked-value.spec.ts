@@ -37,6 +37,9 @@ afterAll(async () => {
   nomad.close();
 });
 
+const RESPONDER = { 'sys/incidents/*': 'update sudo', 'kv/metadata/*': 'list' };
+
+const mockUrl = (): string => `http://127.0.0.1:${String((nomad.address() as AddressInfo).port)}`;
 const newValue = (): string => `k9/${randomBytes(12).toString('hex')}+X=`;
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 const put = (path: string, data: object) => server.write(path.replace('kv/', 'kv/data/'), { data });
@@ -70,8 +73,7 @@ beforeAll(async () => {
   await server.write('sys/mounts/v1', { type: 'kv' });
   await server.write('sys/auth/userpass', { type: 'userpass' });
   await server.write('team/sys/mounts/nomad', { type: 'nomad' });
-  const address = `http://127.0.0.1:${String((nomad.address() as AddressInfo).port)}`;
-  await server.write('team/nomad/config/access', { address, token: 'own' });
+  await server.write('team/nomad/config/access', { address: mockUrl(), token: 'own' });
   await server.write('team/nomad/role/app', { policies: 'app' });
 });
 
@@ -209,7 +211,124 @@ describe('a leaked value', () => {
     }
     expect(await exposedBy(`key=known.example.com key=postgres://other:${password.slice(0, 1)}`)).toEqual([]);
     expect(await exposedBy(password)).toHaveLength(2);
-    expect(await exposedBy(password.slice(2, -2))).toHaveLength(2);
+  });
+
+  it('tells nothing through a mark to a caller that may only patch the secret', async () => {
+    const password = randomBytes(12).toString('hex');
+    await put('kv/patched', { url: `postgres://patched:${password}@db` });
+    const token = await tokenWith({ ...RESPONDER, 'kv/data/patched': 'patch' });
+    const headers = { 'content-type': 'application/merge-patch+json' };
+    const patch = (guess: string | null) =>
+      server.must({ method: 'PATCH', path: 'kv/data/patched', body: { data: { guess } }, headers, token });
+    const value = `postgres://patched:${password.slice(0, 1)}`;
+    await patch(value);
+    expect(lines((await run('respond', { value }, token)).copies)).toEqual(['kv/patched exposed']);
+    await patch(null);
+    expect(lines((await run('respond', { value }, token)).copies)).toEqual(['kv/patched replaced']);
+    expect(await isExposed('kv/patched')).toBe(false);
+    expect(lines((await run('respond', { value })).copies)).toEqual(['kv/patched exposed']);
+    expect(lines((await run('report', { value }, token)).copies)).toEqual(['kv/patched exposed']);
+  });
+
+  it('tells nothing of a deleted version to a caller that may not undelete it', async () => {
+    await put('kv/deleted', { url: 'postgres://deleted:x7Kq91LmZp0aB3@db' });
+    await server.must({ method: 'DELETE', path: 'kv/data/deleted' });
+    const token = await tokenWith({ ...RESPONDER, 'kv/data/*': 'read' });
+    expect((await run('report', { value: 'postgres://deleted:x' }, token)).copies).toEqual([]);
+  });
+
+  it('confirms no guess of a short password that the caller wrote itself', async () => {
+    await put('kv/guessed', { password: 'autumn31' });
+    const value = 'postgres://own:autumn31@own/own';
+    await put('kv/own', { url: value });
+    const token = await tokenWith({ ...RESPONDER, 'kv/data/own': 'read update' });
+    for (const subject of [{ value }, { token: await reader('kv/own') }]) {
+      expect(lines((await run('report', subject, token)).copies)).not.toContain('kv/guessed pending');
+      const responder = await tokenWith(RESPONDER);
+      expect(lines((await run('report', subject, responder)).copies)).toContain('kv/guessed pending');
+    }
+  });
+
+  it('is found in each form without read access, with a warning that does not depend on a match', async () => {
+    const value = newValue();
+    const forms = {
+      base64: base64(`user:${value}`),
+      nested: { mail: [{ key: value }] },
+      part: `production_payments_${value}_suffix`,
+      url: `postgres://shop:${encodeURIComponent(value)}@db/shop`,
+    };
+    for (const [name, text] of Object.entries(forms)) await put(`kv/blind/${name}`, { text });
+    const token = await tokenWith(RESPONDER);
+    const report = await run('respond', { value }, token);
+    expect(lines(report.copies)).toEqual(Object.keys(forms).map((name) => `kv/blind/${name} exposed`));
+    expect(lines((await run('report', { value })).copies)).toEqual(lines(report.copies));
+    const warning = expect.stringContaining('repeat with a token that may read');
+    expect(report.warnings).toEqual([warning]);
+    expect((await run('report', { value: newValue() }, token)).warnings).toEqual([warning]);
+    for (const name of Object.keys(forms)) await put(`kv/blind/${name}`, { text: 'new' });
+    await put('kv/blind/buried', { text: `x${value}y` });
+    expect(lines((await run('report', { value })).still_exposed)).toEqual(['kv/blind/buried pending']);
+  });
+
+  it('is not contained while custom metadata or a system setting holds it', async () => {
+    const value = newValue();
+    const url = `https://a:${encodeURIComponent(value)}@example.com/`;
+    await put('kv/noted', { key: value });
+    await put('kv/noted', { key: 'new' });
+    await server.write('kv/metadata/noted', { custom_metadata: { note: `was ${url}` } });
+    await server.write('sys/events/config', { allowed_internal_addresses: '127.0.0.1/32' });
+    const hook = { url: `${mockUrl()}/?key=${encodeURIComponent(value)}`, event_types: 'pki/*' };
+    await server.write('team/sys/events/webhooks/hook', hook);
+    const duo = { integration_key: 'id', secret_key: url, api_hostname: 'duo.invalid' };
+    const method = (await server.write('identity/mfa/method/duo', duo)).data.method_id as string;
+    const paths = [`identity/mfa/method/duo/${method}`, 'kv/metadata/noted', 'team/sys/events/webhooks/hook'];
+    expect(lines((await run('respond', { value })).still_exposed)).toEqual(paths.map((path) => `${path} needs-review`));
+    expect(lines((await run('report', { value }, ROOT_TOKEN, 'team/')).copies)).toEqual([`${paths[2]} manual`]);
+    const narrow = await run('report', { value }, await tokenWith({ 'sys/incidents/*': 'update sudo' }));
+    expect([narrow.copies, narrow.contained]).toEqual([[], false]);
+    for (const path of paths) await server.must({ method: 'DELETE', path });
+    expect(await run('respond', { value })).toMatchObject({ contained: true });
+  });
+
+  it.each([
+    ['sys/secrets/rotations/kv/rotated', 'secret', { keys: 'key', period: '24h' }],
+    ['team/sys/sync/destinations/aws-sm/copy', 'secret_access_key', { access_key_id: 'id', region: 'eu-west-1' }],
+    [
+      'team/sys/managed-keys/awskms/ca',
+      'secret_key',
+      { kms_key: 'ca', key_type: 'RSA', access_key: 'id', region: 'eu-west-1' },
+    ],
+  ])('is found in %s, also when the audit log no longer has it', async (path, field, settings) => {
+    const value = `whsec_${randomBytes(24).toString('base64')}`;
+    const isRotation = field === 'secret';
+    const endpoint = isRotation
+      ? { url: mockUrl(), allowed_internal_addresses: '127.0.0.1/32' }
+      : { endpoint: mockUrl() };
+    await put('kv/rotated', { key: 'rotated' });
+    await server.write(path, { ...settings, ...endpoint, [field]: value });
+    await nextMillisecond();
+    const report = await run('report', { value, start_time: new Date().toISOString() });
+    expect(lines(report.still_exposed)).toEqual([`${path} needs-review`]);
+  });
+
+  it('is found as the secret of an OIDC client', async () => {
+    await server.write('team/identity/oidc/client/shop', {});
+    const value = (await server.must({ path: 'team/identity/oidc/client/shop' })).data.client_secret;
+    expect(lines((await run('report', { value })).copies)).toEqual(['team/identity/oidc/client/shop manual']);
+  });
+
+  it.each([
+    ['MFA', 'mfa_methods = ["totp"]'],
+    ['an approval', 'control_group { factor "ops" { identity { group_names = ["ops"] \n approvals = 1 } } }'],
+  ])('is not contained while the revocation of its lease needs %s', async (_, demand) => {
+    const value = (await server.must({ path: 'team/nomad/creds/app' })).data.secret_id;
+    const policy = `path "sys/incidents/*" { capabilities = ["update", "sudo"] }
+      path "team/sys/leases/revoke" { capabilities = ["update"] \n ${demand} }`;
+    await server.write('sys/policies/acl/demanding', { policy });
+    const token = (await server.write('auth/token/create', { policies: ['demanding'] })).auth.client_token;
+    expect(await run('respond', { value }, token)).toMatchObject({ contained: false, leases: [{ status: 'failed' }] });
+    expect([...nomadTokens.values()]).toContain(value);
+    expect(await run('respond', { value })).toMatchObject({ contained: true });
   });
 
   it('names the clients that read a version with it, also in a wrapped response', async () => {
@@ -389,4 +508,10 @@ it('marks what a person who leaves has read, and its copies, but not in a previe
     expect(data).toMatchObject({ removed: !isPreview, secrets });
     expect([await isExposed('kv/leaver'), await isExposed('kv/leaver-copy')]).toEqual([!isPreview, !isPreview]);
   }
+});
+
+it('rejects a search of the audit log for a client address that is none', async () => {
+  const search = (address: string) => server.write('sys/internal/audit/search', { remote_address: address });
+  await expect(search('nope')).rejects.toThrow('remote_address: expected an IP address');
+  expect((await search('127.0.0.1')).data.entries).not.toEqual([]);
 });

@@ -1,4 +1,5 @@
 import { leavesOf, secretValuesOf } from './secret-values.ts';
+import { unguessableMatches } from './unguessable-matches.ts';
 import { ValueFinder } from './value-forms.ts';
 
 const base64 = (text: string, encoding: BufferEncoding = 'base64') => Buffer.from(text).toString(encoding);
@@ -28,6 +29,47 @@ describe.each(['Zq81xw0Lm4Tb', 'ab/cd+e "f"?é>>>9100==', 'first line\nsecond li
 it('finds a value at the end of megabytes of base64', () => {
   const text = base64(`${'. '.repeat(4_000_000)}Zq81xw0Lm4Tb`);
   expect(new ValueFinder(['Zq81xw0Lm4Tb']).valuesIn(text).size).toBe(1);
+});
+
+describe('in a text that the client may not read', () => {
+  const isFound = (value: string, text: string) =>
+    new ValueFinder([value]).valuesIn(text, unguessableMatches).has(value);
+  const WITHIN: Record<string, (value: string) => string> = {
+    ...FORMS,
+    'within a text': (value) => `production_payments_${value}_suffix`,
+    'in wrapped base64': (value) => base64(`${'#'.repeat(50)}\n${value}`).replace(/.{76}/g, '$&\r\n  '),
+    'in base64, after two bytes': (value) => base64(`u:${value}`, 'base64url'),
+    'in a variable': (value) => `PORT=1\nMAILER=${value}\n`,
+    'in a command': (value) => `login ${value} --quiet`,
+  };
+
+  describe.each(['Zq81xw0Lm4Tb', 'sk_live_Zq81xw0Lm4Tb', 'k9/Zq81+xw0/Lm4Tb==', '5f0c1e9a-77b2-4c1d-9e3f'])(
+    '%j',
+    (value) =>
+      it.each(Object.entries(WITHIN))('is found %s', (_, encode) => expect(isFound(value, encode(value))).toBe(true)),
+  );
+
+  it.each(['in a URL', 'in JSON', 'in base64, after one byte', 'in a variable', 'in a command'])(
+    'a password of many symbols is found %s',
+    (form) => expect(isFound('a.b;c&d/e?f:g@h', WITHIN[form]?.('a.b;c&d/e?f:g@h') ?? '')).toBe(true),
+  );
+
+  const known = 'postgres://a-well-known-user-of-the-shop:';
+  it.each([
+    ['base64', base64(known).slice(0, -4), base64(`${known}x7Kq91LmZp0aBc`).replace(/=+$/, '')],
+    ['percent-encoding', encodeURIComponent(known), encodeURIComponent(`${known}x7Kq91LmZp0a`)],
+    ['a long name', 'shop_production_password_', 'shop_production_password_x7Kq91LmZp0a'],
+    ['a password with delimiters', known, `${known}x7.Kq;91&Lm(Zp)0a`],
+  ])('no guess extends the known start of %s', (_, start, text) => {
+    const guesses = [...text].map((__, index) => text.slice(0, index)).filter(({ length }) => length > start.length);
+    expect(guesses.filter((guess) => isFound(guess, text))).toEqual([]);
+  });
+
+  it('no guess extends a known end', () => {
+    const text = 'x7.Kq;91_Lm(Zp-0a@db.example.com/shop';
+    const guesses = Array.from({ length: text.indexOf('@') - 1 }, (_, index) => text.slice(index + 1));
+    expect(guesses.filter((guess) => isFound(guess, text))).toEqual([]);
+  });
 });
 
 describe('secretValuesOf', () => {

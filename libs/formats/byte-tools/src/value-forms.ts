@@ -14,8 +14,6 @@ const BASE64_RUN = /[\w+/-]{16}[\w+/-]*/g;
 const READABLE_RUN = /[^\uFFFD]{12}[^\uFFFD]*/g;
 const PERCENT_ESCAPE = /%[\da-f]{2}/i;
 const JSON_ESCAPE = /\\(?:["\\/bfnrt]|u[\da-fA-F]{4})/g;
-/** What stands between a credential and the text around it, and seldom within a generated one. */
-const DELIMITER = /[\s:@/=;,&"'`.?<>()[\]{}]/;
 
 /** Undoes the escapes of JSON strings, wherever they are in a text. */
 export const withoutJsonEscapes = (text: string): string =>
@@ -56,20 +54,12 @@ export function formsOf(text: string): ReadonlySet<string> {
   return forms;
 }
 
-/** How many characters without a delimiter follow each other from an index on, up to `max`. @param step 1 or -1 */
-function runLength(text: string, index: number, step: number, max: number): number {
-  let length = 0;
-  while (length < max && !DELIMITER.test(text[index + length * step] ?? ' ')) length++;
-  return length;
-}
+/** For a text, returns the test of whether a value counts that occurs at an index of one of its forms. */
+export type MatchRule = (text: string) => (form: string, index: number, value: string) => boolean;
 
-/** Whether a match ends at a delimiter, or has most of the run that it ends in. @param outward 1 or -1 */
-function isUnguessableEnd(text: string, endIndex: number, outward: number, matchLength: number): boolean {
-  const inside = runLength(text, endIndex, -outward, matchLength);
-  const outside = runLength(text, endIndex + outward, outward, inside + 1);
-  if (inside === 0 || outside === 0) return true;
-  return inside >= MIN_SEARCHED_LENGTH && inside >= outside;
-}
+const always = (): boolean => true;
+/** Accepts a value wherever it occurs. */
+const anyMatches: MatchRule = () => always;
 
 /** Searches texts for any number of values at once. The time does not grow with their number. */
 export class ValueFinder {
@@ -93,25 +83,10 @@ export class ValueFinder {
   }
 
   /** The values that a text holds in any of its forms. */
-  valuesIn(text: string): ReadonlySet<string> {
-    return this.#find(text, () => true);
-  }
-
-  /**
-   * Like `valuesIn`, for a text that the client who chose the values may not read. A value must not reach only a little
-   * into a run of characters: otherwise `postgres://shop:a`, `postgres://shop:b` and so on would spell out a password.
-   */
-  unguessableValuesIn(text: string): ReadonlySet<string> {
-    return this.#find(
-      text,
-      (form, index, length) =>
-        isUnguessableEnd(form, index, -1, length) && isUnguessableEnd(form, index + length - 1, 1, length),
-    );
-  }
-
-  #find(text: string, counts: (form: string, index: number, length: number) => boolean): ReadonlySet<string> {
+  valuesIn(text: string, rule = anyMatches): ReadonlySet<string> {
     const found = new Set<string>();
     if (text.length < this.#startLength) return found;
+    const counts = rule(text);
     for (const form of formsOf(text)) {
       for (let index = 0; index + this.#startLength <= form.length; index++) {
         if (this.#mayStart[this.#hashAt(form, index)] === 0) continue;
@@ -119,7 +94,7 @@ export class ValueFinder {
         if (!lengths) continue;
         for (const length of lengths) {
           const part = form.slice(index, index + length);
-          if (this.#values.has(part) && counts(form, index, part.length)) found.add(part);
+          if (this.#values.has(part) && counts(form, index, part)) found.add(part);
         }
       }
     }

@@ -6,7 +6,15 @@ import { loopShare, mapSharing } from '@coffer/kernel';
 import type { KeyedHash } from '@coffer/kernel';
 import { recordKeys } from '@coffer/sdk';
 import type { NamespaceRef, ReadableView, SecretTree, SecretVersion, StorageView } from '@coffer/sdk';
-import { credentialsOf, digestOf, fingerprintOf, heldBy, valueDigests } from './leaked-values.ts';
+import {
+  credentialsOf,
+  digestOf,
+  fingerprintOf,
+  heldBy,
+  plainFingerprint,
+  strictFingerprint,
+  valueDigests,
+} from './leaked-values.ts';
 
 /** `pending`: exposed, and not marked yet. `replaced`: none of the leaked values is left. */
 export type Exposure = 'pending' | 'exposed' | 'replaced' | 'dismissed' | 'not-found';
@@ -78,6 +86,16 @@ function leakedVersions(versions: readonly SecretVersion[], leak: Leak): readonl
 const bounded = (values: ReadonlySet<string>): readonly string[] =>
   values.size > VALUES_MAX ? [ANY_VALUE] : [...values];
 
+/** The fingerprints of a copy, in the variant that its mark has: a plain one covers the strict one, as a dismissal does. */
+function asRecorded(copy: LeakedCopy, known: ReadonlySet<string>, accepted: ReadonlySet<string>): ReadonlySet<string> {
+  const recorded = (fingerprint: string): string => {
+    const [plain, strict] = [plainFingerprint(fingerprint), strictFingerprint(fingerprint)];
+    if (known.has(plain) || accepted.has(plain)) return plain;
+    return copy.keepsDismissals && accepted.has(strict) ? strict : fingerprint;
+  };
+  return new Set(copy.fingerprints.values().map(recorded));
+}
+
 /** @param leaked those that count @param unmarked those of them that the mark lacks */
 function copyExposureOf(
   present: ReadonlySet<string>,
@@ -148,10 +166,14 @@ export class ExposureMarks {
     const former = await marks.get(view, secret.name);
     const known = new Set(former ? await this.#valuesOf(former, versions) : []);
     const accepted = new Set(former?.accepted);
-    const leaked = copy.keepsDismissals ? copy.fingerprints.difference(accepted) : copy.fingerprints;
-    const present = await this.#present([...copy.fingerprints], versions);
+    const fingerprints = asRecorded(copy, known, accepted);
+    const leaked = copy.keepsDismissals ? fingerprints.difference(accepted) : fingerprints;
+    const present = await this.#present([...fingerprints], versions);
     const unmarked = known.has(ANY_VALUE) ? new Set<string>() : leaked.difference(known);
-    const exposure = copyExposureOf(present, leaked, unmarked);
+    // Until a plain fingerprint joins it, the strict one of the same value marks the secret.
+    const strict = [...unmarked].map(strictFingerprint).filter((each) => known.has(each));
+    const covered = new Set((await this.#present(strict, versions)).values().map(plainFingerprint));
+    const exposure = copyExposureOf(present, leaked, unmarked.difference(covered));
     if (unmarked.size === 0) return { exposure };
     const mark = {
       ...(former ?? { readMs: 0, version: 0, createdMs: 0, accesses: [] }),
@@ -175,7 +197,7 @@ export class ExposureMarks {
   ): Promise<Record<'values' | 'fingerprints', readonly string[]>> {
     const credentials = dataOf(leakedVersions(await versionsOf(secret, view), leak)).flatMap(credentialsOf);
     const mark = await marks.get(view, secret.name);
-    const marked = new Set(mark?.accesses?.includes(leak.lastMs) ? mark.values : [ANY_VALUE]);
+    const marked = new Set(mark?.accesses?.includes(leak.lastMs) ? mark.values?.map(plainFingerprint) : [ANY_VALUE]);
     // Once a mark accounts for the leak, it decides: a version without a time may have been written since.
     const isLeaked = (value: string): boolean =>
       marked.has(ANY_VALUE) || marked.has(this.fingerprintOf(value)) || marked.has(digestOf(this.#key, value));
@@ -193,7 +215,9 @@ export class ExposureMarks {
       await loopShare();
       const { values = [], readMs } = (await marks.get(view, name)) ?? {};
       // The mark of a secret that was read also has the digests of its settings, which make it no copy.
-      const shared = values.filter((each) => fingerprints.has(each) && (readMs === 0 || each.includes(':')));
+      const shared = values.filter(
+        (each) => fingerprints.has(plainFingerprint(each)) && (readMs === 0 || each.includes(':')),
+      );
       if (shared.length > 0) yield [name, shared];
     }
   }

@@ -83,7 +83,7 @@ export class IncidentResponse {
     const { family, leases, credentials } = this.#investigation;
     if (this.#actions?.revoke) await this.#revokeAll(this.#actions.subrequest);
     const { secrets, roles, unhandled } = await targetsOf(this.#investigation);
-    const leaked = await valuesReadIn(this.#deps.marks, secrets);
+    const leaked = await valuesReadIn(this.#deps.marks, secrets, this.#deps.context);
     const { accesses } = this.#investigation;
     const redact = (text: string): string => redacted(text, this.#investigation);
     const synced = new SyncedCopies(this.#deps.sync(), this.#deps.context, accesses.values(), redact);

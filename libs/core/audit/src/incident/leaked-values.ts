@@ -5,6 +5,7 @@ import {
   formsOf,
   leavesOf,
   secretValuesOf,
+  unguessableMatches,
   withInnerLeaves,
 } from '@coffer/byte-tools';
 import { loopShare } from '@coffer/kernel';
@@ -19,6 +20,8 @@ const DIGEST_LENGTH = 24;
 const HASHED_CHARACTERS_MAX = 256 * 1024 * 1024;
 /** A hash of fewer characters takes about as long. */
 const HASH_COST_MIN = 512;
+/** Ends a fingerprint that counts only where `unguessableMatches` does. */
+const STRICT = ':strict';
 
 /** A fingerprint, taken apart. */
 interface Substring {
@@ -44,6 +47,13 @@ export function fingerprintOf(key: KeyedHash, value: string): string {
   const digest = digestOf(key, value);
   return value.length < MIN_SEARCHED_LENGTH ? digest : [digest, value.length, checksumOf(value)].join(':');
 }
+
+/** For a value that a client without read access named. Otherwise the mark would confirm its guess of a part. */
+export const strictFingerprint = (fingerprint: string): string =>
+  fingerprint.includes(':') && !fingerprint.endsWith(STRICT) ? fingerprint + STRICT : fingerprint;
+
+/** Undoes `strictFingerprint`. */
+export const plainFingerprint = (fingerprint: string): string => fingerprint.replace(STRICT, '');
 
 /** The texts and numbers of a secret, at any depth. Any of them may be the credential. */
 function valuesOf(data: unknown): readonly string[] {
@@ -73,6 +83,12 @@ async function digestsOf(key: KeyedHash, texts: readonly string[]): Promise<Read
 export const valueDigests = (key: KeyedHash, versions: readonly unknown[]): Promise<ReadonlySet<string>> =>
   digestsOf(key, versions.flatMap(valuesOf));
 
+/** Each form of a text, with the test of a strict fingerprint in it. */
+function formsWithRule(text: string): readonly (readonly [string, ReturnType<typeof unguessableMatches>])[] {
+  const isUnguessable = unguessableMatches(text);
+  return [...formsOf(text)].map((form) => [form, isUnguessable] as const);
+}
+
 /** The fingerprints that are within a text, in any of its forms. If that takes too long to tell, all of them. */
 async function substringsIn(
   key: KeyedHash,
@@ -81,7 +97,7 @@ async function substringsIn(
 ): Promise<readonly string[]> {
   const found: string[] = [];
   let hashed = 0;
-  for (const form of texts.values().flatMap(formsOf)) {
+  for (const [form, isUnguessable] of texts.values().flatMap(formsWithRule)) {
     for (const [length, substrings] of byLength) {
       await loopShare();
       const byChecksum = Map.groupBy(substrings, ({ checksum }) => checksum);
@@ -93,8 +109,10 @@ async function substringsIn(
         await loopShare();
         hashed += Math.max(length, HASH_COST_MIN);
         if (hashed > HASHED_CHARACTERS_MAX) return [...byLength.values()].flat().map(({ fingerprint }) => fingerprint);
-        const digest = digestOf(key, form.slice(start, start + length));
-        found.push(...candidates.filter((each) => each.digest === digest).map(({ fingerprint }) => fingerprint));
+        const part = form.slice(start, start + length);
+        const digest = digestOf(key, part);
+        for (const { fingerprint } of candidates.filter((each) => each.digest === digest))
+          if (!fingerprint.endsWith(STRICT) || isUnguessable(form, start, part)) found.push(fingerprint);
       }
     }
   }
@@ -103,7 +121,7 @@ async function substringsIn(
 
 /**
  * Tells which digests and fingerprints some versions of a secret hold. A digest matches a whole value, or a part
- * between separators. A fingerprint matches anywhere, also in a key and in encoded form.
+ * between separators. A fingerprint matches anywhere, also in a key and in encoded form, unless it is strict.
  */
 export async function heldBy(
   key: KeyedHash,

@@ -2,7 +2,7 @@
 import type { LiveMount } from '@coffer/core-api';
 import { forbids, isVisible, mayRequest, permits } from '@coffer/core-authorizer';
 import type { Requester } from '@coffer/core-authorizer';
-import type { NamespaceRef } from '@coffer/sdk';
+import type { NamespaceRef, WholeSecret } from '@coffer/sdk';
 import { rotatePathOf } from '../exposed-targets.ts';
 import type { StoredSecret } from '../exposure-marks.ts';
 
@@ -14,9 +14,27 @@ const read = ({ entry, prefix }: LiveMount, path: string) =>
 export const readsSecret = (caller: Requester, { mount, tree, name }: StoredSecret): boolean =>
   mayRequest(caller, read(mount, tree.readPaths(name)[0]));
 
-/** Whether the caller would get the data of a secret without an approval or further MFA. */
-export const readsSecretAtOnce = (caller: Requester, { mount, tree, name }: StoredSecret): boolean =>
-  permits(caller, read(mount, tree.readPaths(name)[0]));
+/** Whether the caller would get what is at a path below a mount without an approval or further MFA. */
+export const readsAtOnce = (caller: Requester, mount: LiveMount, path: string): boolean =>
+  permits(caller, read(mount, path));
+
+/** The same for all versions of a secret. A deleted one takes the right to undelete it. */
+export function readsVersionsAtOnce(
+  caller: Requester,
+  secret: StoredSecret,
+  whole: WholeSecret,
+  nowMs: number,
+): boolean {
+  const { mount, tree, name } = secret;
+  const requests = tree.reads(name, whole, nowMs);
+  return requests.every(({ path, operation, data }) => permits(caller, { ...read(mount, path), operation, data }));
+}
+
+/** Whether the caller may have put the values into a secret itself. */
+export function writesSecret(caller: Requester, { mount, tree, name }: StoredSecret): boolean {
+  const access = { ...read(mount, tree.readPaths(name)[0]), anyInput: true };
+  return (['create', 'update', 'patch'] as const).some((operation) => mayRequest(caller, { ...access, operation }));
+}
 
 /** Whether the caller may list or read a secret, and no rule denies its data. */
 export function seesSecret(caller: Requester, { mount, tree, name }: StoredSecret): boolean {

@@ -30,7 +30,8 @@ export interface CopyResponseDeps {
 type Outcome = Pick<CopyRow, 'status' | 'error' | 'remedy' | 'rotation'>;
 
 const STALE_SYNC = 'a sync destination may still have the value: wait until its status is SYNCED, or fix its error';
-const RECONFIGURE = 'the mount itself uses it: rotate this credential, or change it at its source and write it here';
+const RECONFIGURE = 'Coffer itself uses it: rotate this credential, or change it at its source and write it here';
+const IN_METADATA = 'the custom metadata of this secret holds it: revoke it at its source, and remove it here';
 
 /** Marks and rotates the copies that a search found. Without actions it is the preview. */
 export class CopyResponse {
@@ -119,12 +120,12 @@ export class CopyResponse {
     };
   }
 
-  #configurationRow({ mount, path }: ConfigurationCopy): { row: CopyRow; isNamed: boolean } {
-    const { namespace } = mount.entry;
-    const place = { namespace: namespace.path, path: mount.prefix + path };
+  #configurationRow({ namespace, path, secret }: ConfigurationCopy): { row: CopyRow; isNamed: boolean } {
+    const { caller } = this.#deps;
+    const remedy = secret ? IN_METADATA : RECONFIGURE;
     return {
-      row: { type: 'configuration', ...place, status: 'manual', remedy: RECONFIGURE },
-      isNamed: seesPath(this.#deps.caller, namespace, place.path),
+      row: { type: 'configuration', namespace: namespace.path, path, status: 'manual', remedy },
+      isNamed: secret ? seesSecret(caller, secret) : seesPath(caller, namespace, path),
     };
   }
 

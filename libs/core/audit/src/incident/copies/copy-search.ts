@@ -1,4 +1,4 @@
-import { MIN_SEARCHED_LENGTH, ValueFinder, leavesOf, secretValuesOf } from '@coffer/byte-tools';
+import { MIN_SEARCHED_LENGTH, ValueFinder, leavesOf, secretValuesOf, unguessableMatches } from '@coffer/byte-tools';
 import type { Leaf } from '@coffer/byte-tools';
 import type { KnownParts, LiveMount } from '@coffer/core-api';
 import { isVisible } from '@coffer/core-authorizer';
@@ -6,12 +6,15 @@ import type { Requester } from '@coffer/core-authorizer';
 import { inParallel, jsonObjectIn, loopShare } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
 import { RequestError, recordKeys } from '@coffer/sdk';
-import type { NamespaceRef, SecretTree, SecretVersion } from '@coffer/sdk';
+import type { NamespaceRef, SecretTree, SecretVersion, WholeSecret } from '@coffer/sdk';
 import type { ExposureMarks, StoredSecret } from '../exposure-marks.ts';
+import { strictFingerprint } from '../leaked-values.ts';
 import { namespacesWithin } from '../stored-tokens.ts';
-import { readsSecretAtOnce } from './caller-sight.ts';
+import { readsAtOnce, readsVersionsAtOnce } from './caller-sight.ts';
+import { systemSettings } from './system-settings.ts';
+import type { SystemSettingsDeps } from './system-settings.ts';
 
-export interface CopySearchDeps extends Pick<KnownParts, 'mounts' | 'namespaces' | 'router'> {
+export interface CopySearchDeps extends SystemSettingsDeps, Pick<KnownParts, 'mounts' | 'namespaces'> {
   readonly clock: Clock;
   readonly marks: ExposureMarks;
 }
@@ -20,6 +23,8 @@ export interface LeakedValues {
   readonly values: ReadonlySet<string>;
   /** Of those, and of the values that only a mark remembers. */
   readonly fingerprints: ReadonlySet<string>;
+  /** Those from a secret that the caller may not write. Any other short value may be its guess of a password. */
+  readonly vouched: ReadonlySet<string>;
 }
 
 /** A KV secret that holds a leaked value, or once did. */
@@ -43,17 +48,22 @@ export interface RoleCopy {
   readMs: number;
 }
 
-/** A record of a secrets engine or an auth method, such as a database's connection, that holds a leaked value. */
+/** A mount's configuration, a system setting or custom metadata that holds a leaked value. */
 export interface ConfigurationCopy {
-  readonly mount: LiveMount;
-  /** Below the mount. */
+  readonly namespace: NamespaceRef;
+  /** In the API, within the namespace. */
   readonly path: string;
+  /** The secret whose custom metadata it is. */
+  readonly secret?: StoredSecret;
 }
 
 /** Engines store their own credentials below this prefix, under the path by which they are set. */
 const CONFIGURATION = 'config';
 const OUT_OF_TIME =
   'the search for copies ran out of time: repeat it in each namespace, or raise max_request_duration of the listener';
+const COMPARED_STRICTLY =
+  'secrets that you may not read were compared more strictly, so a value that is buried in a longer one may be ' +
+  'missed: repeat with a token that may read and undelete them';
 
 export const keyOf = ({ entry }: LiveMount, name: string): string => `${entry.accessor} ${name}`;
 
@@ -93,6 +103,11 @@ export class CopySearch {
       if (this.#isLate()) return;
       await mounts.awaken(namespace);
       for (const mount of router.all(namespace)) if (!mount.partOfCore) await this.#searchMount(mount, signal);
+      for await (const [path, record] of systemSettings(this.#deps, namespace)) {
+        await loopShare();
+        if (this.#isLate()) return;
+        if (this.#holdsValue(record)) this.configurations.push({ namespace, path });
+      }
     }
   }
 
@@ -119,8 +134,13 @@ export class CopySearch {
   }
 
   /** Whether the caller could read the secret itself, so that no match tells it more. */
-  isReadable(secret: StoredSecret): boolean {
-    return readsSecretAtOnce(this.#caller, secret);
+  async isReadable(secret: StoredSecret): Promise<boolean> {
+    const whole = await secret.tree.take(secret.mount.context.view, secret.name);
+    return this.#readsAll(secret, whole ?? { versions: [], customMetadata: null });
+  }
+
+  #readsAll(secret: StoredSecret, whole: WholeSecret): boolean {
+    return readsVersionsAtOnce(this.#caller, secret, whole, this.#deps.clock.nowMs());
   }
 
   #isLate(): boolean {
@@ -166,34 +186,65 @@ export class CopySearch {
   async #searchTree(mount: LiveMount, tree: SecretTree, signal: AbortSignal): Promise<void> {
     const { view } = mount.context;
     await inParallel(this.#namesUntilLate(mount, tree, signal), async (name) => {
-      const secret = await tree.take(view, name);
-      for (const version of secret?.versions ?? []) await this.#searchVersion({ mount, tree, name }, version);
+      const whole = await tree.take(view, name);
+      if (whole) await this.#searchSecret({ mount, tree, name }, whole);
     });
     // A mark remembers a value that KV version 1 has overwritten, or whose versions are destroyed.
     for await (const [name, fingerprints] of this.#deps.marks.withAny(view, this.leaked.fingerprints))
       for (const fingerprint of fingerprints) this.secretAt({ mount, tree, name }).fingerprints.add(fingerprint);
   }
 
-  async #searchVersion(secret: StoredSecret, { version, createdMs, data }: SecretVersion): Promise<void> {
+  async #searchSecret(secret: StoredSecret, whole: WholeSecret): Promise<void> {
+    let isReadable: boolean | undefined;
+    const readsAll = (): boolean => (isReadable ??= this.#readsAll(secret, whole));
+    // The note must not depend on a match, or it would confirm a guess.
+    if (!this.notes.has(COMPARED_STRICTLY) && !readsAll()) this.notes.add(COMPARED_STRICTLY);
+    for (const version of whole.versions) await this.#searchVersion(secret, version, readsAll);
+    if (!whole.customMetadata) return;
+    const { mount, tree, name } = secret;
+    const [dataPath, path = dataPath] = tree.readPaths(name);
+    if (!this.#holdsValue(whole.customMetadata, true)) return;
+    if (this.#holdsValue(whole.customMetadata, readsAtOnce(this.#caller, mount, path)))
+      this.configurations.push({ namespace: mount.entry.namespace, path: mount.prefix + path, secret });
+  }
+
+  async #searchVersion(
+    secret: StoredSecret,
+    { version, createdMs, data }: SecretVersion,
+    isReadable: () => boolean,
+  ): Promise<void> {
     for (const leaf of leavesOf(data)) {
       const turn = loopShare();
       if (turn) await turn;
-      const anywhere = this.#valuesIn(leaf, 'valuesIn');
+      const anywhere = this.#valuesIn(leaf, true);
       if (anywhere.length === 0) continue;
-      const values = this.isReadable(secret) ? anywhere : this.#valuesIn(leaf, 'unguessableValuesIn');
+      const values = isReadable() ? anywhere : this.#valuesIn(leaf, false);
       if (values.length === 0) continue;
       const copy = this.secretAt(secret);
-      for (const value of values) copy.fingerprints.add(this.#deps.marks.fingerprintOf(value));
+      for (const value of values) {
+        const fingerprint = this.#deps.marks.fingerprintOf(value);
+        copy.fingerprints.add(isReadable() ? fingerprint : strictFingerprint(fingerprint));
+      }
       copy.keys.add(leaf.key);
       if (secret.tree.rotatable) copy.keyValues.push(data?.[leaf.key]);
       if (copy.versions.at(-1)?.version !== version) copy.versions.push({ version, createdMs });
     }
   }
 
-  #valuesIn(leaf: Leaf, find: 'valuesIn' | 'unguessableValuesIn'): readonly string[] {
+  /** @param isReadable whether the caller could read the leaf itself */
+  #valuesIn(leaf: Leaf, isReadable: boolean): readonly string[] {
+    const rule = isReadable ? undefined : unguessableMatches;
     const short =
-      this.#shortValues.size === 0 ? [] : secretValuesOf(leaf).filter((each) => this.#shortValues.has(each));
-    return [...this.#finder[find](leaf.text), ...this.#finder[find](leaf.name), ...short];
+      this.#shortValues.size === 0 ? [] : secretValuesOf(leaf).filter((each) => this.#isShortValue(each, isReadable));
+    return [...this.#finder.valuesIn(leaf.text, rule), ...this.#finder.valuesIn(leaf.name, rule), ...short];
+  }
+
+  #isShortValue(text: string, isReadable: boolean): boolean {
+    return this.#shortValues.has(text) && (isReadable || this.leaked.vouched.has(text));
+  }
+
+  #holdsValue(record: unknown, isReadable = false): boolean {
+    return leavesOf(record).some((leaf) => this.#valuesIn(leaf, isReadable).length > 0);
   }
 
   /** The audit log would miss a password within a connection's URL, and one that is older than the log. */
@@ -204,15 +255,14 @@ export class CopySearch {
       if (this.#isLate()) return;
       const path = CONFIGURATION + rest;
       const text = new TextDecoder().decode(await view.get(path));
-      const leaves = leavesOf(jsonObjectIn(text) ?? text);
-      if (leaves.some((leaf) => this.#valuesIn(leaf, 'unguessableValuesIn').length > 0))
-        this.configurations.push({ mount, path });
+      if (this.#holdsValue(jsonObjectIn(text) ?? text))
+        this.configurations.push({ namespace: mount.entry.namespace, path: mount.prefix + path });
     }
   }
 
   async #searchRoles(mount: LiveMount): Promise<void> {
     const isLeaked = (text: string): boolean =>
-      this.#shortValues.has(text) || this.#finder.unguessableValuesIn(text).size > 0;
+      this.#isShortValue(text, false) || this.#finder.valuesIn(text, unguessableMatches).size > 0;
     for await (const { role, path, values } of mount.type.staticCredentials?.(mount.context.view) ?? []) {
       await loopShare();
       if (this.#isLate()) return;

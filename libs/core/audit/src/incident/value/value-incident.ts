@@ -3,14 +3,16 @@ import { reauthorize } from '@coffer/core-authorizer';
 import { Secret, loopShare } from '@coffer/kernel';
 import { isWithin } from '@coffer/core-router';
 import type { NodeStreams } from '../../search/node-streams.ts';
-import { seesLease, seesPath } from '../copies/caller-sight.ts';
+import { seesLease, seesPath, writesSecret } from '../copies/caller-sight.ts';
 import { CopyResponse } from '../copies/copy-response.ts';
 import { CopySearch } from '../copies/copy-search.ts';
+import type { SecretCopy } from '../copies/copy-search.ts';
 import type { ExposureMarks } from '../exposure-marks.ts';
 import { nodeRows, redactedRows, timeOf } from '../incident-report.ts';
 import type { Copies, IncidentReport, LeaseRow } from '../incident-report.ts';
 import type { Actions } from '../incident-response.ts';
 import type { IncidentDeps } from '../incident-service.ts';
+import { plainFingerprint } from '../leaked-values.ts';
 import { revokeLeakedLease } from '../lease-revoker.ts';
 import { LogTrail } from '../log-trail.ts';
 import type { Scope } from '../log-trail.ts';
@@ -124,17 +126,24 @@ export class ValueIncident {
   async #searchCopies(): Promise<CopySearch> {
     const deps = this.#deps;
     const deadlineMs = this.#deadlineAt(COPY_SEARCH_SHARE);
-    const searchFor = async (values: ReadonlySet<string>): Promise<CopySearch> => {
+    const searchFor = async (values: ReadonlySet<string>, vouched: ReadonlySet<string>): Promise<CopySearch> => {
       const fingerprints = new Set(values.values().map((value) => deps.marks.fingerprintOf(value)));
-      const search = new CopySearch(deps, deps.context, { values, fingerprints });
+      const search = new CopySearch(deps, deps.context, { values, fingerprints, vouched });
       await search.run(this.#scope.namespace, deadlineMs, this.#scope.signal);
       return search;
     };
-    const first = await searchFor(this.#values);
-    const stored = new Set(first.secrets.values().flatMap(({ fingerprints }) => fingerprints));
-    const found = this.#values.values().filter((value) => stored.has(deps.marks.fingerprintOf(value)));
-    const short = new Set(found.flatMap(shortCredentialsIn));
-    return short.size === 0 ? first : searchFor(this.#values.union(short));
+    const first = await searchFor(this.#values, new Set());
+    const short = this.#shortCredentialsIn([...first.secrets.values()]);
+    if (short.size === 0) return first;
+    const ofOthers = [...first.secrets.values()].filter((copy) => !writesSecret(deps.context, copy));
+    return searchFor(this.#values.union(short), this.#shortCredentialsIn(ofOthers));
+  }
+
+  /** Those within the pasted texts that the copies hold. */
+  #shortCredentialsIn(copies: readonly SecretCopy[]): ReadonlySet<string> {
+    const stored = new Set(copies.flatMap(({ fingerprints }) => [...fingerprints].map(plainFingerprint)));
+    const found = this.#values.values().filter((value) => stored.has(this.#deps.marks.fingerprintOf(value)));
+    return new Set(found.flatMap(shortCredentialsIn));
   }
 
   #deadlineAt(share: number): number {

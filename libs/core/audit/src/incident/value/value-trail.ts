@@ -10,6 +10,7 @@ import type { CopySearch, RoleCopy, SecretCopy } from '../copies/copy-search.ts'
 import { staticRoleAt } from '../exposed-targets.ts';
 import { timeOf } from '../incident-report.ts';
 import type { Reader } from '../incident-report.ts';
+import { strictFingerprint } from '../leaked-values.ts';
 import type { FoundRequest, LogTrail, Scope } from '../log-trail.ts';
 import type { ScopeMounts } from '../scope-mounts.ts';
 
@@ -127,7 +128,7 @@ export class ValueTrail {
     if (!route) return;
     const { mount } = route;
     const role = use.operation === 'read' && !mount.builtIn ? staticRoleAt(use.path) : undefined;
-    if (mount.type.secrets) this.#addSecretUse(mount, use);
+    if (mount.type.secrets) await this.#addSecretUse(mount, use);
     else if (role !== undefined) {
       this.#copies.roleAt(mount, role, use.path).readMs = use.firstMs;
       this.#readers.set(keyOf(mount, role), use.readers);
@@ -135,7 +136,7 @@ export class ValueTrail {
       this.others.push({ ...use, route });
   }
 
-  #addSecretUse(mount: LiveMount, { path, operation, readers }: ValueUse): void {
+  async #addSecretUse(mount: LiveMount, { path, operation, readers }: ValueUse): Promise<void> {
     const tree = mount.type.secrets;
     const dataPrefix = tree?.readPaths('')[0] ?? '';
     if (!tree || !path.startsWith(dataPrefix)) return;
@@ -143,8 +144,11 @@ export class ValueTrail {
     // Nothing that is stored has the value, but an old file may bring it back.
     const { fingerprints } = this.#copies.leaked;
     // The log does not tell which of several values it was. The others may be guesses, which a mark would confirm.
-    if (copy.fingerprints.size === 0 && (fingerprints.size === 1 || this.#copies.isReadable(copy)))
-      for (const fingerprint of fingerprints) copy.fingerprints.add(fingerprint);
+    if (copy.fingerprints.size === 0) {
+      const isReadable = await this.#copies.isReadable(copy);
+      if (isReadable || fingerprints.size === 1)
+        for (const each of fingerprints) copy.fingerprints.add(isReadable ? each : strictFingerprint(each));
+    }
     if (operation === 'read') this.#readers.set(keyOf(mount, copy.name), readers);
   }
 }
