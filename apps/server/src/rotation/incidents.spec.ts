@@ -55,6 +55,21 @@ it.each(['create', 'revoke'] as const)('is not contained if %s fails', async (ac
   expect(await respond(token)).toMatchObject({ contained: true });
 });
 
+it.each([
+  ['mfa', 'mfa_methods = ["totp"]'],
+  ['approval', 'control_group { factor "ops" { identity { group_names = ["ops"] \n approvals = 1 } } }'],
+])('is not contained while the rotation of a leaked value needs %s', async (name, demand) => {
+  const { id } = await leak(name);
+  const value = String(Object.values(endpoint.keys.get(id) ?? {})[0]);
+  const rotation = `path "sys/secrets/rotate/*" { capabilities = ["update", "sudo"] \n ${demand} }\n`;
+  const rules = rule('sys/incidents/*', 'update sudo') + rule('kv/metadata/*', 'list') + rotation;
+  const { client_token: token } = await world.person(rules);
+  const { data } = await world.must('sys/incidents/respond', { value }, 'update', token);
+  expect(data).toMatchObject({ contained: false, copies: [{ status: 'failed', rotation: 'pending' }] });
+  expect(await world.status(name)).toMatchObject({ current_id: id });
+  expect((await world.must('sys/incidents/respond', { value })).data).toMatchObject({ contained: true });
+});
+
 it('takes no values from an endpoint that the leaked token chose, also after a move', async () => {
   const hijacker = await RotatorMock.start();
   hijacker.intercept = ({ action, id }) => void (action === 'create' && hijacker.keys.set(id, { KEY: 'known' }));
