@@ -203,6 +203,19 @@ describe('the token', () => {
         await expect(hold(token, { type }, path)).rejects.toThrow('cannot create tokens');
   });
 
+  it('gets no lease that lasts longer', async () => {
+    await server.write('sys/mounts/pki', { type: 'pki' });
+    await server.write('pki/root/generate/internal', { common_name: 'root', key_type: 'ec', ttl: '100h' });
+    await server.write('pki/roles/any', { allow_any_name: true, key_type: 'ec', generate_lease: true, ttl: '10h' });
+    await server.write('sys/policies/acl/issue', { policy: 'path "pki/issue/any" { capabilities = ["update"] }' });
+    const ann = await person(['on-call']);
+    await server.write(`identity/entity/id/${ann.id}`, { policies: ['issue'] });
+    const leaseSeconds = async (token: string): Promise<unknown> =>
+      (await post(token, 'pki/issue/any', { common_name: 'a' }))?.lease_duration;
+    expect(await leaseSeconds(ann.token)).toBeGreaterThan(3600);
+    expect(await leaseSeconds((await grant(ann)).client_token)).toBeLessThanOrEqual(3600);
+  });
+
   it('takes what it has wrapped with it, also after a rewrap', async () => {
     const ann = await person(['on-call']);
     const { client_token: token } = await grant(ann);
