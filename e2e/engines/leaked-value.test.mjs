@@ -23,9 +23,9 @@ async function connect({ username: user, password }) {
 }
 const works = (client) => client.query('SELECT 1').then(Boolean, () => false);
 
-async function incident(args, input) {
+async function incident(args, input, token = responder) {
   const [standby] = await cluster.standbys();
-  return cluster.cli(standby, ['incident', ...args, '-value', '-'], responder, input);
+  return cluster.cli(standby, ['incident', ...args, '-value', '-'], token, input);
 }
 
 before(async () => {
@@ -80,7 +80,10 @@ it('replaces the password of an idle user once, and is contained when its copy i
 
   const current = await read('database/static-creds/shop');
   await write('secret/data/shop/staging', { data: { DB_URL: 'postgres://db/shop' } });
-  const last = await incident(['respond', '-yes'], leaked.password);
+  const unproven = await incident(['respond', '-yes'], leaked.password);
+  assert.equal(unproven.code, 2);
+  assert.match(unproven.stderr, /secrets that you may not read/);
+  const last = await incident(['respond', '-yes'], leaked.password, cluster.token);
   assert.equal(last.code, 0, last.stdout + last.stderr);
   assert.equal((await read('database/static-creds/shop')).password, current.password);
   const written = [preview, response, last].map(({ stdout, stderr }) => stdout + stderr).join('');

@@ -385,6 +385,20 @@ describe('a leaked value', () => {
     expect(await run('report', { value }, token)).toMatchObject({ contained: false, still_exposed: [{ count: 2 }] });
   });
 
+  it('is contained only for a caller who may read, since a copy may be buried from others', async () => {
+    const value = newValue();
+    await put('team/kv/buried', { text: `x${value}y` });
+    await put('team/kv/plain', { key: value });
+    await put('team/kv/plain', { key: 'new' });
+    const rules = { 'team/sys/incidents/*': 'update sudo', 'team/kv/metadata/*': 'list' };
+    const reportOf = async (more = {}) => run('report', { value }, await tokenWith({ ...rules, ...more }), 'team/');
+    expect(await reportOf()).toMatchObject({ still_exposed: [], complete: false, contained: false });
+    const reads = { 'team/kv/data/*': 'read' };
+    expect(lines((await reportOf(reads)).still_exposed)).toEqual(['team/kv/buried pending']);
+    await put('team/kv/buried', { text: 'new' });
+    expect(await reportOf(reads)).toMatchObject({ contained: true });
+  });
+
   it('is redacted in a path and in a key', async () => {
     const value = randomBytes(12).toString('hex');
     await put(`kv/named/${value}`, { [value]: 'x' });

@@ -61,7 +61,7 @@ export interface ConfigurationCopy {
 const CONFIGURATION = 'config';
 const OUT_OF_TIME =
   'the search for copies ran out of time: repeat it in each namespace, or raise max_request_duration of the listener';
-const COMPARED_STRICTLY =
+export const COMPARED_STRICTLY =
   'secrets that you may not read were compared more strictly, so a value that is buried in a longer one may be ' +
   'missed: repeat with a token that may read and undelete them';
 

@@ -5,7 +5,7 @@ import { isWithin } from '@coffer/core-router';
 import type { NodeStreams } from '../../search/node-streams.ts';
 import { seesLease, seesPath, writesSecret } from '../copies/caller-sight.ts';
 import { CopyResponse } from '../copies/copy-response.ts';
-import { CopySearch } from '../copies/copy-search.ts';
+import { COMPARED_STRICTLY, CopySearch } from '../copies/copy-search.ts';
 import type { SecretCopy } from '../copies/copy-search.ts';
 import type { ExposureMarks } from '../exposure-marks.ts';
 import { nodeRows, redactedRows, timeOf } from '../incident-report.ts';
@@ -95,7 +95,15 @@ export class ValueIncident {
     const isToken = await this.#isValidToken();
     const hiddenOthers = others.length - namedOthers.length;
     const hiddenExposed = exposedLeases(leases.hidden).length + hiddenOthers;
-    const gaps = [...copies.gaps, ...this.#logGaps(logged, oldestLeaseMs), ...doubts(), ...this.#sessions.doubts];
+    // The value may be buried where the caller cannot look, so only a reader's report proves that it is gone.
+    const strictness = search.notes.has(COMPARED_STRICTLY) ? [COMPARED_STRICTLY] : [];
+    const gaps = [
+      ...copies.gaps,
+      ...strictness,
+      ...this.#logGaps(logged, oldestLeaseMs),
+      ...doubts(),
+      ...this.#sessions.doubts,
+    ];
     const exposed = [
       ...(isToken ? [reviewRow('token', IS_TOKEN)] : []),
       ...exposedLeases(leases.named),
@@ -113,7 +121,7 @@ export class ValueIncident {
       subject_type: 'value',
       device: scope.device?.path ?? '',
       complete: gaps.length === 0,
-      warnings: [...gaps, ...notes].map(redact),
+      warnings: [...new Set([...gaps, ...notes])].map(redact),
       nodes: nodeRows(this.#trail),
       ...{ tokens: [], credentials: [], static_roles: [], secrets: [], requests: [] },
       leases: await redactedRows(leases.named, redact),
