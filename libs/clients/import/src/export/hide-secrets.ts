@@ -4,11 +4,20 @@ export const HIDDEN = '[hidden]';
 
 const SECRET_WORD =
   '(?:pass(?:word|wd|phrase)?|pwd|secret|token|credentials?|authorization|(?:api|private|secret|secret[_-]?access|account|hmac)[_-]?key)';
-const SECRET_FIELD = new RegExp(`(?:^|[_.-]|(?<=bind|user|client|access|auth|db))(?:${SECRET_WORD}|pin|jwt)$`, 'i');
+const SECRET_FIELD = new RegExp(
+  `(?:^|[_.-]|(?<=bind|user|client|access|auth|db))(?:${SECRET_WORD}|secret_?id|pin|jwt)$`,
+  'i',
+);
 
 /** What stands before a password in a statement of SQL. */
-const IDENTIFIED_BY = String.raw`identified\s{1,64}(?:with \w+ )?by`;
-const SQL_PASSWORD = String.raw`(?:password|${IDENTIFIED_BY})[\s=]{1,64}`;
+const SQL_PASSWORD = `(?:${[
+  String.raw`(?:password|secret)[\s=(]{1,64}`,
+  String.raw`password for \S{1,256}\s{0,64}=\s{0,64}`,
+  String.raw`identified\s{1,64}(?:(?:with|via) \S{1,64} )?(?:by(?: values)?|as|using)\s{1,64}`,
+  String.raw`['"] replace `,
+].join('|')})`;
+/** What stands before a password without quotes. Only a statement about an account has one, unlike a description. */
+const BARE_SQL_PASSWORD = String.raw`\b(?:user|login) (?:if (?:not )?exists )?\S{1,256} (?:with )?(?:identified (?:with \S{1,64} )?(?:by|as)\s|password\s{0,64}=)\s{0,64}`;
 
 /** Each pattern matches only the secret. `{{password}}` is a placeholder, and stays. */
 const SECRET_PARTS: readonly RegExp[] = [
@@ -21,10 +30,12 @@ const SECRET_PARTS: readonly RegExp[] = [
   new RegExp(String.raw`(?<=${SQL_PASSWORD}N?')(?!\{\{)(?:[^']|'')+(?=')`, 'gi'),
   new RegExp(String.raw`(?<=${SQL_PASSWORD}E')(?!\{\{)(?:[^'\\]|''|\\.)+(?=')`, 'gis'),
   new RegExp(String.raw`(?<=${SQL_PASSWORD}(\$\w{0,64}\$))(?!\{\{).+?(?=\1)`, 'gis'),
-  new RegExp(String.raw`(?<=${IDENTIFIED_BY}\s{1,64}")(?!\{\{)[^"]+(?=")`, 'gi'),
-  new RegExp(String.raw`(?<=\buser \S{1,256} ${IDENTIFIED_BY}\s{1,64})(?!password\b|random\b)\w[\w$#]*`, 'gi'),
-  // The same in LDIF.
-  /(?<=^(?:userPassword|unicodePwd)::? )(?!\{\{).+/gim,
+  new RegExp(String.raw`(?<=${SQL_PASSWORD}")(?!\{\{)[^"]+(?=")`, 'gi'),
+  new RegExp(String.raw`(?<=${BARE_SQL_PASSWORD})(?!(?:password|random|values)\b|[NE]')\w[\w$#]*`, 'gi'),
+  // The same in LDIF, in the ACL rules of Redis, and in JSON.
+  /(?<=^\w{0,64}(?:password|pwd)::? {0,64})(?![: ]|\{\{).+/gim,
+  /(?<=[[,]\s{0,64}"[<>])(?!\{\{)(?:[^"\\]|\\.)+(?=")/g,
+  new RegExp(String.raw`(?<=${SECRET_WORD}"\s{0,64}:\s{0,64}")(?!\{\{)(?:[^"\\]|\\.)+(?=")`, 'gi'),
 ];
 
 /** Names in a query are free, so each value may be a credential. */
@@ -33,7 +44,8 @@ const withoutQueryValues = (url: string): string =>
 
 /** Returns the text of a field with `HIDDEN` in place of each secret. */
 export function withoutSecrets(text: string, field: string): string {
-  if (text !== '' && (SECRET_FIELD.test(field) || /-----BEGIN [A-Z ]*PRIVATE KEY/.test(text))) return HIDDEN;
+  const words = field.replaceAll(/(?<=[a-z])(?=[A-Z])/g, '_');
+  if (text !== '' && (SECRET_FIELD.test(words) || /-----BEGIN [A-Z ]*PRIVATE KEY/.test(text))) return HIDDEN;
   const shown = SECRET_PARTS.reduce((rest, pattern) => rest.replaceAll(pattern, HIDDEN), text);
   // The query of a database's URL has settings that a review needs, such as `sslmode`.
   return field === 'connection_url' ? shown : shown.replaceAll(/:\/\/[^\s"]+/g, withoutQueryValues);
