@@ -51,6 +51,8 @@ const system = (host: string): Writes => ({
   'retail/shop/sys/auth/approle': { type: 'approle' },
   'retail/shop/auth/approle/role/till': { token_policies: ['clerk'] },
   'retail/shop/kv/till': { password: SECRET },
+  'sys/quotas/rate-limit/retail': { path: 'retail/', rate: 5000, inheritable: true },
+  'sys/quotas/lease-count/retail': { path: 'retail/', max_leases: 100, inheritable: true },
   'sys/quotas/tenant/retail': { max_mounts: 50 },
   'apps/kv/config': { max_versions: 5 },
   'apps/kv/data/mail': { data: { KEY: SECRET } },
@@ -61,8 +63,17 @@ const system = (host: string): Writes => ({
     period: '720h',
     secret: `whsec_${SECRET.repeat(6)}`,
   },
+  'sys/sync/destinations/aws-sm/shop': {
+    access_key_id: 'AKIA1',
+    secret_access_key: SECRET,
+    region: 'eu-west-1',
+    role_arn: 'arn:aws:iam::123456789012:role/sync',
+    external_id: SECRET,
+  },
   'sys/sync/destinations/gh/ci': { access_token: SECRET, repository_owner: 'acme', repository_name: 'shop' },
 });
+
+const JWT_ROLE = { role_type: 'jwt', user_claim: 'sub', bound_audiences: ['ci'] };
 
 const methods = (host: string): Writes => ({
   'auth/token/roles/ci': { allowed_policies: ['reader'], orphan: true },
@@ -73,7 +84,9 @@ const methods = (host: string): Writes => ({
   'auth/approle/role/web/custom-secret-id': { secret_id: SECRET },
   'auth/userpass/users/ann': { password: SECRET, token_policies: ['reader'] },
   'auth/jwt/config': { jwt_validation_pubkeys: [PUBLIC_KEY] },
-  'auth/jwt/role/deploy': { role_type: 'jwt', user_claim: 'sub', bound_audiences: ['ci'], bound_claims: { a: 'b' } },
+  'auth/jwt/role/deploy': { ...JWT_ROLE, bound_claims: { a: 'b' } },
+  'auth/jwt/role/comma': { ...JWT_ROLE, bound_claims: { groups: ['cn=sre,ou=groups'] } },
+  'auth/jwt/role/verified': { ...JWT_ROLE, bound_claims: { email_verified: true } },
   'auth/kubernetes/config': { kubernetes_host: `https://${host}`, disable_local_ca_jwt: false, kubernetes_ca_cert: '' },
   'auth/kubernetes/role/web': { bound_service_account_names: ['web'], bound_service_account_namespaces: ['shop'] },
   'auth/ldap/config': { url: `ldap://${host}`, binddn: 'cn=a', bindpass: SECRET, userdn: 'ou=people' },
@@ -88,7 +101,7 @@ const methods = (host: string): Writes => ({
   'auth/github/map/teams/sre': { value: 'reader' },
   'auth/github/map/users/bob': { value: 'reader' },
   'auth/aws/config/client': { access_key: 'AKIA1', secret_key: SECRET },
-  'auth/aws/config/sts/123456789012': { sts_role: 'arn:aws:iam::123456789012:role/coffer' },
+  'auth/aws/config/sts/123456789012': { sts_role: 'arn:aws:iam::123456789012:role/coffer', external_id: SECRET },
   'auth/aws/role/web': { auth_type: 'iam', bound_iam_principal_arn: 'arn:aws:iam::123456789012:role/*' },
   'auth/azure/config': { tenant_id: 't', resource: 'https://vault.example.com', client_id: 'c', client_secret: SECRET },
   'auth/azure/role/web': { bound_resource_groups: ['shop'] },
@@ -138,7 +151,11 @@ const engines = (host: string): Writes => ({
     skip_import_rotation: true,
   },
   'aws/config/root': { access_key: 'AKIA1', secret_key: SECRET, region: 'eu-west-1' },
-  'aws/roles/reports': { credential_type: 'assumed_role', role_arns: ['arn:aws:iam::123456789012:role/reports'] },
+  'aws/roles/reports': {
+    credential_type: 'assumed_role',
+    role_arns: ['arn:aws:iam::123456789012:role/reports'],
+    external_id: SECRET,
+  },
   'consul/config/access': { address: host, token: SECRET },
   'consul/roles/web': { consul_policies: ['web'] },
   'nomad/config/access': { address: `http://${host}`, token: SECRET },

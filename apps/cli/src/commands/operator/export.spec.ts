@@ -164,7 +164,10 @@ it('writes import blocks, and names what has none', async () => {
   // Terraform would write back a masked password, or a role without its limits.
   const connections = ['database/config/mysql', 'database/config/spaced'];
   const roles = ['auth/token/roles/on-call', 'auth/token/roles/periodic', 'pki/roles/bare'];
-  for (const path of [...connections, ...roles]) expect(out).toContain(`  * ${path}\n`);
+  const claims = ['auth/jwt/role/comma', 'auth/jwt/role/verified'];
+  const quotas = ['sys/quotas/rate-limit/retail', 'sys/quotas/lease-count/retail'];
+  expect(Object.keys(written)).toContain('auth_jwt_role_deploy.import.tf');
+  for (const path of [...connections, ...roles, ...claims, ...quotas]) expect(out).toContain(`  * ${path}\n`);
   expect(written['auth_token_roles_short.import.tf']).toMatch(/token_max_ttl += 600\n.*token_ttl += 300\n/s);
 });
 

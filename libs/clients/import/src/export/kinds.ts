@@ -3,6 +3,7 @@ import { isData } from '../verify/objects.ts';
 import type { Data } from '../verify/objects.ts';
 import type { ReadOptions } from './export-reader.ts';
 import { HIDDEN } from './hide-secrets.ts';
+import { mapTexts } from './map-texts.ts';
 import { itemsOf } from './sources.ts';
 
 export interface KindRules extends Pick<ReadOptions, 'absentStatus' | 'failsOnWarning'> {
@@ -36,6 +37,10 @@ const shownAlias = (alias: Data): Data => ({
 
 /** The path of such a URL is often its credential. */
 const withoutUrlPath = ({ url }: Data): Data => ({ url: String(url).replace(/(?<![:/])([/?#]).+/s, `$1${HIDDEN}`) });
+
+/** The trust policy of an AWS role may admit each caller that knows its external ID. */
+const withoutExternalId = (data: Data): Data =>
+  mapTexts(data, (text, field) => (field === 'external_id' && text !== '' ? HIDDEN : text)) as Data;
 
 /** So that a diff shows the line that has changed. */
 const policyLines = ({ policy }: Data): Data => ({ policy: String(policy).split('\n') });
@@ -86,7 +91,7 @@ export const KINDS: Readonly<Record<string, KindRules>> = {
   'sys/quotas/tenant/': { omit: ['usage'] },
   'sys/replication/dr/config': { absentStatus: 400 },
   'sys/sync/config': { omit: ['paused_reason', 'needs_resume'] },
-  ...forTypes('sys/sync/destinations', DESTINATIONS, { omit: ['owner', 'purging'] }),
+  ...forTypes('sys/sync/destinations', DESTINATIONS, { omit: ['owner', 'purging'], replace: withoutExternalId }),
   ...forTypes(
     'sys/sync/destinations',
     DESTINATIONS,
@@ -128,6 +133,7 @@ export const KINDS: Readonly<Record<string, KindRules>> = {
   'azure/config': { omit: ['root_password_expiration_date'] },
   'ldap/config': { omit: ['last_bind_password_rotation'] },
 
+  'auth/aws/config/sts/': { replace: withoutExternalId },
   'auth/aws/role/': { omit: ['role_id'] },
   // A list with a URL is refreshed from there.
   'auth/cert/crls/': { replace: ({ cdp }) => (isData(cdp) ? { cdp: { url: cdp.url }, serials: undefined } : {}) },
@@ -136,7 +142,8 @@ export const KINDS: Readonly<Record<string, KindRules>> = {
   'auth/passkey/users/': { omit: ['passkeys'] },
   'acme/certificates/': { only: ['account', 'dns_provider', 'domains', 'key_type', 'key_bits'] },
   'acme/dns-providers/': { omit: ['records'] },
-  'aws/static-roles/': { omit: ['id'] },
+  'aws/roles/': { replace: withoutExternalId },
+  'aws/static-roles/': { omit: ['id'], replace: withoutExternalId },
   'consul/config/access': { absentStatus: 400 },
   'gcp/roleset/': { omit: ['service_account_email'] },
   'pki/issuer/': ISSUER,

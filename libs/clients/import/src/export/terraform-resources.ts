@@ -73,11 +73,28 @@ const connection: Importer = (object) => {
   return isImportable ? byPath('database_secret_backend_connection')(object) : [];
 };
 
-/** The provider takes an empty `key_usage` for an unset one, and would add the default usages. */
+/** The provider would add the default usages to an empty `key_usage`, and its updates erase `parameter_set`. */
 const pkiRole: Importer = (object) => {
-  const { key_usage: usages } = object.data;
-  return Array.isArray(usages) && usages.length > 0 ? byPath('pki_secret_backend_role')(object) : [];
+  const { key_usage: usages, parameter_set: parameterSet } = object.data;
+  const isImportable = Array.isArray(usages) && usages.length > 0 && !parameterSet;
+  return isImportable ? byPath('pki_secret_backend_role')(object) : [];
 };
+
+/** The provider joins a claim's values with commas, and splits them again. Any type but a string fails its plan. */
+const isPlainClaimValue = (value: unknown): boolean =>
+  typeof value === 'string' && !value.includes(',') && value === value.trim();
+
+const jwtRole: Importer = (object) => {
+  const { bound_claims: claims } = object.data;
+  const values = Object.values(isData(claims) ? claims : {}).flat();
+  return values.every(isPlainClaimValue) ? byPath('jwt_auth_backend_role')(object) : [];
+};
+
+/** The provider does not import `inheritable`, so an update would free the child namespaces. A global quota keeps it. */
+const quota =
+  (type: string): Importer =>
+  (object) =>
+    object.data.inheritable && object.data.path ? [] : byName(type)(object);
 
 const entity: Importer = ({ name, data }) => [
   { type: 'identity_entity', id: name },
@@ -101,8 +118,8 @@ export const IMPORTERS: Readonly<Record<string, Importer>> = {
   'sys/policies/acl/': byName('policy'),
   'sys/policies/password/': byName('password_policy'),
   'sys/quotas/config': byPath('quota_config'),
-  'sys/quotas/lease-count/': byName('quota_lease_count'),
-  'sys/quotas/rate-limit/': byName('quota_rate_limit'),
+  'sys/quotas/lease-count/': quota('quota_lease_count'),
+  'sys/quotas/rate-limit/': quota('quota_rate_limit'),
   'sys/config/cors': (object) => (object.data.enabled ? byPath('sys_config_cors')(object) : []),
   'sys/storage/raft/autopilot/configuration': byPath('raft_autopilot'),
   'sys/plugins/runtimes/catalog/': byName('plugin_runtime'),
@@ -124,7 +141,7 @@ export const IMPORTERS: Readonly<Record<string, Importer>> = {
   'auth/gcp/role/': byPath('gcp_auth_backend_role'),
   'auth/github/map/teams/': byPath('github_team'),
   'auth/github/map/users/': byPath('github_user'),
-  'auth/jwt/role/': byPath('jwt_auth_backend_role'),
+  'auth/jwt/role/': jwtRole,
   'auth/kubernetes/config': byPath('kubernetes_auth_backend_config'),
   'auth/kubernetes/role/': byPath('kubernetes_auth_backend_role'),
   'auth/ldap/groups/': byPath('ldap_auth_backend_group'),
