@@ -90,7 +90,7 @@ const jwtRole: Importer = (object) => {
   return values.every(isPlainClaimValue) ? byPath('jwt_auth_backend_role')(object) : [];
 };
 
-/** The provider does not import `inheritable`, so an update would free the child namespaces. A global quota keeps it. */
+/** The provider does not import `inheritable`, so an update would exempt child namespaces. Global quotas keep it. */
 const quota =
   (type: string): Importer =>
   (object) =>
