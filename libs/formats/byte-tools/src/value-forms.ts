@@ -19,19 +19,19 @@ const JSON_ESCAPE = /\\(?:["\\/bfnrt]|u[\da-fA-F]{4})/g;
 export const withoutJsonEscapes = (text: string): string =>
   text.replace(JSON_ESCAPE, (escape) => JSON.parse(`"${escape}"`) as string);
 
-function* base64Decodings(text: string): Generator<string> {
+function* base64Decodings(text: string, lengthMin: number): Generator<string> {
   for (const run of text.replace(LINE_BREAK, '').match(BASE64_RUN) ?? []) {
     // What precedes the encoded part may look like base64 too, so each alignment is tried.
-    for (let offset = 0; offset < 4; offset++)
+    for (let offset = 0; offset < 4 && (run.length - offset) * 0.75 >= lengthMin; offset++)
       yield* Buffer.from(run.slice(offset), 'base64').toString().match(READABLE_RUN) ?? [];
   }
 }
 
 /** The results of undoing one encoding. */
-function* decodings(text: string): Generator<string> {
+function* decodings(text: string, lengthMin: number): Generator<string> {
   if (PERCENT_ESCAPE.test(text)) yield unescape(text);
   if (text.includes('\\')) yield withoutJsonEscapes(text);
-  yield* base64Decodings(text);
+  yield* base64Decodings(text, lengthMin);
 }
 
 /** Makes a value of several lines equal on all systems. */
@@ -41,12 +41,15 @@ export const withLineFeeds = (text: string): string => text.replaceAll('\r\n', '
  * A text, and what it says once percent-encoding, JSON's escapes and base64 are undone, up to three layers deep.
  * Lines end with a line feed alone. The time is linear in the length of the text.
  */
-export function formsOf(text: string): ReadonlySet<string> {
+export const formsOf = (text: string): ReadonlySet<string> => formsOfLength(text, 0);
+
+/** As `formsOf`, but it may leave out those that are shorter than `lengthMin`. No decoding makes a text longer. */
+function formsOfLength(text: string, lengthMin: number): ReadonlySet<string> {
   const forms = new Set([withLineFeeds(text)]);
   let layer = [...forms];
   for (let depth = 0; depth < DECODINGS_MAX; depth++) {
     const known = forms.size;
-    for (const form of layer) for (const decoded of decodings(form)) forms.add(withLineFeeds(decoded));
+    for (const form of layer) for (const decoded of decodings(form, lengthMin)) forms.add(withLineFeeds(decoded));
     layer = forms.size === known ? [] : [...forms].slice(known);
   }
   // An HTML form encodes a space as a plus sign.
@@ -67,13 +70,16 @@ export class ValueFinder {
   /** The lengths of the values that begin alike. */
   readonly #lengthsByStart = new Map<string, Set<number>>();
   readonly #startLength: number;
+  /** Of the shortest value. */
+  readonly #lengthMin: number;
   /** By `#hashAt`: whether a value may begin there. It rules out most positions without making a string. */
   readonly #mayStart = new Uint8Array(HASHES);
 
   /** @param values none is empty, and their lines end as `withLineFeeds` leaves them */
   constructor(values: Iterable<string>) {
     for (const value of values) this.#values.add(value);
-    this.#startLength = this.#values.values().reduce((min, { length }) => Math.min(min, length), MIN_SEARCHED_LENGTH);
+    this.#lengthMin = this.#values.values().reduce((min, { length }) => Math.min(min, length), Infinity);
+    this.#startLength = Math.min(this.#lengthMin, MIN_SEARCHED_LENGTH);
     for (const value of this.#values) {
       const start = value.slice(0, this.#startLength);
       const lengths = this.#lengthsByStart.get(start) ?? new Set();
@@ -85,9 +91,9 @@ export class ValueFinder {
   /** The values that a text holds in any of its forms. */
   valuesIn(text: string, rule = anyMatches): ReadonlySet<string> {
     const found = new Set<string>();
-    if (text.length < this.#startLength) return found;
+    if (text.length < this.#lengthMin) return found;
     const counts = rule(text);
-    for (const form of formsOf(text)) {
+    for (const form of formsOfLength(text, this.#lengthMin)) {
       for (let index = 0; index + this.#startLength <= form.length; index++) {
         if (this.#mayStart[this.#hashAt(form, index)] === 0) continue;
         const lengths = this.#lengthsByStart.get(form.slice(index, index + this.#startLength));
