@@ -66,3 +66,17 @@ it.each([
 ])('keeps %s: %s', (field, text) => {
   expect(withoutSecrets(text, field)).toBe(text);
 });
+
+it.each([
+  ['creation_statements', Buffer.from("CREATE USER a PASSWORD 'hunter22'").toString('base64')],
+  ['creation_statements', 'CREATE USER a PASSWORD hunter22'],
+  ['connection_url', 'scott/hunter22@db:1521/shop'],
+  ['connection_url', 'Server=db;Pwd={a;hunter22};Uid=a'],
+  ['connection_url', 'host=db password = hunter22'],
+  ['connection_url', 'postgres://app:123/hunter22@db/shop'],
+  ['connection_url', 'mongodb://db/?authMechanismProperties=AWS_SESSION_TOKEN:hunter22'],
+  ['pem_bundle', 'hunter22'],
+])('hides the secret in the %s %j', (field, text) => {
+  const shown = withoutSecrets(text, field);
+  expect([shown.includes('[hidden]'), shown.includes('hunter22')]).toEqual([true, false]);
+});

@@ -5,7 +5,7 @@ export const HIDDEN = '[hidden]';
 const SECRET_WORD =
   '(?:pass(?:word|wd|phrase)?|pwd|secret|token|credentials?|authorization|(?:api|private|secret|secret[_-]?access|account|hmac)[_-]?key)';
 const SECRET_FIELD = new RegExp(
-  `(?:^|[_.-]|(?<=bind|user|client|access|auth|db))(?:${SECRET_WORD}|secret_?id|pin|jwt)$`,
+  `(?:^|[_.-]|(?<=bind|user|client|access|auth|db))(?:${SECRET_WORD}|secret_?id|pin|jwt|pem_bundle)$`,
   'i',
 );
 
@@ -17,15 +17,21 @@ const SQL_PASSWORD = `(?:${[
   String.raw`['"] replace `,
 ].join('|')})`;
 /** What stands before a password without quotes. Only a statement about an account has one, unlike a description. */
-const BARE_SQL_PASSWORD = String.raw`\b(?:user|login) (?:if (?:not )?exists )?\S{1,256} (?:with )?(?:identified (?:with \S{1,64} )?(?:by|as)\s|password\s{0,64}=)\s{0,64}`;
+const BARE_SQL_PASSWORD = String.raw`\b(?:user|login) (?:if (?:not )?exists )?\S{1,256} (?:with )?(?:identified (?:with \S{1,64} )?(?:by|as)\s|password(?:\s{0,64}=|\s(?!expire|history|reuse|require|null\b)))\s{0,64}`;
 
 /** Each pattern matches only the secret. `{{password}}` is a placeholder, and stays. */
 const SECRET_PARTS: readonly RegExp[] = [
   // The password of a URL, or a user name that stands alone and so may be a token.
   /(?<=:\/\/[^\s"/:@]{0,256}:)(?!\{\{|\d+\/)(?:(?!:\/\/)[^\s"])+(?=@)/g,
   /(?<=:\/\/)(?!\{\{)[^\s"/:@]+(?=@)/g,
-  // A setting in a connection string.
-  new RegExp(`(?<=${SECRET_WORD}=)(?!['"]?\\{\\{)(?:'[^']*'|"[^"]*"|[^\\s&;"']+)`, 'gi'),
+  // A password that begins like a port and a path. It follows a user, since a host comes after the "@".
+  /(?<=:\/\/[^\s"/:@.]{1,256}:)\d+\/[^\s"/@]*(?=@[\w.-]+(?::\d+)?\/)/g,
+  // Oracle's `user/password@host`, and a token among the properties of a MongoDB URL.
+  /(?<=^[\w{}]{1,256}\/)(?!\{\{)[^\s@/]+(?=@)/g,
+  /(?<=AWS_SESSION_TOKEN:)[^\s&,]+/g,
+  // A setting in a connection string. PostgreSQL allows spaces around the sign, and ODBC has braces.
+  /(?<=\b(?:host|user|dbname) ?= ?\S{1,256} password {0,8}= {1,8})(?!\{\{|['"])\S+/g,
+  new RegExp(`(?<=${SECRET_WORD}=)(?!['"]?\\{\\{)(?:'[^']*'|"[^"]*"|\\{(?:[^}]|\\}\\})*\\}|[^\\s&;"']+)`, 'gi'),
   // A literal password in SQL: in single quotes, with backslashes, in dollar quotes, in double quotes, or bare.
   new RegExp(String.raw`(?<=${SQL_PASSWORD}N?')(?!\{\{)(?:[^']|'')+(?=')`, 'gi'),
   new RegExp(String.raw`(?<=${SQL_PASSWORD}E')(?!\{\{)(?:[^'\\]|''|\\.)+(?=')`, 'gis'),
@@ -38,6 +44,12 @@ const SECRET_PARTS: readonly RegExp[] = [
   new RegExp(String.raw`(?<=${SECRET_WORD}"\s{0,64}:\s{0,64}")(?!\{\{)(?:[^"\\]|\\.)+(?=")`, 'gi'),
 ];
 
+const ENCODED_FIELD = /(?:statements|ldif)$/;
+const BASE64 = /^[\w+/\r\n-]+=*\s*$/;
+
+const withoutSecretParts = (text: string): string =>
+  SECRET_PARTS.reduce((rest, pattern) => rest.replaceAll(pattern, HIDDEN), text);
+
 /** Names in a query are free, so each value may be a credential. */
 const withoutQueryValues = (url: string): string =>
   url.replace(/(?<=\?).+/, (query) => query.replaceAll(/([^=&]*=)?[^&]+/g, `$1${HIDDEN}`));
@@ -46,7 +58,10 @@ const withoutQueryValues = (url: string): string =>
 export function withoutSecrets(text: string, field: string): string {
   const words = field.replaceAll(/(?<=[a-z])(?=[A-Z])/g, '_');
   if (text !== '' && (SECRET_FIELD.test(words) || /-----BEGIN [A-Z ]*PRIVATE KEY/.test(text))) return HIDDEN;
-  const shown = SECRET_PARTS.reduce((rest, pattern) => rest.replaceAll(pattern, HIDDEN), text);
+  // Statements may be sent in base64.
+  const decoded = ENCODED_FIELD.test(field) && BASE64.test(text) ? Buffer.from(text, 'base64').toString() : '';
+  if (withoutSecretParts(decoded) !== decoded) return HIDDEN;
+  const shown = withoutSecretParts(text);
   // The query of a database's URL has settings that a review needs, such as `sslmode`.
   return field === 'connection_url' ? shown : shown.replaceAll(/:\/\/[^\s"]+/g, withoutQueryValues);
 }
