@@ -1,26 +1,32 @@
 #!/usr/bin/env node
 /**
- * `node e2e/bench/leaked-value.mjs [SECRETS…]`: `coffer incident report -value -` over 25,000, 50,000 and 100,000 KV secrets of
- * five keys, on one node with default settings. A light client reads a secret meanwhile. Needs Linux.
+ * `node e2e/bench/leaked-value.mjs [--keys=N] [SECRETS…]`: `coffer incident report -value -` over 25,000, 50,000 and 100,000
+ * KV secrets of up to five keys, on one node with default settings. A light client reads a secret meanwhile. Needs Linux.
  */
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
 import { inParallel } from '../../libs/base/kernel/dist/index.js';
 import { Cluster, must } from '../harness/cluster.mjs';
 
-const sizes = process.argv.length > 2 ? process.argv.slice(2).map(Number) : [25_000, 50_000, 100_000];
+const { values, positionals } = parseArgs({
+  options: { keys: { type: 'string', default: '5' } },
+  allowPositionals: true,
+});
+const sizes = positionals.length > 0 ? positionals.map(Number) : [25_000, 50_000, 100_000];
 const newKey = () => randomBytes(24).toString('base64');
 const value = newKey();
-const secretOf = (password) => ({
+const allKeysOf = (password) => ({
   DB_URL: `postgres://shop:${encodeURIComponent(password)}@db.internal.example.com/shop`,
   API_KEY: newKey(),
   SIGNING_KEY: randomBytes(32).toString('hex'),
   HOST: 'shop.example.com',
   PORT: '3000',
 });
+const secretOf = (password) => Object.fromEntries(Object.entries(allKeysOf(password)).slice(0, Number(values.keys)));
 const memoryMbOf = (pid, name) =>
   Math.round(new RegExp(`${name}:\\s+(\\d+)`).exec(readFileSync(`/proc/${pid}/status`, 'utf8'))[1] / 1000);
 
