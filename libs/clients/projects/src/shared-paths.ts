@@ -74,8 +74,8 @@ function checkNewEnvironment(folder: string, other: Project, found: Objections):
   for (const share of sharesOf(other)) {
     const text = sharedPathText(share.path);
     const fact = `The project ${other.name} shares ${text}`;
-    const remedy = `project create -remove-shared=${shareText(share)} ${other.name}`;
-    if (isBelow(text, folder)) found.conflicts.push(`${fact}, ${HIDES_WRITES}. Run "${remedy}" first.`);
+    const remedy = `"project create -remove-shared=${shareText(share)} ${other.name}"`;
+    if (isBelow(text, folder)) found.conflicts.push(`${fact}, ${HIDES_WRITES}. Run ${remedy} first.`);
     else if (text === folder || isBelow(folder, text))
       found.risks.push(`${fact}, so its owners can let anybody read ${folder}.`);
   }
