@@ -86,7 +86,7 @@ function leakedVersions(versions: readonly SecretVersion[], leak: Leak): readonl
 const bounded = (values: ReadonlySet<string>): readonly string[] =>
   values.size > VALUES_MAX ? [ANY_VALUE] : [...values];
 
-/** The fingerprints of a copy, in the variant that its mark has: a plain one covers the strict one, as a dismissal does. */
+/** The fingerprints of a copy, as its mark has them: a plain one covers the strict one, as a dismissal does. */
 function asRecorded(copy: LeakedCopy, known: ReadonlySet<string>, accepted: ReadonlySet<string>): ReadonlySet<string> {
   const recorded = (fingerprint: string): string => {
     const [plain, strict] = [plainFingerprint(fingerprint), strictFingerprint(fingerprint)];
