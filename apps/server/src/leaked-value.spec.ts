@@ -229,10 +229,10 @@ describe('a leaked value', () => {
     await patch(value);
     expect(lines((await run('respond', { value }, token)).copies)).toEqual(['kv/patched exposed']);
     await patch(null);
-    expect(lines((await run('respond', { value }, token)).copies)).toEqual(['kv/patched replaced']);
-    expect((await server.must({ path: 'sys/incidents/exposed/kv/patched', token })).data.exposed).toBe(false);
+    expect(lines((await run('respond', { value }, token)).copies)).toEqual(['kv/patched unknown']);
+    expect((await server.must({ path: 'sys/incidents/exposed/kv/patched', token })).data.exposed).toBeNull();
     expect(lines((await run('respond', { value })).copies)).toEqual(['kv/patched exposed']);
-    expect(lines((await run('report', { value }, token)).copies)).toEqual(['kv/patched replaced']);
+    expect(lines((await run('report', { value }, token)).copies)).toEqual(['kv/patched unknown']);
     await put('kv/patched', { url: 'none' });
   });
 
@@ -706,7 +706,7 @@ describe('a responder who gets guesses read', () => {
       await patch({ password: `${guess} again` });
       states.push(await isExposedFor(responder, 'dismissing'));
     }
-    expect(states).toEqual([false, true, true]);
+    expect(states).toEqual([null, true, true]);
   });
 
   it('still learns of a copy whose URL goes on', async () => {
@@ -757,7 +757,8 @@ describe('a copy that the strict comparison misses', () => {
     expect(lines((await respond(administrator)).copies)).toEqual(['chosen/kv/backup exposed']);
     expect((await markOf('chosen/kv/backup', responder)).data.exposed).toBe(true);
     await put('chosen/kv/backup', { command: 'mysqldump' });
-    expect((await markOf('chosen/kv/backup', responder)).data.exposed).toBe(false);
+    expect((await markOf('chosen/kv/backup', responder)).data.exposed).toBeNull();
+    expect((await markOf('chosen/kv/backup', administrator)).data.exposed).toBe(false);
     expect(await respond(administrator)).toMatchObject({ contained: true });
   });
 
@@ -765,8 +766,11 @@ describe('a copy that the strict comparison misses', () => {
     const { write, respond, responder, administrator } = await scene('rewritten', 'Spring2027!Milan');
     await respond(responder);
     await write({ command: 'mysql -pSpring2027!Milan' });
-    expect(lines((await respond(responder)).still_exposed)).toEqual(['rewritten/app/db needs-review']);
-    expect(JSON.stringify(await markOf('rewritten/app/db', responder))).toContain('may still hold');
+    const report = await respond(responder);
+    expect(lines(report.secrets)).toEqual(['rewritten/app/db unknown']);
+    expect(lines(report.still_exposed)).toEqual(['rewritten/app/db needs-review']);
+    const mark = await markOf('rewritten/app/db', responder);
+    expect(mark).toMatchObject({ data: { exposed: null }, warnings: [expect.stringContaining('may still hold')] });
     expect(lines((await respond(administrator)).secrets)).toEqual(['rewritten/app/db exposed']);
     expect(lines((await respond(responder)).secrets)).toEqual(['rewritten/app/db exposed']);
   });

@@ -17,7 +17,7 @@ export interface ExposureMark {
   readonly digest?: string;
   /** Keyed hashes of the leaked values. Never shown. */
   readonly values?: readonly string[];
-  /** Whether a long credential that was read is no generated key. Left out where that is unknown. */
+  /** Whether one of its long credentials is no generated key. Left out where that is unknown. */
   readonly hasPasswords?: boolean;
   /** Those that an operator dismissed. They do not make the secret a copy again. */
   readonly accepted?: readonly string[];
@@ -29,10 +29,14 @@ export interface ExposureMark {
 /** By the secret's name. In the mount's own storage, so that they move and go with it. */
 export const exposureMarks = collection<ExposureMark>('exposed/');
 
+/** Whether a mark has a password, as far as that is known. */
+export const mayHavePasswords = (mark: ExposureMark | undefined): boolean =>
+  mark !== undefined && mark.hasPasswords !== false;
+
 /** Marks the destination of a copy or move like its source. */
 export async function carryMark(mark: ExposureMark, view: StorageView, name: string): Promise<void> {
   const former = await exposureMarks.get(view, name);
   const values = mark.values && [...new Set([...mark.values, ...(former?.values ?? [])])];
-  const hasPasswords = mark.hasPasswords !== false || (former !== undefined && former.hasPasswords !== false);
+  const hasPasswords = mayHavePasswords(mark) || mayHavePasswords(former);
   exposureMarks.put(view, name, { ...mark, ...(values && { values }), hasPasswords });
 }

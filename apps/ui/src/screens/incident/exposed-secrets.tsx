@@ -85,7 +85,7 @@ export function ExposedMark({ path, version }: ExposedMarkProps): ReactElement |
     enabled: maySudo(may, markPath, 'read'),
     staleTime: 0,
   });
-  if (error) return <p className="hint">Could not check whether this secret is exposed.</p>;
+  if (error || data?.exposed === null) return <p className="hint">Could not check whether this secret is exposed.</p>;
   if (data?.read_time === undefined) return null;
   const cause =
     data.read_time === null

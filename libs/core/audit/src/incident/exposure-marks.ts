@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import { exposureMarks as marks } from '@coffer/core-records';
+import { exposureMarks as marks, mayHavePasswords } from '@coffer/core-records';
 import type { LiveMount, Router } from '@coffer/core-api';
 import type { ExposureMark } from '@coffer/core-records';
 import { loopShare, mapSharing } from '@coffer/kernel';
@@ -40,6 +40,8 @@ interface Content {
 /** The leaked values that a search found in a secret. */
 export interface LeakedCopy {
   readonly fingerprints: ReadonlySet<string>;
+  /** Whether the search was for a credential that is no generated key. */
+  readonly hasPasswords: boolean;
   /** Whether those that an operator dismissed in this secret stay dismissed. */
   readonly keepsDismissals: boolean;
 }
@@ -172,7 +174,7 @@ export class ExposureMarks {
   /** Whether a secret may hold a marked password although `active` finds none. It does not depend on a match. */
   async mayHidePassword(secret: StoredSecret, view: ReadableView): Promise<boolean> {
     const mark = await marks.get(view, secret.name);
-    if (mark?.hasPasswords === false || !mark?.values?.some(isOfLongValue)) return false;
+    if (!mayHavePasswords(mark) || !mark?.values?.some(isOfLongValue)) return false;
     const { versions, isReadable } = await this.#contentOf(secret, view);
     return versions.length > 0 && !isReadable;
   }
@@ -201,7 +203,6 @@ export class ExposureMarks {
     if (found.size === 0) return { exposure: 'not-found' };
     const credentials = leaked.flatMap(credentialsOf);
     const fingerprints = await mapSharing(credentials, (value) => this.fingerprintOf(value));
-    const hadPasswords = former !== undefined && former.readMs > 0 && former.hasPasswords !== false;
     const values = bounded(new Set([...found, ...fingerprints, ...known]));
     const isExposed = (await this.#present(values, content)).size > 0;
     const mark = {
@@ -210,7 +211,7 @@ export class ExposureMarks {
       createdMs: current.createdMs,
       ...(current.createdMs === 0 && { digest: versionDigest(current) }),
       values,
-      hasPasswords: hadPasswords || (await hasPasswords(credentials)),
+      hasPasswords: mayHavePasswords(former) || (await hasPasswords(credentials)),
       accesses: [...accessesOf(former), lastMs].slice(-ACCESSES_MAX),
       dismissed: former?.dismissed ?? [],
       accepted: former?.accepted ?? [],
@@ -234,6 +235,7 @@ export class ExposureMarks {
     const mark = {
       ...(former ?? { readMs: 0, version: 0, createdMs: 0, accesses: [] }),
       values: bounded(known.union(unmarked)),
+      hasPasswords: copy.hasPasswords || mayHavePasswords(former),
       accepted: [...accepted.difference(leaked)],
     };
     return { exposure, mark };
@@ -258,7 +260,7 @@ export class ExposureMarks {
     const values = (await mapSharing(credentials, (value) => (isLeaked(value) ? [value] : []))).flat();
     const fingerprints = await mapSharing(values, (value) => this.fingerprintOf(value));
     const remembered = [...marked.difference(new Set([...fingerprints, ANY_VALUE]))];
-    const remembersPasswords = mark?.hasPasswords !== false && remembered.some(isOfLongValue);
+    const remembersPasswords = mayHavePasswords(mark) && remembered.some(isOfLongValue);
     return { values, fingerprints: [...fingerprints, ...remembered], remembersPasswords };
   }
 

@@ -66,7 +66,8 @@ export interface RoleRow extends InNamespace, Synced, Result<'pending' | 'rotate
   readonly passwords?: number;
 }
 
-export interface SecretRow extends InNamespace, Synced, Result<Exposure>, Pick<RotationOutcome, 'rotation'> {
+export interface SecretRow
+  extends InNamespace, Synced, Result<Exposure | 'unknown'>, Pick<RotationOutcome, 'rotation'> {
   readonly path: string;
   readonly read_time: string;
 }
@@ -82,7 +83,7 @@ export interface Reader {
 
 /** A KV secret or a static role that holds a leaked value, or once did. */
 export interface CopyRow
-  extends InNamespace, Synced, Result<Exposure | RoleRow['status']>, Pick<RotationOutcome, 'rotation'> {
+  extends InNamespace, Synced, Result<Exposure | RoleRow['status'] | 'unknown'>, Pick<RotationOutcome, 'rotation'> {
   readonly type: 'secret' | 'static-role' | 'configuration';
   readonly path: string;
   /** Only for a caller who may read the secret. */

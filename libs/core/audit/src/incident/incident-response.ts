@@ -234,7 +234,7 @@ export class IncidentResponse {
   async #withDoubt(row: SecretRow, { stored }: ReadSecret): Promise<SecretRow> {
     if (!stored || row.status !== 'replaced') return row;
     const isInDoubt = await this.#deps.marks.mayHidePassword(stored, stored.mount.context.view);
-    return isInDoubt ? { remedy: MAY_HIDE_PASSWORD, ...row } : row;
+    return isInDoubt ? { remedy: MAY_HIDE_PASSWORD, ...row, status: 'unknown' } : row;
   }
 
   /** It follows the mark, which needs the leaked versions: a rotation may push the oldest of them out. */

@@ -189,8 +189,10 @@ export const incidentPaths: readonly PathDeclaration<IncidentService>[] = [
         const marks = service.marksFor(coreContext(context));
         const { view } = secret.mount.context;
         const mark = await marks.active(secret, view);
-        if (!mark && (await marks.mayHidePassword(secret, view))) context.warn(MAY_HIDE_PASSWORD);
-        return { data: { exposed: mark !== undefined, ...(mark && shownMark(mark)) } };
+        if (mark) return { data: { exposed: true, ...shownMark(mark) } };
+        if (!(await marks.mayHidePassword(secret, view))) return { data: { exposed: false } };
+        context.warn(MAY_HIDE_PASSWORD);
+        return { data: { exposed: null } };
       },
     },
     delete: {

@@ -132,6 +132,6 @@ export const markShape = {
 };
 
 export const exposureResponse = returns.data({
-  exposed: schema.bool('Whether the secret is marked as exposed.'),
+  exposed: schema.bool('Whether the secret is exposed; null if only a token that may read it can tell.').nullable(),
   ...schema.partial(markShape),
 });

@@ -4,6 +4,7 @@ import type { Requester } from '@coffer/core-authorizer';
 import { clientName } from '@coffer/kernel';
 import { attempt } from '../attempt.ts';
 import { rotatePathOf } from '../exposed-targets.ts';
+import { MAY_HIDE_PASSWORD } from '../exposure-marks.ts';
 import type { ExposureMarks, LeakedCopy } from '../exposure-marks.ts';
 import type { Copies, CopyRow, Reader } from '../incident-report.ts';
 import type { Actions } from '../incident-response.ts';
@@ -55,9 +56,10 @@ export class CopyResponse {
 
   async run({ roles, secrets, configurations, gaps, notes, leaked }: CopySearch): Promise<Copies> {
     const values = [...leaked.values];
+    const { hasPasswords } = leaked;
     const found = [
       ...(await rowsOf(roles.values(), (role) => this.#roleRow(role))),
-      ...(await rowsOf(secrets.values(), (secret) => this.#secretRow(secret, values))),
+      ...(await rowsOf(secrets.values(), (secret) => this.#secretRow(secret, values, hasPasswords))),
       ...(await rowsOf(configurations, (configuration) => this.#configurationRow(configuration))),
     ];
     const named = found.filter(({ isNamed }) => isNamed).map(({ row }) => row);
@@ -74,10 +76,14 @@ export class CopyResponse {
     return this.#actions?.rotate && remedy === undefined ? this.#actions.subrequest : undefined;
   }
 
-  async #secretRow(copy: SecretCopy, values: readonly string[]): Promise<{ row: CopyRow; isNamed: boolean }> {
+  async #secretRow(
+    copy: SecretCopy,
+    values: readonly string[],
+    hasPasswords: boolean,
+  ): Promise<{ row: CopyRow; isNamed: boolean }> {
     const { caller, synced, marks, rotations, keepsDismissals, readersOf } = this.#deps;
     const { mount, name } = copy;
-    const leaked = { fingerprints: copy.fingerprints, keepsDismissals };
+    const leaked = { fingerprints: copy.fingerprints, hasPasswords, keepsDismissals };
     const { remedy } = await synced.of(mount, name);
     // The mark comes first: a rotation may push the oldest leaked version out.
     let outcome: Outcome = { ...(await this.#mark(copy, leaked)), ...(remedy && { remedy }) };
@@ -88,6 +94,9 @@ export class CopyResponse {
       else if (rotation.rotation)
         outcome = { ...outcome, status: (await marks.assessCopy(copy, mount.context.view, leaked)).exposure };
     }
+    // Only a reader can tell that a password is gone.
+    if (outcome.status === 'replaced' && hasPasswords && !readsSecret(caller, copy))
+      outcome = { remedy: MAY_HIDE_PASSWORD, ...outcome, status: 'unknown' };
     const row: CopyRow = {
       type: 'secret',
       namespace: mount.entry.namespace.path,
