@@ -129,6 +129,8 @@ describe('the previous password in Active Directory', () => {
       await engine.idle();
     }
     expect([new Set(historyOf('cn=keeper')).size, binds('cn=keeper', INITIAL)]).toEqual([2, !may]);
+    const error = may ? undefined : (expect.stringMatching(/was rotated.*"Reset password"/) as unknown);
+    expect((await engine.read('config'))?.data?.last_rotation_error).toEqual(error);
   });
 
   it('fails revoke_former for a self-managed account until that may reset its password', async () => {

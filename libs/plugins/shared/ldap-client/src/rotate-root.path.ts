@@ -64,6 +64,17 @@ function revocationFailure<E extends BindMount<C>, C extends BindConfig>(
   });
 }
 
+/** @returns the error of a rotation whose previous password may still be valid */
+async function revocationError<E extends BindMount<C>, C extends BindConfig>(
+  spec: BindRotationSpec<E, C>,
+  engine: E,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const reason = await revocationFailure(spec, engine, signal);
+  if (reason === undefined) return undefined;
+  return `the password of binddn was rotated, but the previous one may still be valid: ${reason}`;
+}
+
 /** Declares `rotate-root`, and the scheduled rotation. */
 export function defineBindRotation<E extends BindMount<C>, C extends BindConfig>(
   spec: BindRotationSpec<E, C>,
@@ -78,10 +89,8 @@ export function defineBindRotation<E extends BindMount<C>, C extends BindConfig>
     rotate: async (engine, { signal }) => {
       await engine.fallbacks.restore();
       await password.inTask(engine, name, signal);
-      // A task that fails would rotate again and again, and always leave a previous password.
-      const reason = await revocationFailure(spec, engine, signal);
-      if (reason !== undefined) engine.mount.log.warn('the previous password of binddn may still be valid', { reason });
     },
+    revokeFormer: (engine, signal) => revocationError(spec, engine, signal),
   });
 
   const rotateRootPath = definePath(spec.pattern, {
@@ -97,9 +106,8 @@ export function defineBindRotation<E extends BindMount<C>, C extends BindConfig>
         if (!config || !hasCredential(config)) throw badRequest(spec.missingPasswordError);
         await engine.fallbacks.restore();
         await password.inRequest(engine, name, context);
-        const reason = await context.outside(password, (_begin, signal) => revocationFailure(spec, engine, signal));
-        if (reason === undefined) return;
-        throw badRequest(`the password of binddn was rotated, but the previous one may still be valid: ${reason}`);
+        const error = await context.outside(password, (_begin, signal) => revocationError(spec, engine, signal));
+        if (error !== undefined) throw badRequest(error);
       },
     },
   });

@@ -72,6 +72,13 @@ export interface RootRotationSpec<E, C extends RootSchedule> {
     engine: E,
     context: RotationContext & { readonly signal: AbortSignal },
   ) => Promise<StoreCredential | void>;
+  /**
+   * Follows a `rotate` that stores the credential itself, and ends what the server still accepts beside that. A failure
+   * is stored as the rotation's error, and is not retried: each further rotation would leave a former credential too.
+   *
+   * @returns the error; undefined if no former credential is valid
+   */
+  readonly revokeFormer?: (engine: E, signal: AbortSignal) => Promise<string | undefined>;
 }
 
 /** One of `taskTypes`. */
@@ -170,14 +177,17 @@ export function defineRootRotation<E extends { readonly mount: MountContext }, C
       work(async (data) => void intents.push(await intent.record(mount, data)), signal);
     const isLate = hasMissedWindow(rotation, dueMs, mount.clock.nowMs());
     const store = isLate ? undefined : await spec.rotate(engine, { outside, signal });
+    const error = isLate ? undefined : await spec.revokeFormer?.(engine, signal);
+    const failureOf = (message: string): Status['failure'] => ({ message, atMs: mount.clock.nowMs() });
     await mount.transact(async (view) => {
       if (store) await store(view);
       for (const intent of intents) intent.settle(view);
-      const missed = { message: 'the rotation missed its window', atMs: mount.clock.nowMs() };
-      const failure = isLate ? ((await statuses.get(view))?.failure ?? missed) : undefined;
+      let failure = error === undefined ? undefined : failureOf(error);
+      if (isLate) failure = (await statuses.get(view))?.failure ?? failureOf('the rotation missed its window');
       await scheduleNext(mount, view, activeRotation(await spec.configOf(view)), failure);
     });
     if (isLate) mount.log.warn('root credential rotation missed its window; waiting for the next scheduled time');
+    else if (error !== undefined) mount.log.warn('the former root credential may still be valid', { error });
     else mount.log.info('rotated the root credential');
   }
 
