@@ -5,6 +5,7 @@ import {
   describeUsers,
   nextChangeOf,
   nextRotationMs,
+  rejectValidFormer,
   revocationFailure,
   rotationOf,
   warnOfKeptPasswords,
@@ -229,10 +230,7 @@ async function takeOver(
     const changedMs = database.mount.clock.nowMs();
     // The statements may have retained the former password.
     const failure = await revocationFailure({ users: staticPasswords, engine: database, name, signal }, role, password);
-    if (failure !== undefined) {
-      const state = isOwn ? 'It gets its former password back' : 'Its password is already replaced';
-      throw badRequest(`${failure}. ${state}. Fix that, and repeat this write`);
-    }
+    rejectValidFormer(failure, isOwn ? 'It gets its former password back' : undefined);
     const secret = isPrivateKey(password) ? { privateKey: password } : { password };
     return { ...role, ...secret, changedMs, nextChangeMs: nextRotationMs(role.rotation, changedMs) };
   });

@@ -2,7 +2,7 @@
 import { equalInConstantTime } from '@coffer/kernel';
 import { RequestError, badRequest, field } from '@coffer/sdk';
 import type { JsonObject, RequestContext } from '@coffer/sdk';
-import { forgetIdlePassword, replaceIdlePassword, revocationFailure } from './former-passwords.ts';
+import { forgetIdlePassword, rejectValidFormer, replaceIdlePassword, revocationFailure } from './former-passwords.ts';
 import type { LockedRole } from './former-passwords.ts';
 import { loginFailure } from './login-check.ts';
 import { withIdleUser } from './static-password.ts';
@@ -77,12 +77,6 @@ export async function withErrorPrefix<T>(prefix: string, work: () => Promise<T>)
 interface Turn<E, R extends StaticUser<U> & U, U extends RoleUser> extends LockedRole<E, R, U> {
   readonly users: AlternatingUsers<E, R, U>;
   readonly warnings: string[];
-}
-
-/** @param failure as `revocationFailure` returns it @throws RequestError `bad-request` unless it is undefined */
-function rejectValidFormer(failure: string | undefined): void {
-  if (failure === undefined) return;
-  throw badRequest(`${failure}. Its password is already replaced. Fix that, and repeat this write`);
 }
 
 /**

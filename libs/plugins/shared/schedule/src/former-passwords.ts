@@ -1,5 +1,5 @@
 /* Ends the passwords that a static role has served, as an ordinary rotation does not. */
-import { RequestError } from '@coffer/sdk';
+import { RequestError, badRequest } from '@coffer/sdk';
 import { withIdleUser } from './static-password.ts';
 import type { MountedEngine, StaticPassword } from './static-password.ts';
 import { rotatesServedUser } from './static-user.ts';
@@ -31,6 +31,17 @@ export async function revocationFailure<E, R extends StaticUser<U> & U, U extend
     if (!(error instanceof RequestError)) throw error;
     return `a former password of "${before.username}" may still be valid: ${error.message}`;
   }
+}
+
+/**
+ * Fails a write that has set a password.
+ *
+ * @param failure as `revocationFailure` returns it
+ * @param state what has become of the user's password
+ * @throws RequestError `bad-request` unless `failure` is undefined
+ */
+export function rejectValidFormer(failure: string | undefined, state = 'Its password is already replaced'): void {
+  if (failure !== undefined) throw badRequest(`${failure}. ${state}. Fix that, and repeat this write`);
 }
 
 /**

@@ -24,7 +24,7 @@ export {
   withLoginCheck,
 } from './alternate-user.ts';
 export type { AlternatingUsers } from './alternate-user.ts';
-export { revocationFailure } from './former-passwords.ts';
+export { rejectValidFormer, revocationFailure } from './former-passwords.ts';
 export { manualRotationFields, rotateInRequest } from './manual-rotation.ts';
 export { importedUser, importedUserFields } from './imported-rotation.ts';
 export {
