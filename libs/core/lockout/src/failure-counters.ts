@@ -22,6 +22,14 @@ interface Counter {
   readonly resetSeconds: number;
   /** By the steady clock: the end of a lock that is not stored. */
   readonly lockedUntilMs?: number;
+  /** Of a lock. */
+  readonly namespaceId?: string;
+}
+
+/** A user of an auth mount. */
+export interface MountUser {
+  readonly accessor: string;
+  readonly user: string;
 }
 
 /** No accessor has a slash. */
@@ -61,7 +69,7 @@ export class FailureCounters {
   }
 
   /** Locks a user in memory. If other names push the lock out, the count stays, so one failure locks the user again. */
-  lock(accessor: string, user: string, { threshold, durationSeconds }: LockoutSettings): void {
+  lock(namespaceId: string, { accessor, user }: MountUser, { threshold, durationSeconds }: LockoutSettings): void {
     const lastMs = this.#clock.monotonicMs();
     const lockedUntilMs = lastMs + durationSeconds * 1000;
     this.#exact.set(nameOf(accessor, user), {
@@ -69,7 +77,20 @@ export class FailureCounters {
       lastMs,
       resetSeconds: durationSeconds,
       lockedUntilMs,
+      namespaceId,
     });
+  }
+
+  /** The users of a namespace who are locked in memory. */
+  lockedIn(namespaceId: string): readonly MountUser[] {
+    const nowMs = this.#clock.monotonicMs();
+    const locked: MountUser[] = [];
+    this.#exact.rforEach((counter, name) => {
+      if (counter.namespaceId !== namespaceId || (counter.lockedUntilMs ?? 0) <= nowMs) return;
+      const slash = name.indexOf('/');
+      locked.push({ accessor: name.slice(0, slash), user: name.slice(slash + 1) });
+    });
+    return locked;
   }
 
   /** Shared counts lock nobody: they may be too high, and a right password must not be refused for that. */

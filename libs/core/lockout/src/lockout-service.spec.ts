@@ -270,11 +270,15 @@ describe('LockoutService', () => {
     expect(store.keys({ from: 'core/login-locks/', to: 'core/login-locks~' }).length).toBe(storedCount);
     expect(await locked()).toEqual([true, true]);
     expect(await lockout.hasLock(ROOT_NAMESPACE, mount().accessor, 'bob')).toBe(true);
+    const listed = async () => (await lockout.locked(ROOT_NAMESPACE, mount().accessor)).get(mount().accessor);
+    expect(await listed()).toEqual(names);
+    expect((await lockout.locked({ id: 'other', path: 'other/' })).size).toBe(0);
     await lockout.unlock(ROOT_NAMESPACE, mount().accessor, 'bob');
     time.nowMs += MINUTES_15_MS - 1;
     expect(await locked()).toEqual([true, false]);
     time.nowMs += 1;
     expect(await locked()).toEqual([false, false]);
+    expect(await listed()).toBeUndefined();
   });
 
   it('lets others have their turn while it lists many locks', async () => {

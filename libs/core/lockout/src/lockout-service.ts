@@ -158,7 +158,7 @@ export class LockoutService implements Lockout {
     const failures = this.#counters.add(accessor, user, settings.counterResetSeconds);
     if (failures < settings.threshold) return false;
     if (await this.#hasRoom(name)) await this.#storeLock(name);
-    else this.#counters.lock(accessor, user, settings);
+    else this.#counters.lock(namespace.id, name, settings);
     await this.#sweep(namespace);
     return false;
   }
@@ -201,7 +201,7 @@ export class LockoutService implements Lockout {
     });
   }
 
-  /** Users of a namespace that have a stored lock now, by mount accessor. */
+  /** Users of a namespace who are locked now, by mount accessor. */
   async locked(namespace: NamespaceRef, accessor?: string): Promise<ReadonlyMap<string, readonly string[]>> {
     const first = locksOf(namespace);
     const from = accessor === undefined ? first : `${first}${accessor}/`;
@@ -212,10 +212,10 @@ export class LockoutService implements Lockout {
         await loopShare();
         if (!(await this.#hasStoredLock(this.#deps.backend, key))) continue;
         const [owner = '', user = ''] = key.slice(first.length).split('/', 2);
-        const users = found.get(owner) ?? [];
-        users.push(decodeURIComponent(user));
-        found.set(owner, users);
+        found.getOrInsert(owner, []).push(decodeURIComponent(user));
       }
+    for (const { accessor: owner, user } of this.#counters.lockedIn(namespace.id))
+      if (accessor === undefined || owner === accessor) found.getOrInsert(owner, []).push(user);
     return found;
   }
 
