@@ -12,7 +12,7 @@ import { AuthMethod } from '@coffer/sdk-nest';
 import { AppRole } from './approle.ts';
 import { importPath } from './import.path.ts';
 import { loginPath } from './login.path.ts';
-import { boundsOf, destroyedSecretIds, forgottenUpToMs, roles, secretIdAccessors } from './role.ts';
+import { boundsOf, destroyedSecretIds, forgottenUpToMs, roleIdDigest, roles, secretIdAccessors } from './role.ts';
 import type { Role } from './role.ts';
 import { ownFieldPaths, roleIdPath, rolePath, rolesPath } from './roles.path.ts';
 import { secretIdPaths } from './secret-ids.path.ts';
@@ -24,9 +24,14 @@ async function roleOf(view: ReadableView, login: LoginToRenew['internal']): Prom
 
 /** @throws RequestError `bad-request` */
 function requireCurrentRoleId(role: Role, login: LoginToRenew['internal']): void {
-  // A node of the previous release records no version, but its digest of the role's bounds covers the role ID.
-  if (login?.role_id_version !== role.roleIdVersion && login?.bounds !== boundsDigest(boundsOf(role)))
-    throw badRequest('the role ID was replaced after the login, not renewing: log in again');
+  // A login of 0.7.0 records the role ID only within the digest of the role's bounds.
+  if (login?.role_id === undefined && login?.bounds !== undefined) {
+    if (login.bounds === boundsDigest(boundsOf(role))) return;
+    throw badRequest('the role ID or its bounds have changed since the login, not renewing: log in again');
+  }
+  // A token that an earlier release has imported records neither.
+  const isCurrent = login?.role_id === undefined ? !role.hasReplacedRoleId : login.role_id === roleIdDigest(role);
+  if (!isCurrent) throw badRequest('the role ID was replaced after the login, not renewing: log in again');
 }
 
 /** A secret ID that has expired or is used up stops no renewal. @throws RequestError `bad-request` */
@@ -98,7 +103,7 @@ export class AppRoleMethod implements EngineType<AppRole> {
   /** Only a replacement of the role ID after the import stops the token's renewals. */
   async importLogin(_: AppRole, internal: ImportedLogin, view: ReadableView): Promise<ImportedLogin> {
     const role = await roleOf(view, internal);
-    return { ...internal, role_id_version: role?.roleIdVersion };
+    return { ...internal, role_id: role && roleIdDigest(role) };
   }
 
   readonly loginGrants: Required<EngineType<AppRole>>['loginGrants'] = (_, view, path) => {

@@ -3,6 +3,7 @@ import type { RequestContext } from '@coffer/sdk';
 import { describeEngine, openEngine } from '@coffer/testing';
 import type { OpenEngine } from '@coffer/testing';
 import { AppRoleMethod } from './approle.engine.ts';
+import { roles } from './role.ts';
 
 describeEngine('approle', new AppRoleMethod(), {
   kind: 'auth',
@@ -100,15 +101,21 @@ describe('approle', () => {
     expect(await renew(ofUsedUp, loginMs + 1)).toBeDefined();
   });
 
-  it('renews a login of a node that records no version of the role ID', async () => {
+  it.each<[string, string[]]>([
+    ['this release', []],
+    ['0.7.0', ['role_id']],
+  ])('renews no login of %s after a node of 0.7.0 has replaced the role ID', async (_, absent) => {
     const engine = await withRole({ role_id: 'former' });
     await engine.update('role/app/role-id', { role_id: 'role-app' });
     const response = await login(engine, (await issue(engine)).id);
-    const internal = { ...response?.login?.internal, role_id_version: undefined };
-    const older = response?.login && { login: { ...response.login, internal } };
+    const recorded = Object.entries(response?.login?.internal ?? {}).filter(([name]) => !absent.includes(name));
+    const older = response?.login && { login: { ...response.login, internal: Object.fromEntries(recorded) } };
     expect(await engine.renewLogin(older)).toBeDefined();
-    await engine.update('role/app/role-id', { role_id: 'third' });
-    await expect(engine.renewLogin(older)).rejects.toThrow('role ID was replaced');
+    await engine.mount.transact(async (view) => {
+      const role = await roles.get(view, 'app');
+      if (role) roles.put(view, 'app', { ...role, roleId: 'third' });
+    });
+    await expect(engine.renewLogin(older)).rejects.toThrow('role ID');
   });
 
   it('tells alias and role that a login would have, without doing it', async () => {

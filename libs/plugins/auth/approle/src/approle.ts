@@ -61,14 +61,9 @@ export class AppRole {
       );
     }
     roleIds.put(view, this.#ownerKey(role.roleId), roleKey(role.name));
-    roles.put(view, roleKey(role.name), { ...role, roleIdVersion: await this.#roleIdVersionOf(view, role) });
-  }
-
-  async #roleIdVersionOf(view: StorageView, role: Role): Promise<number | undefined> {
     const before = await roles.get(view, roleKey(role.name));
     const isReplaced = before !== undefined && before.roleId !== role.roleId;
-    if (!isReplaced) return before?.roleIdVersion;
-    return (before.roleIdVersion ?? 0) + 1;
+    roles.put(view, roleKey(role.name), { ...role, hasReplacedRoleId: isReplaced || before?.hasReplacedRoleId });
   }
 
   /** By the id that it has now. */

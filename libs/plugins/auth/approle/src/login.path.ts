@@ -12,7 +12,7 @@ import {
 import type { RequestContext } from '@coffer/sdk';
 import type { AppRole } from './approle.ts';
 import { secretIds } from './role.ts';
-import { boundsOf } from './role.ts';
+import { boundsOf, roleIdDigest } from './role.ts';
 import type { Role, SecretId } from './role.ts';
 
 /**
@@ -61,7 +61,7 @@ export const loginPath = definePath('login', {
           renewable: true,
           internal: {
             role_name: role.name,
-            role_id_version: role.roleIdVersion,
+            role_id: roleIdDigest(role),
             address: context.request.connection.remoteAddress,
             bounds: boundsDigest(boundsOf(role)),
             ...(secretId && { secret_id_accessor: secretId.accessor }),

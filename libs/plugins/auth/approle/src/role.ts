@@ -1,12 +1,12 @@
-import { collection, foldName, singleton } from '@coffer/sdk';
+import { boundsDigest, collection, foldName, singleton } from '@coffer/sdk';
 import type { TokenParameters } from '@coffer/sdk';
 
 /** A role, stored under the lower-cased name. Durations in seconds. */
 export interface Role {
   readonly name: string;
   readonly roleId: string;
-  /** Counts the replacements of the role ID, and is absent before the first. Each login records it. */
-  readonly roleIdVersion?: number | undefined;
+  /** Set once the role ID has been replaced. */
+  readonly hasReplacedRoleId?: true | undefined;
   /** Whether a login needs a secret id. */
   readonly bindSecretId: boolean;
   readonly localSecretIds: boolean;
@@ -60,6 +60,9 @@ export const destroyedSecretIds = collection<{ readonly destroyedMs: number; rea
 export const forgottenUpToMs = singleton<number>('destroyed-forgotten');
 
 export const roleKey = foldName;
+
+/** What a login records of the role ID. */
+export const roleIdDigest = ({ roleId }: Role): string => boundsDigest(roleId);
 
 /** What a role requires of a login. */
 export const boundsOf = (role: Role): unknown => [role.roleId, role.bindSecretId, role.secretIdBoundCidrs ?? []];
