@@ -627,8 +627,8 @@ same-password-counts-as-replaced:
 replaced-role-id-renews:
   kind: access
   file: libs/plugins/auth/approle/src/approle.engine.ts
-  find: 'login?.role_id_version !== role.roleIdVersion'
-  replace: 'false'
+  find: 'login.role_id === roleIdDigest(role)'
+  replace: 'true'
   test:
     file: apps/server/src/withdrawn-access.spec.ts
     name: 'is refused once the role ID is replaced'
@@ -822,14 +822,14 @@ review-shows-stored-values:
     file: apps/cli/src/project/second-person.spec.ts
     name: sees the values that a request sends, and no stored one
 
-former-project-policies-unnamed:
+former-owner-appoints-alone:
   kind: upgrade
-  file: libs/core/policies/src/protection/unguarded-projects.ts
-  find: owners.filter(appointsAlone)
-  replace: '[]'
+  file: libs/core/policies/src/project-grants.ts
+  find: withApprovedAppointments(project, grants)
+  replace: grants
   test:
     file: apps/cli/src/project/second-person.spec.ts
-    name: names a project whose owners still appoint alone, until 'project create' has run
+    name: holds the appointments in a project of 0.7.0, and names its approvers until it is updated
 
 owner-without-right-keeps-sending:
   kind: access

@@ -277,7 +277,7 @@ describe('an approver', () => {
   });
 });
 
-it("names a project whose owners still appoint alone, until 'project create' has run", async () => {
+it('holds the appointments in a project of 0.7.0, and names its approvers until it is updated', async () => {
   await must('project create -environments=prod -protect=prod old');
   await must(`project add -role=owner old ${olga.name}`);
   // As the client of 0.7.0 wrote them.
@@ -295,14 +295,18 @@ it("names a project whose owners still appoint alone, until 'project create' has
     rule.startsWith('path "identity/') ? rule.replace(/\n {2}control_group.*\n {2}}/s, '') : rule;
   const rules = policy.split('\n\n').slice(1).map(withoutApproval).join('\n\n');
   await server.write('sys/policies/acl/project.old.owner', { policy: withChecksum('project.old.owner', rules) });
+  const reads = 'path "secret/data/old/prod" { capabilities = ["read"] }';
+  await server.write('sys/policies/acl/project.old.approver', { policy: withChecksum('project.old.approver', reads) });
   const findings = async (): Promise<string[]> =>
-    JSON.stringify(await server.read('sys/checks')).match(/The owners of the project \w+/g) ?? [];
+    JSON.stringify(await server.read('sys/checks')).match(/The \w+ of the project \w+/g) ?? [];
 
-  expect(await findings()).toEqual(['The owners of the project old']);
+  for (const role of ['reader -env=prod', 'approver', 'developer'])
+    await hold(`project add -role=${role} old ${olga.name}`, olga);
+  await must(`project add -role=viewer old ${olga.name}`, olga.env);
+  expect(await findings()).toEqual(['The approvers of the project old']);
   expect(await must('project show old')).toMatch(/out of date: .*policy project.old.owner/);
   await must('project create old');
   expect(await findings()).toEqual([]);
-  await hold(`project add -role=reader -env=prod old ${olga.name}`, olga);
   // A client that knows only the versions 1 and 2 would write the former policies back.
   expect(await server.read('identity/group/name/project.old')).toMatchObject({ metadata: { coffer_project: '3' } });
 });

@@ -1,4 +1,4 @@
-/* Finds the projects whose owners can give access to a protected environment alone, by their generated policies. */
+/* Finds the projects whose generated policies open a protected environment to others than its readers. */
 import { posix } from 'node:path';
 import type { Finding } from '@coffer/core-api';
 import type { ParsedPolicy } from '../parse-policy.ts';
@@ -10,7 +10,7 @@ interface RolePolicy {
   readonly grants: readonly PathRule[];
 }
 
-function policiesOfRole(all: readonly ParsedPolicy[], role: 'owner' | 'viewer'): readonly RolePolicy[] {
+function policiesOfRole(all: readonly ParsedPolicy[], role: 'owner' | 'approver' | 'viewer'): readonly RolePolicy[] {
   return all.flatMap(({ name, rules }) => {
     const [, project, ofRole] = /^project\.([^.]+)\.([^.]+)$/.exec(name) ?? [];
     if (project === undefined || ofRole !== role) return [];
@@ -18,18 +18,12 @@ function policiesOfRole(all: readonly ParsedPolicy[], role: 'owner' | 'viewer'):
   });
 }
 
-const findingOf = ({ name, project }: RolePolicy, harm: string): Finding => ({
+const findingOf = ({ name, project }: RolePolicy, message: string): Finding => ({
   path: `sys/policies/acl/${name}`,
-  message: `The owners of the project ${project} can ${harm} without approval.`,
+  message,
   remedy: 'Update its policies with the command, and check its members with "coffer project show".',
   command: ['coffer project create', project],
 });
-
-function appointsAlone({ project, grants }: RolePolicy): boolean {
-  const isProtected = grants.some(({ controlGroup }) => controlGroup);
-  const appointing = grants.find(({ path }) => path === `identity/group/name/project.${project}.approver`);
-  return isProtected && appointing !== undefined && !appointing.controlGroup;
-}
 
 /** The patterns by which a protected environment is shared, alone or with its project's folder, and that project. */
 function protectedPatterns(owners: readonly RolePolicy[]): ReadonlyMap<string, string> {
@@ -43,12 +37,21 @@ function protectedPatterns(owners: readonly RolePolicy[]): ReadonlyMap<string, s
 /** @param all the policies of one namespace */
 export function* unguardedProjects(all: readonly ParsedPolicy[]): Generator<Finding> {
   const owners = policiesOfRole(all, 'owner');
-  for (const owner of owners.filter(appointsAlone)) yield findingOf(owner, 'appoint its readers and approvers');
   const protectedBy = protectedPatterns(owners);
+  for (const approver of policiesOfRole(all, 'approver')) {
+    const { project, grants } = approver;
+    const readsProtected = ({ path, capabilities }: PathRule): boolean =>
+      capabilities.has('read') && protectedBy.get(path) === project && path.includes(`/data/${project}/`);
+    if (grants.some(readsProtected))
+      yield findingOf(approver, `The approvers of the project ${project} read its protected environments.`);
+  }
   // Viewers read what unprotected environments share, and owners appoint them alone.
   for (const viewer of policiesOfRole(all, 'viewer')) {
     const opened = new Set(viewer.grants.flatMap(({ path }) => protectedBy.get(path) ?? []));
     opened.delete(viewer.project);
-    for (const other of opened) yield findingOf(viewer, `let anybody read a protected environment of ${other}`);
+    for (const other of opened) {
+      const harm = `let anybody read a protected environment of ${other} without approval`;
+      yield findingOf(viewer, `The owners of the project ${viewer.project} can ${harm}.`);
+    }
   }
 }
