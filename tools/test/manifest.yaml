@@ -70,7 +70,7 @@ subjects:
   platforms: [apps/cli, libs/base/kernel, libs/clients/agent, tools/release]
   plugins: [libs/core/plugins, libs/integrations/plugin-protocol]
   releases: [apps/server, libs/node, libs/sdk, helm, releases.json]
-  replication: [libs/storage/replication, libs/node, libs/core/pipeline]
+  replication: [libs/storage/replication, libs/rollback, libs/node, libs/core/pipeline]
   seals: [libs/encryption, libs/node, libs/core/managed-keys]
   security:
     - libs/base/handshakes
@@ -82,8 +82,16 @@ subjects:
     - libs/core/wrapping
     - libs/encryption/barrier
     - libs/http
-  simulation: [libs/core, libs/node, libs/storage/replication, libs/clients/projects, libs/plugins/secrets/database]
-  snapshots: [libs/storage/snapshot, libs/storage/cluster, libs/node]
+  simulation:
+    [
+      libs/core,
+      libs/rollback,
+      libs/node,
+      libs/storage/replication,
+      libs/clients/projects,
+      libs/plugins/secrets/database,
+    ]
+  snapshots: [libs/storage/snapshot, libs/storage/cluster, libs/rollback, libs/node]
   storage: [libs/storage/storage, libs/storage/storage-remote, libs/storage/postgresql-client, libs/core/records]
   sync: [libs/core/sync, libs/plugins/sync, libs/integrations]
   vault: [libs/clients/import, libs/core/system, apps/cli]
@@ -231,7 +239,7 @@ tasks:
     needs: [mariadb, moto, postgresql, redis, slapd]
     specs: [apps/server/src/shared-account-servers.spec.ts]
   specs/cluster: { tier: fast, seconds: 42, cores: 0.75, specs: [libs/storage/cluster] }
-  specs/core: { tier: fast, seconds: 85, specs: [libs/core, libs/node] }
+  specs/core: { tier: fast, seconds: 85, specs: [libs/core, libs/rollback, libs/node] }
   specs/databases:
     tier: rotating
     seconds: 165

@@ -13,6 +13,7 @@ const GROUPS = [
   'libs/encryption',
   'libs/core',
   'libs/http',
+  'libs/rollback',
   'libs/node',
   'libs/plugins',
   'libs/clients',

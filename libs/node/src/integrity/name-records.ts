@@ -4,9 +4,9 @@ import { coreContext, permits } from '@coffer/core-authorizer';
 import { mountRecordKey } from '@coffer/core-mounts';
 import { isRecordOf, namespaceIdOfKey } from '@coffer/core-records';
 import { isCorrupt } from '@coffer/kernel';
+import { mountOfKey } from '@coffer/rollback';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { NamespaceRef, RequestContext } from '@coffer/sdk';
-import { mountOfKey } from '../replication/describe-key.ts';
 import type { NodeServices } from '../services.ts';
 
 const VERSION_RECORD = /^versions\/(.+)\/(\d+)$/s;

@@ -13,7 +13,7 @@ import type { Invitation, PrimaryUpdate, ReplicationSet } from '@coffer/replicat
 import { ROOT_NAMESPACE, RequestError, badRequest, field } from '@coffer/sdk';
 import type { PathDeclaration } from '@coffer/sdk';
 import type { NodeServices } from '../services.ts';
-import { lostWritesPaths } from './lost-writes/lost-writes.path.ts';
+import { lostWritesPaths } from './lost-writes.path.ts';
 import type { NodeReplication } from './node-replication.ts';
 import { clusterAddress, operationPath, supported } from './operation-path.ts';
 import { deleteOperationToken } from './operation-tokens.ts';

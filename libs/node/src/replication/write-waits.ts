@@ -3,10 +3,10 @@ import type { ClusterPause, ExternalEffects } from '@coffer/core-api';
 import { AssertionFailure, LogGate, sleep } from '@coffer/kernel';
 import { enabledSite } from '@coffer/replication';
 import type { Records, ReplicationConfig, Site } from '@coffer/replication';
+import { mountOfKey } from '@coffer/rollback';
 import { RequestError } from '@coffer/sdk';
 import type { WriteEffect } from '@coffer/sdk';
 import type { WriteOp } from '@coffer/storage';
-import { mountOfKey } from './describe-key.ts';
 import { KeyMarkers } from './key-markers.ts';
 import type { ReplicationDeps } from './replication-deps.ts';
 

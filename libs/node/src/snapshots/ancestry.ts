@@ -1,6 +1,6 @@
 /* Whether the present state has grown out of a snapshot. Only then was a credential that it lacks revoked since. */
 import { encodeJson, parseFrozen } from '@coffer/core-records';
-import { digestOf } from '../replication/lost-writes/stored-report.ts';
+import { digestOf } from '@coffer/rollback';
 import type { ReplicationDeps } from '../replication/replication-deps.ts';
 import { REPLACED_KEY } from '../replication/site-records.ts';
 import { knownFormat } from './known-format.ts';

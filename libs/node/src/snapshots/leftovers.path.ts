@@ -1,9 +1,9 @@
+import { LEFTOVERS_PREFIX, leftoverPages, leftoverShape } from '@coffer/rollback';
+import type { Leftover } from '@coffer/rollback';
 import { RequestError, definePath, field, returns } from '@coffer/sdk';
 import type { PathDeclaration, ResponseWith } from '@coffer/sdk';
 import type { NodeReplication } from '../replication/node-replication.ts';
 import { operate, supported } from '../replication/operation-path.ts';
-import { LEFTOVERS_PREFIX, leftoverPages, leftoverShape } from './leftovers.ts';
-import type { Leftover } from './leftovers.ts';
 
 async function readLeftovers(replication: NodeReplication): Promise<Record<string, Leftover>> {
   const pages = await Array.fromAsync(leftoverPages(replication));

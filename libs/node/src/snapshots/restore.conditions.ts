@@ -1,6 +1,6 @@
 import { END_COMMANDS, awaitsTakeover } from '@coffer/core-records';
+import { LEFTOVERS_PATH, leftoverPages } from '@coffer/rollback';
 import type { NodeCondition } from '../conditions/node-subject.ts';
-import { LEFTOVERS_PATH, leftoverPages } from './leftovers.ts';
 
 export const takeoverPending: NodeCondition = {
   code: 'takeover-pending',

@@ -1,17 +1,14 @@
 import { REPEAT_PLAN_END_KEY, REPEAT_PLAN_PREFIX, keyPages, parseFrozen } from '@coffer/core-records';
 import type { RestoreResult } from '@coffer/core-system';
 import { AssertionFailure, sleep } from '@coffer/kernel';
+import { PresentState, UndoneSummary, repeatRevocation } from '@coffer/rollback';
+import type { RepeatFailure, StoredObject } from '@coffer/rollback';
 import { StorageError } from '@coffer/storage';
 import type { NodeParts } from '../node-parts.ts';
-import { PresentState } from '../replication/lost-writes/present-state.ts';
-import type { StoredObject } from '../replication/lost-writes/stored-report.ts';
 import type { ReplicationDeps } from '../replication/replication-deps.ts';
 import { withTemporaryRoot } from '../seed-progress.ts';
 import type { NodeServices } from '../services.ts';
 import { watchRecord } from '../watched-record.ts';
-import { repeatRevocation } from './repeat-revocation.ts';
-import type { RepeatFailure } from './repeat-revocation.ts';
-import { UndoneSummary } from './undone-summary.ts';
 
 const RETRY_MS = 1000;
 /** After these a page is given up and logged, since the cluster would never serve again. */

@@ -6,27 +6,22 @@ import { SHARE_BACKUP_KEYS, UNVERIFIED_SNAPSHOTS } from '@coffer/core-system';
 import type { RestoreResult } from '@coffer/core-system';
 import { equalInConstantTime, wipe } from '@coffer/kernel';
 import { POSITION_KEY, SITE_KEY, isSiteLocal } from '@coffer/replication';
+import { reportingUndone } from '@coffer/rollback';
+import type { ComparedSnapshot } from '@coffer/rollback';
 import { badRequest } from '@coffer/sdk';
-import type { ArchiveMeta } from '@coffer/snapshot';
 import type { Reader } from '@coffer/storage';
 import type { ReplicationDeps } from '../replication/replication-deps.ts';
 import { REPLACED_KEY, siteRecords } from '../replication/site-records.ts';
 import type { NodeSeal } from '../seals/node-seal.ts';
 import { ancestryOf } from './ancestry.ts';
-import { reportingUndone } from './undone-revocations.ts';
 
 /** A snapshot that has been received and verified. */
-export interface ReceivedSnapshot {
+export interface ReceivedSnapshot extends ComparedSnapshot {
   readonly keys: StoredKeys;
-  readonly meta: ArchiveMeta;
   /** The encrypted `COMPATIBILITY_RECORD`, if the snapshot has one. */
   readonly compatibilityRecord: Uint8Array | undefined;
-  readonly repeatRevocations: boolean;
-  /** Of the token that asked for the restore. */
-  readonly callerAccessor: string | undefined;
   /** Install it even if the configured seals cannot decrypt it. */
   readonly skipSealCheck: boolean;
-  readonly pages: () => AsyncIterable<readonly StateRecord[]>;
   /** Replaces the state on every node; see `RaftNode.restore`. */
   readonly install: (kept: readonly StateRecord[], isOmitted?: (key: string) => boolean) => Promise<unknown>;
 }

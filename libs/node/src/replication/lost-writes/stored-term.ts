@@ -1,8 +1,0 @@
-import { termOf } from '@coffer/barrier';
-import type { ReplicationDeps } from '../replication-deps.ts';
-
-/** The term of the encryption key that a record was written with. Undefined if there is no record. */
-export async function storedTerm(raft: ReplicationDeps['raft'], key: string): Promise<number | undefined> {
-  const ciphertext = await raft.get(key);
-  return ciphertext && termOf(ciphertext);
-}

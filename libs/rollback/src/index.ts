@@ -1,0 +1,16 @@
+export { mountOfKey } from './comparison/describe-key.ts';
+export { PresentState, isHandled } from './comparison/present-state.ts';
+export { assess } from './failback/assessment.ts';
+export type { Assessment } from './failback/assessment.ts';
+export { buildReport } from './failback/build-report.ts';
+export { objectShape, reportResponse } from './failback/responses.ts';
+export { REPORT_PREFIX, digestOf, dismissalKey, encodeReport, readReport } from './failback/stored-report.ts';
+export type { Report, StoredObject } from './failback/stored-report.ts';
+export { LEFTOVERS_PATH, LEFTOVERS_PREFIX, leftoverPages, leftoverShape } from './restore/leftovers.ts';
+export type { Leftover } from './restore/leftovers.ts';
+export { repeatRevocation } from './restore/repeat-revocation.ts';
+export type { RepeatFailure } from './restore/repeat-revocation.ts';
+export { reportingUndone } from './restore/undone-revocations.ts';
+export { UndoneSummary } from './restore/undone-summary.ts';
+export type { ComparedSnapshot } from './restore/compared-snapshot.ts';
+export type { RollbackDeps } from './rollback-deps.ts';

@@ -1,0 +1,11 @@
+import type { StateRecord } from '@coffer/cluster';
+import type { ArchiveMeta } from '@coffer/snapshot';
+
+/** A verified snapshot, with the options of its restore. */
+export interface ComparedSnapshot {
+  readonly meta: ArchiveMeta;
+  readonly repeatRevocations: boolean;
+  /** Of the token that asked for the restore. */
+  readonly callerAccessor: string | undefined;
+  readonly pages: () => AsyncIterable<readonly StateRecord[]>;
+}

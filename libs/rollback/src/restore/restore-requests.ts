@@ -1,0 +1,48 @@
+/*
+ * Withdrawals that only a restore repeats. After a failover, the new primary may have built on the withdrawn object, so
+ * an operator decides. A restored state serves nobody until they are done.
+ */
+import { hasNamespaceIn } from '@coffer/core-namespaces';
+import { BATCH_KEY_TYPE, entityByName, entityOfToken } from '@coffer/core-parts';
+import { namespaceIdOf } from '@coffer/core-records';
+import type { LostObject } from '@coffer/sdk';
+import type { ComparedStates } from '../comparison/compared-states.ts';
+
+/** What the requests of one restore depend on. */
+export interface RestoreFacts {
+  readonly states: ComparedStates;
+  /** The snapshot has a derivation key that has been replaced since. */
+  readonly hasFormerDerivationKey: boolean;
+}
+
+/** The rotation also retires all batch token keys. */
+const DERIVATION_KEY: LostObject = {
+  type: 'derivation-key',
+  name: 'rotate/derivation-key',
+  change: 'rotated',
+  impact: 'access',
+  remedy: 'Run "coffer operator derivation-key -rotate".',
+  repeat: { method: 'POST', path: 'rotate/derivation-key' },
+};
+
+/** Creates a disabled entity that the snapshot lacks. Its aliases follow: see `aliasesOfDisabledEntities`. */
+async function withNewEntity(object: LostObject, { states }: RestoreFacts): Promise<LostObject | undefined> {
+  const { former, current: restored } = states.views('');
+  const id = String(object.details?.id);
+  const namespaceId = namespaceIdOf(id);
+  const entity = await entityOfToken(former, id);
+  if (!entity || !(await hasNamespaceIn(restored, namespaceId))) return undefined;
+  const isNameTaken = (await entityByName(restored, namespaceId, entity.name)) !== undefined;
+  const [uuid] = id.split('.');
+  const body = { id: uuid, name: isNameTaken ? undefined : entity.name, disabled: true };
+  return { ...object, repeat: { method: 'POST', path: 'entity/import', body }, resolvedBy: { member: 'disabled' } };
+}
+
+/** Returns an object with the request that a restore sends, or undefined if the snapshot gives no access back. */
+export async function withRestoreRequest(object: LostObject, facts: RestoreFacts): Promise<LostObject | undefined> {
+  if (object.repeatAfterRestore) return { ...object, repeat: object.repeatAfterRestore };
+  if (object.type === BATCH_KEY_TYPE)
+    return facts.hasFormerDerivationKey ? DERIVATION_KEY : { ...object, survivesRestore: true };
+  const isNewDisabledEntity = object.type === 'entity' && object.change === 'disabled' && !object.repeat;
+  return isNewDisabledEntity ? withNewEntity(object, facts) : object;
+}
