@@ -1518,8 +1518,8 @@ take-over-keeps-secondary-password:
 previous-bind-password-called-dead:
   kind: fix
   file: libs/plugins/shared/ldap-client/src/rotate-root.path.ts
-  find: if (reason === undefined) return;
-  replace: return;
+  find: if (reason === undefined) return undefined;
+  replace: return undefined;
   test:
     file: libs/plugins/secrets/ldap/src/grace-period.spec.ts
     name: fails rotate-root, which keeps the new password, until binddn may reset its password
