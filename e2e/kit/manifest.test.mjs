@@ -3,8 +3,17 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
 import { planForChange } from '../../tools/test/change-plan.mjs';
+import { coveringTasks } from '../../tools/test/covering-tasks.mjs';
 import { checkManifest, readManifest } from '../../tools/test/manifest.mjs';
-import { costOf, ofShare, ofTier, shareOfCommit, sharesOf, withSetup } from '../../tools/test/selection.mjs';
+import {
+  costOf,
+  namedTasks,
+  ofShare,
+  ofTier,
+  shareOfCommit,
+  sharesOf,
+  withSetup,
+} from '../../tools/test/selection.mjs';
 import { isWithin, sourceFiles } from '../../tools/test/source-files.mjs';
 import { argumentsOf } from '../../tools/test/task-command.mjs';
 import { node, root } from '../harness/program.mjs';
@@ -17,8 +26,9 @@ test('the fast tier and each CI run fit their budgets', () => {
   assert.ok(fast <= manifest.budgets.fast, `the fast tier takes ${fast} s`);
   for (const [at, share] of sharesOf(manifest).entries()) {
     const cost = costOf(withSetup(manifest, [...ofTier(manifest, 'core'), ...share]));
-    assert.ok(cost <= manifest.budgets.ci, `the core and share ${at + 1} take ${cost} s: raise "shares"`);
+    assert.ok(cost <= manifest.budgets.ci, `the core and share ${at + 1} take ${cost} s`);
   }
+  assert.ok(manifest.shares <= 8, 'a test would run too rarely');
 });
 
 test('each rotating task is in one share, and consecutive commits take the shares in turn', () => {
@@ -28,14 +38,13 @@ test('each rotating task is in one share, and consecutive commits take the share
   assert.deepEqual(namesOf(selected), namesOf(ofTier(manifest, 'rotating')));
 });
 
-test('--share selects only its share, and with --ci the core too', () => {
+test('--share selects only its share', () => {
   const listed = (...options) => {
     const { stdout } = spawnSync(node, ['tools/test/run.mjs', '--list', ...options], { cwd: root, encoding: 'utf8' });
     return stdout.match(/^\S+(?= +(fast|core|rotating|optional) )/gm).sort();
   };
   const share = ofShare(manifest, 2);
   assert.deepEqual(listed('--share=2'), namesOf(share));
-  assert.deepEqual(listed('--ci', '--share=2'), namesOf([...ofTier(manifest, 'core'), ...share]));
 });
 
 test('each directory of e2e is a subject, and each package has one that covers it', () => {
@@ -71,6 +80,37 @@ for (const [fields, file, message] of [
     assert.throws(() => checkManifest({ tasks }, ['e2e/a/b.test.mjs', file]), message);
   });
 
+test("a subject's entry stands for its files that no other task runs", () => {
+  const entry = { tier: 'rotating', seconds: 1 };
+  const files = ['b', 'c', 'd', 'e'].map((name) => `e2e/a/${name}.test.mjs`);
+  const listed = {
+    'a/*': { ...entry, needs: ['root'] },
+    'a/c': entry,
+    'in-process/a/fast': { ...entry, tests: ['d'] },
+  };
+  const { tasks } = checkManifest({ tasks: listed }, files);
+  assert.deepEqual(namesOf(tasks), ['a/b', 'a/c', 'a/e', 'in-process/a/fast']);
+  assert.deepEqual(namesOf(tasks.filter(({ needs }) => needs.includes('root'))), ['a/b', 'a/e']);
+});
+
+test('CI adds changed tests first, then what covers the latest change, within its budget', () => {
+  const entry = { tier: 'rotating', seconds: 20 };
+  const files = ['a/one', 'a/two', 'b/one', 'c/one', 'c/two'].map((name) => `e2e/${name}.test.mjs`);
+  const listed = { 'a/*': entry, 'b/*': entry, 'c/*': entry, 'specs/x': { ...entry, specs: ['libs/x'] } };
+  const subjects = { a: ['libs/a'], b: ['libs/b'], c: [] };
+  const plan = (covering, changed) => {
+    const small = checkManifest({ tasks: listed, subjects, budgets: { covering } }, [...files, 'libs/x/src/x.spec.ts']);
+    const { tasks, further } = coveringTasks(small, changed, namedTasks(small, ['a/two']));
+    return [tasks, further].map((some) => some.map(({ name }) => name));
+  };
+  const changed = ['libs/b/src/b.ts', 'libs/x/src/x.ts', 'libs/a/src/a.ts', 'e2e/c/two.test.mjs'];
+  assert.deepEqual(plan(20, changed), [
+    ['c/two', 'b/one'],
+    ['specs/x', 'a/one', 'c/one'],
+  ]);
+  assert.deepEqual(plan(1000, ['docs/a.md']), [[], []]);
+});
+
 test('a task runs the tests that it lists in one process, in their order', () => {
   const files = ['e2e/a/c.test.mjs', 'e2e/a/b.test.mjs'];
   const { tasks } = checkManifest(
@@ -96,6 +136,7 @@ test('the command line names what is wrong', () => {
   for (const [argument, message] of [
     ['cluster/nothing', /no task is named "cluster\/nothing"/],
     ['--cores=0', /--cores: expected a whole number from 1/],
+    ['--base=HEAD', /--base: expected --ci and a commit/],
     ['--share=999', /--share: expected a number from 1 to/],
   ]) {
     const { status, stderr } = spawnSync(node, ['tools/test/run.mjs', '--list', argument], { cwd: root });

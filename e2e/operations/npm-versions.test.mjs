@@ -8,6 +8,7 @@ import { dirname, join } from 'node:path';
 import { after, before, it } from 'node:test';
 import { npmPackages } from '../../libs/testing/dist/databases/index.js';
 import { cleanEnvironment, must } from '../harness/cluster.mjs';
+import { isLong } from '../harness/long.mjs';
 import { blocksOf } from '../harness/printed-commands.mjs';
 import { Hopeless, eventually, freePorts, node, root } from '../harness/program.mjs';
 import { PATH, copySource } from './source-copy.mjs';
@@ -40,7 +41,8 @@ function optionsFor(version) {
   return { ...user, cwd, env, encoding: 'utf8' };
 }
 
-for (const version of VERSIONS)
+// Each installation builds the program, which takes minutes.
+for (const version of isLong ? VERSIONS : VERSIONS.slice(-1))
   it(`npm ${version} installs the program from git`, { timeout }, async () => {
     fs.rmSync(join(home, '.local'), { recursive: true, force: true });
     const script = blocksOf('getting-started/install.md', 'npm, from git').join('');

@@ -1,10 +1,12 @@
-/** `soak.mjs [COUNT]`: 50 kills of the plugin, the leader and all nodes under load, with step-downs between them. */
+/** `soak.mjs [COUNT]`: kills of the plugin, the leader and all nodes under load, with step-downs between them. */
+import { isLong } from '../harness/long.mjs';
 import { eventually } from '../harness/program.mjs';
 import { killUnderLoad, pluginCluster } from './kills.mjs';
 import { buildPlugins } from './programs.mjs';
 
+const kills = Number(process.argv[2] ?? (isLong ? 50 : 12));
 /** Each fourth fault is a step-down. */
-const count = Math.ceil((Number(process.argv[2] ?? 50) * 4) / 3);
+const count = Math.ceil((kills * 4) / 3);
 
 buildPlugins(['secrets']);
 const world = await pluginCluster();

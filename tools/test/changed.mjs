@@ -32,7 +32,7 @@ async function test(files) {
   const [lint, format] = namedTasks(manifest, ['lint', 'format']);
   const checks = [
     { ...lint, needs: [], env: { COFFER_LINT_FILES: JSON.stringify(present) } },
-    { ...format, run: format.run.replace(/\.$/, '--ignore-unknown'), files: ['package.json', ...present] },
+    { ...format, needs: [], run: 'tools/test/format.mjs', files: ['package.json', ...present] },
   ];
   const run = new TestRun(manifest);
   if (await run.run(namedTasks(manifest, ['build']))) await run.run([...checks, ...tasks]);

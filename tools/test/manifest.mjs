@@ -52,6 +52,24 @@ function e2eFilesOf(name, tests) {
   return paths.map((path) => `e2e/${path}.test.mjs`);
 }
 
+/**
+ * Replaces each entry `SUBJECT/*` by a copy for every test file of that subject which no other entry runs.
+ *
+ * @param {Record<string, object>} entries
+ * @param {string[]} files of the checkout
+ * @returns {Record<string, object>}
+ */
+function expandSubjects(entries, files) {
+  const named = Object.entries(entries).filter(([name]) => !name.endsWith('/*'));
+  const taken = new Set(named.flatMap(([name, { tests }]) => e2eFilesOf(name, tests)));
+  const copies = files.flatMap((file) => {
+    const [, subject, test] = /^e2e\/([^/]+)\/([^/]+)\.test\.mjs$/.exec(file) ?? [];
+    const entry = entries[`${subject}/*`];
+    return entry && !taken.has(file) ? [[`${subject}/${test}`, entry]] : [];
+  });
+  return Object.fromEntries([...named, ...copies]);
+}
+
 /** @returns {string[]} */
 function problemsOf(task, entry, files) {
   const paths = [...(entry.specs ?? task.files), ...(task.run?.match(/^(?:e2e|tools)\/\S+/) ?? [])];
@@ -69,7 +87,8 @@ function problemsOf(task, entry, files) {
 }
 
 /** @param {object} manifest as parsed @param {string[]} files of the checkout @returns {Manifest} @throws with all problems */
-export function checkManifest({ tasks: entries, ...rest }, files) {
+export function checkManifest({ tasks: listed, ...rest }, files) {
+  const entries = expandSubjects(listed, files);
   const specs = assignSpecs(entries, files);
   const setupOf = (need) => entries[`setup/${need}`];
   const tasks = Object.entries(entries).map(([name, { needs = [], cores = 1, skips = [], env, ...entry }]) => ({
@@ -82,10 +101,10 @@ export function checkManifest({ tasks: entries, ...rest }, files) {
     env: { COFFER_TEST_DRIVER: IN_PROCESS.test(name) ? 'in-process' : 'program', ...env },
     files: entry.run || entry.specs ? (specs.get(name) ?? []) : e2eFilesOf(name, entry.tests),
   }));
-  const listed = new Set(tasks.flatMap((task) => task.files));
+  const assigned = new Set(tasks.flatMap((task) => task.files));
   const problems = [
     ...tasks.flatMap((task) => problemsOf(task, entries[task.name], files)),
-    ...files.filter((file) => TEST_FILE.test(file) && !listed.has(file)).map((file) => `${file} has no tier`),
+    ...files.filter((file) => TEST_FILE.test(file) && !assigned.has(file)).map((file) => `${file} has no tier`),
   ];
   if (problems.length > 0) throw new Error(`tools/test/manifest.yaml:\n  ${problems.join('\n  ')}`);
   return { ...rest, tasks };
@@ -94,9 +113,11 @@ export function checkManifest({ tasks: entries, ...rest }, files) {
 /** @returns {Manifest} */
 export const readManifest = () => checkManifest(parse(readFileSync(FILE, 'utf8')), sourceFiles(root));
 
-/** @param {string} name of a task @param {number} seconds */
+/** @param {string} name of a task. One without an entry of its own is left out @param {number} seconds */
 export function recordCost(name, seconds) {
   const text = readFileSync(FILE, 'utf8');
-  const [start, end] = parseDocument(text).getIn(['tasks', name, 'seconds'], true).range;
+  const stored = parseDocument(text).getIn(['tasks', name, 'seconds'], true);
+  if (!stored) return;
+  const [start, end] = stored.range;
   writeFileSync(FILE, text.slice(0, start) + Math.ceil(seconds) + text.slice(end));
 }

@@ -1,7 +1,8 @@
 # Every test task. See docs/internals/testing.md.
 #
 # A task SUBJECT/NAME runs e2e/SUBJECT/NAME.test.mjs against the shipped program, and in-process/SUBJECT/NAME runs the
-# same file with its servers in the test's process.
+# same file with its servers in the test's process. The entry SUBJECT/* stands for all files of its subject that no other
+# task runs, and its seconds are their mean. So list a file only if it takes over 45 s, or has other needs.
 #
 #   tier     fast, core or rotating; optional if it needs what we cannot install, or runs only on request; setup
 #   seconds  on two 2 GHz cores: npm test -- --record NAME. In the rotating tier they are estimates, mostly from the
@@ -16,10 +17,11 @@
 #   check    its exit code is its result. Every other task must print "N passed, N failed"
 
 # In seconds on two cores, for the sum of the tasks. The rest of each command's time is for installing and building.
-budgets: { changed: 110, fast: 500, ci: 2300 }
+# `covering` is for the rotating tasks that CI adds because they cover the change, and `ci` for the core and a share.
+budgets: { changed: 110, fast: 500, covering: 150, ci: 2300 }
 
 # Into how many parts the rotating tier is divided.
-shares: 37
+shares: 8
 
 # Each directory of e2e is an Nx project. These are the paths that it covers.
 subjects:
@@ -194,12 +196,8 @@ tasks:
     run: e2e/harness/downloads.mjs wine
 
   lint: { tier: core, seconds: 351, needs: [history], check: true, run: tools/test/lint.mjs }
-  # Syntax trees are large and short-lived: with room for them, less garbage is collected.
-  format:
-    tier: core
-    seconds: 237
-    check: true
-    run: --min-semi-space-size=64 --max-semi-space-size=64 node_modules/prettier/bin/prettier.cjs --check .
+  format: { tier: core, seconds: 70, needs: [history], check: true, run: tools/test/format.mjs --since-release }
+  format-all: { tier: rotating, seconds: 208, check: true, run: tools/test/format.mjs }
 
   specs/apps: { tier: fast, seconds: 62, specs: [apps] }
   specs/auth: { tier: fast, seconds: 52, cores: 0.75, specs: [libs/plugins] }
@@ -291,7 +289,7 @@ tasks:
       - libs/encryption/seals/src/pkcs11/token-lock.spec.ts
       - libs/encryption/seals/src/pkcs11/token-variations.spec.ts
   specs/ldap:
-    tier: core
+    tier: rotating
     seconds: 27
     needs: [slapd]
     specs:
@@ -307,11 +305,11 @@ tasks:
       - libs/plugins/shared/ldap-client/src/directory-pool.spec.ts
       - libs/plugins/shared/ldap-client/src/directory.spec.ts
   specs/overlapping-projects:
-    tier: core
+    tier: rotating
     seconds: 30
     specs: [apps/cli/src/project/overlapping-commands.spec.ts]
   specs/postgresql:
-    tier: core
+    tier: rotating
     seconds: 72
     needs: [postgresql]
     specs:
@@ -376,7 +374,7 @@ tasks:
       - libs/plugins/secrets/rabbitmq/src/rabbitmq.spec.ts
   specs/simulation: { tier: fast, seconds: 9, specs: [libs/testing] }
   specs/slow:
-    tier: core
+    tier: rotating
     seconds: 240
     needs: [netns]
     specs:
@@ -399,13 +397,13 @@ tasks:
       - libs/testing/src/sim/run-schedules.spec.ts
   specs/storage: { tier: fast, seconds: 32, specs: [libs/storage, libs/encryption] }
   specs/sweeps:
-    tier: core
+    tier: rotating
     seconds: 138
     run: tools/test/specs.mjs libs/storage/replication/src/sim/simulation.spec.ts libs/storage/cluster/src/disk/log-store.spec.ts
     specs: [apps/server/src/access/routes.spec.ts]
     env: { COFFER_TEST_LONG: 1 }
   specs/tools:
-    tier: core
+    tier: rotating
     seconds: 72
     needs: [curl, openssl, pyyaml, root, ssh]
     specs:
@@ -453,8 +451,8 @@ tasks:
       - libs/plugins/secrets/transit/src/signing/certificates.spec.ts
 
   in-process/access/model: { tier: fast, seconds: 26, run: e2e/access/run.mjs --seeds=7 --seed=1 }
-  in-process/access/review: { tier: core, seconds: 48, run: e2e/access/review/run.mjs --seeds=25 --seed=1 }
-  in-process/access/project-roles: { tier: core, seconds: 18 }
+  in-process/access/review: { tier: rotating, seconds: 48, run: e2e/access/review/run.mjs --seeds=25 --seed=1 }
+  in-process/access/project-roles: { tier: rotating, seconds: 18 }
   in-process/access/projects: { tier: rotating, seconds: 20 }
   in-process/audit/entries: { tier: fast, seconds: 5 }
   in-process/cluster/fast:
@@ -462,9 +460,9 @@ tasks:
     seconds: 52
     cores: 0.75
     tests: [member-rules, changed-disks, expiry, failover, revocation]
-  in-process/cluster/damaged-records: { tier: core, seconds: 6 }
+  in-process/cluster/damaged-records: { tier: rotating, seconds: 6 }
   in-process/conditions/accounts: { tier: rotating, seconds: 15, cores: 0.5, needs: [postgresql] }
-  in-process/conditions/checks: { tier: core, seconds: 35, cores: 0.5 }
+  in-process/conditions/checks: { tier: rotating, seconds: 35, cores: 0.5 }
   in-process/conditions/crls: { tier: rotating, seconds: 10, cores: 0.5 }
   in-process/conditions/database: { tier: rotating, seconds: 45, cores: 0.5, needs: [postgresql] }
   in-process/conditions/full-disk: { tier: rotating, seconds: 35, cores: 0.5, needs: [root] }
@@ -473,10 +471,10 @@ tasks:
   in-process/conditions/integrity: { tier: rotating, seconds: 55, cores: 0.5 }
   in-process/conditions/exits: { tier: rotating, seconds: 75, cores: 0.5, needs: [netns] }
   in-process/conditions/clock: { tier: rotating, seconds: 60, cores: 0.5 }
-  in-process/conditions/nodes: { tier: core, seconds: 21, cores: 0.5 }
+  in-process/conditions/nodes: { tier: rotating, seconds: 21, cores: 0.5 }
   in-process/conditions/pauses-replication: { tier: rotating, seconds: 60, cores: 0.5 }
   in-process/conditions/pauses-restore: { tier: rotating, seconds: 68, cores: 0.5 }
-  in-process/conditions/deliveries: { tier: core, seconds: 41, cores: 0.5, needs: [netns] }
+  in-process/conditions/deliveries: { tier: rotating, seconds: 41, cores: 0.5, needs: [netns] }
   in-process/conditions/leases: { tier: rotating, seconds: 40, cores: 0.5, needs: [redis] }
   in-process/conditions/missing-files: { tier: rotating, seconds: 50, cores: 0.5, needs: [softhsm] }
   in-process/conditions/replication-failover: { tier: rotating, seconds: 55, cores: 0.5 }
@@ -490,10 +488,10 @@ tasks:
     seconds: 80
     cores: 0.5
     tests: [dr, lost-writes-status, performance, site-rules]
-  in-process/replication/lost-secondary: { tier: core, seconds: 36, cores: 0.5 }
-  in-process/replication/lost-writes-exposure: { tier: core, seconds: 123, cores: 0.5 }
+  in-process/replication/lost-secondary: { tier: rotating, seconds: 36, cores: 0.5 }
+  in-process/replication/lost-writes-exposure: { tier: rotating, seconds: 123, cores: 0.5 }
   in-process/replication/primary-restarts: { tier: rotating, seconds: 30, cores: 0.5 }
-  in-process/replication/unconfirmed-primary: { tier: core, seconds: 33, cores: 0.5 }
+  in-process/replication/unconfirmed-primary: { tier: rotating, seconds: 33, cores: 0.5 }
   in-process/seals/changed-seal: { tier: fast, seconds: 20, cores: 0.5 }
   in-process/security/fast:
     tier: fast
@@ -509,7 +507,7 @@ tasks:
   in-process/storage/releases: { tier: core, seconds: 90, needs: [netns] }
   in-process/sync/sites: { tier: rotating, seconds: 35, cores: 0.5 }
 
-  access/model: { tier: core, seconds: 203, run: e2e/access/run.mjs --seeds=100 --seed=101 }
+  access/model: { tier: rotating, seconds: 92, run: e2e/access/run.mjs --seeds=50 --seed=101 }
   access/project-leases: { tier: rotating, seconds: 40, needs: [postgresql, root] }
   access/temporary-access: { tier: rotating, seconds: 58, needs: [postgresql] }
   conditions/configuration: { tier: rotating, seconds: 30, needs: [releases] }
@@ -517,38 +515,25 @@ tasks:
   conditions/silent-nodes: { tier: rotating, seconds: 35 }
   access/vault: { tier: rotating, seconds: 20, needs: [netns, releases, vault], run: e2e/access/vault.mjs --seed=1 }
 
-  agent/agent: { tier: rotating, seconds: 27 }
-  agent/caller-environment: { tier: rotating, seconds: 12 }
-  agent/changes: { tier: rotating, seconds: 12 }
-  agent/go-tables: { tier: rotating, seconds: 10, needs: [go] }
-  agent/go-templates: { tier: rotating, seconds: 4, needs: [go] }
+  agent/*: { tier: rotating, seconds: 12, needs: [go, root] }
   agent/nginx: { tier: rotating, seconds: 15, needs: [nginx] }
-  agent/settings: { tier: rotating, seconds: 10 }
-  agent/special-files: { tier: rotating, seconds: 6, needs: [root] }
 
+  audit/*: { tier: rotating, seconds: 21, needs: [python, root] }
   audit/coverage: { tier: rotating, seconds: 49, needs: [root] }
-  audit/devices: { tier: rotating, seconds: 18, needs: [python] }
-  audit/disk: { tier: rotating, seconds: 22, needs: [root] }
-  audit/entries: { tier: rotating, seconds: 4 }
   audit/incident: { tier: rotating, seconds: 18, needs: [postgresql, root, slapd] }
-  audit/incident-sites: { tier: rotating, seconds: 24, needs: [root] }
   audit/offboarding: { tier: rotating, seconds: 30, needs: [netns, postgresql, root] }
   audit/search: { tier: rotating, seconds: 49, needs: [root] }
 
+  auth/*: { tier: rotating, seconds: 14, needs: [curl, oathtool] }
   auth/authorization-page: { tier: rotating, seconds: 70, needs: [chromium, netns, oathtool] }
   auth/aws-login: { tier: rotating, seconds: 25, needs: [moto, netns] }
-  auth/certificate-logins: { tier: rotating, seconds: 17 }
   auth/kerberos-login: { tier: rotating, seconds: 9, needs: [curl, kerberos, slapd] }
   auth/kubernetes-login: { tier: rotating, seconds: 35, needs: [kubernetes] }
-  auth/login-warnings: { tier: core, seconds: 14 }
   auth/oauth2-proxy: { tier: rotating, seconds: 12, needs: [chromium, netns, oauth2-proxy] }
-  auth/openid-client: { tier: rotating, seconds: 10 }
-  auth/openid-recipes: { tier: rotating, seconds: 11, needs: [curl] }
   auth/passkey: { tier: rotating, seconds: 8, needs: [chromium, netns] }
-  auth/second-factor: { tier: rotating, seconds: 20, needs: [oathtool] }
-  auth/withdrawn-access: { tier: core, seconds: 108, needs: [freeradius, netns, postgresql, slapd] }
+  auth/withdrawn-access: { tier: rotating, seconds: 108, needs: [freeradius, netns, postgresql, slapd] }
 
-  bench/cost: { tier: core, seconds: 62, needs: [openssl], run: e2e/bench/cost/cost.mjs }
+  bench/cost: { tier: rotating, seconds: 62, needs: [openssl], run: e2e/bench/cost/cost.mjs }
   bench/feature-rows: { tier: fast, seconds: 1 }
   # Every row once, with tiny data. Vault only makes the snapshot for the import.
   bench/features:
@@ -589,69 +574,41 @@ tasks:
   chaos/restore-judge: { tier: rotating, seconds: 1 }
   chaos/rounds: { tier: rotating, seconds: 138, needs: [root, strace], run: e2e/chaos/run.mjs --short --seed=1 }
   chaos/starvation:
-    tier: core
+    tier: rotating
     seconds: 18
     cores: all
     run: e2e/chaos/run.mjs --faults=starve-all --faults-per-round=1 --round-ms=12000 --rounds=1 --seed=1
 
-  clients/agents: { tier: rotating, seconds: 4 }
-  clients/calendar: { tier: rotating, seconds: 7, needs: [curl, python] }
-  clients/cli-flags: { tier: rotating, seconds: 3, needs: [openssl] }
-  clients/cli-input: { tier: rotating, seconds: 14, needs: [curl] }
-  clients/first-errors: { tier: rotating, seconds: 16 }
-  clients/held-commands: { tier: rotating, seconds: 30 }
+  clients/*: { tier: rotating, seconds: 12, needs: [curl, git, openssl, python] }
   clients/env-files: { tier: rotating, seconds: 18, needs: [docker-client, micromamba, python] }
   # After a restart, the suite gives its second server less than a second to listen.
   clients/hvac-suite: { tier: rotating, seconds: 110, cores: all, needs: [consul, hvac-suite, java, netns] }
-  clients/leaks: { tier: rotating, seconds: 6, needs: [git] }
   clients/manual-programs: { tier: rotating, seconds: 22, needs: [go, maven, python] }
   clients/manual-tools: { tier: rotating, seconds: 6, needs: [curl, mariadb, micromamba, openssl, python] }
   clients/node-pool: { tier: rotating, seconds: 33, needs: [postgresql] }
-  clients/openapi: { tier: rotating, seconds: 9 }
-  clients/projects: { tier: rotating, seconds: 25 }
   clients/project-connect: { tier: rotating, seconds: 35, needs: [curl, netns] }
-  clients/project-file: { tier: rotating, seconds: 10, needs: [python] }
   clients/replaced-credentials: { tier: rotating, seconds: 25, needs: [postgresql] }
-  clients/first-day: { tier: core, seconds: 27, needs: [netns, postgresql] }
-  clients/run-manual: { tier: rotating, seconds: 8 }
-  clients/run-process: { tier: rotating, seconds: 25, needs: [python] }
-  clients/scim: { tier: rotating, seconds: 17, needs: [python] }
-  clients/unknown-members: { tier: rotating, seconds: 1 }
-  clients/unknown-names: { tier: rotating, seconds: 6 }
-  clients/vault-action: { tier: rotating, seconds: 4 }
+  clients/first-day: { tier: rotating, seconds: 27, needs: [netns, postgresql] }
   clients/vault-go: { tier: rotating, seconds: 29, needs: [go] }
   clients/vault-hvac:
     tier: rotating
     seconds: 28
     needs: [consul, freeradius, hvac, influxdb, mariadb, moto, netns, postgresql, rabbitmq, redis, slapd]
-  clients/vault-node: { tier: rotating, seconds: 11 }
-  clients/workload-api: { tier: rotating, seconds: 18, needs: [python] }
 
-  cluster/authority: { tier: rotating, seconds: 29 }
+  cluster/*: { tier: rotating, seconds: 27 }
   cluster/autopilot-zones: { tier: rotating, seconds: 134 }
-  cluster/changed-disks: { tier: rotating, seconds: 24 }
   cluster/clock: { tier: rotating, seconds: 26, needs: [faketime] }
   cluster/clock-jump: { tier: rotating, seconds: 80, needs: [etcd, faketime, postgresql] }
-  cluster/dead-server: { tier: rotating, seconds: 19 }
-  cluster/events: { tier: rotating, seconds: 32 }
-  cluster/failover: { tier: core, seconds: 24, cores: all }
+  cluster/failover: { tier: rotating, seconds: 24, cores: all }
   cluster/faults: { tier: rotating, seconds: 69, needs: [root] }
   cluster/floods: { tier: rotating, seconds: 54, cores: all }
-  cluster/forwarding: { tier: rotating, seconds: 18 }
   cluster/join-aws: { tier: rotating, seconds: 13, needs: [moto, netns] }
-  cluster/join-kubernetes: { tier: rotating, seconds: 7 }
   cluster/large-requests: { tier: rotating, seconds: 178, needs: [openssl] }
   cluster/lost-members: { tier: rotating, seconds: 86 }
   cluster/membership: { tier: rotating, seconds: 70 }
-  cluster/mistaken-recovery: { tier: rotating, seconds: 28 }
   cluster/moves: { tier: rotating, seconds: 63 }
   cluster/nearly-full-disk: { tier: rotating, seconds: 68, needs: [root] }
-  cluster/outdated-ca: { tier: rotating, seconds: 22 }
   cluster/pauses: { tier: rotating, seconds: 30, cores: all }
-  cluster/quorum: { tier: rotating, seconds: 36 }
-  cluster/repair: { tier: rotating, seconds: 45 }
-  cluster/repeated-reads: { tier: rotating, seconds: 36 }
-  cluster/revocation: { tier: rotating, seconds: 26 }
   cluster/secret-expiry: { tier: rotating, seconds: 45, cores: 0.5 }
   cluster/steady-writes: { tier: rotating, seconds: 88 }
   cluster/usage: { tier: rotating, seconds: 55 }
@@ -664,12 +621,12 @@ tasks:
     run: e2e/conformance/run.mjs --part=commands
   conformance/server: { tier: fast, seconds: 55, cores: 0.75, run: e2e/conformance/run.mjs --part=server }
   conformance/services:
-    tier: core
+    tier: rotating
     seconds: 10
     needs: [postgresql, slapd, mariadb]
     run: e2e/conformance/run.mjs --part=services
   conformance/standby:
-    tier: core
+    tier: rotating
     seconds: 21
     needs: [postgresql, slapd, mariadb]
     run: e2e/conformance/run.mjs --part=standby
@@ -689,89 +646,57 @@ tasks:
     needs: [tutorial, image, kubernetes, consul, postgresql, slapd, prometheus, python, go]
     run: e2e/document/document.mjs check
 
+  engines/*: { tier: rotating, seconds: 27, needs: [postgresql] }
   engines/aws-cluster: { tier: rotating, seconds: 25, needs: [moto, netns] }
   engines/aws-federation: { tier: rotating, seconds: 5, needs: [netns] }
   engines/alternating-users: { tier: rotating, seconds: 80, needs: [mariadb, postgresql, slapd] }
-  engines/database: { tier: core, seconds: 37, needs: [postgresql] }
   engines/database-pooler: { tier: rotating, seconds: 10, needs: [pgbouncer, postgresql] }
   engines/database-sessions: { tier: rotating, seconds: 38, needs: [mariadb, postgresql] }
-  engines/leaked-value: { tier: rotating, seconds: 12, needs: [postgresql] }
   engines/verified-tls: { tier: rotating, seconds: 45, needs: [mariadb, netns, openssl, postgresql, releases] }
   engines/killed-makers:
     tier: rotating
     seconds: 150
     needs: [consul, influxdb, mariadb, moto, netns, postgresql, rabbitmq, redis, slapd]
   engines/kv-rotation: { tier: rotating, seconds: 110 }
-  engines/kv-upgrade: { tier: rotating, seconds: 18 }
-  engines/secrets: { tier: rotating, seconds: 40 }
   engines/ssh: { tier: rotating, seconds: 18, needs: [root, softhsm, ssh, sshd] }
   engines/standby-encryption: { tier: rotating, seconds: 8, needs: [root] }
 
   guest/systemd: { tier: rotating, seconds: 520, needs: [guest, netns, openssl] }
   guest/kubelet: { tier: optional, seconds: 850, needs: [asked-for-kubelet, guest, image, kubelet, kubernetes, netns] }
 
+  interface/*: { tier: rotating, seconds: 27, needs: [chromium, netns] }
   interface/access: { tier: rotating, seconds: 60, needs: [chromium, netns] }
-  interface/actions: { tier: rotating, seconds: 14, needs: [chromium, netns] }
   interface/admin: { tier: rotating, seconds: 68, needs: [chromium, netns] }
-  interface/any-json: { tier: rotating, seconds: 16, needs: [chromium, netns] }
   interface/api: { tier: core, seconds: 10 }
-  interface/attacks: { tier: rotating, seconds: 31, needs: [chromium, netns] }
-  interface/audit: { tier: rotating, seconds: 33, needs: [chromium, netns] }
-  interface/certificates: { tier: rotating, seconds: 20, needs: [chromium, netns] }
   interface/concurrent-edits: { tier: rotating, seconds: 35, needs: [chromium, netns, oathtool] }
-  interface/conditions: { tier: rotating, seconds: 30, needs: [chromium, netns] }
-  interface/connect: { tier: rotating, seconds: 15, needs: [chromium, netns] }
   interface/copies: { tier: rotating, seconds: 102, needs: [chromium, curl, netns] }
-  interface/crowd: { tier: rotating, seconds: 40, needs: [chromium, netns] }
-  interface/reviews: { tier: rotating, seconds: 45, needs: [chromium, netns] }
   interface/developer: { tier: rotating, seconds: 46, needs: [chromium, netns, oathtool] }
-  interface/drafts: { tier: rotating, seconds: 38, needs: [chromium, netns] }
-  interface/editors: { tier: rotating, seconds: 19, needs: [chromium, netns] }
   interface/engines: { tier: rotating, seconds: 38, needs: [chromium, netns, oathtool, openssl, postgresql, ssh] }
-  interface/environment-layouts: { tier: rotating, seconds: 45, needs: [chromium, netns] }
   interface/environments: { tier: rotating, seconds: 90, needs: [chromium, netns] }
-  interface/first-day: { tier: core, seconds: 52, needs: [chromium, netns] }
-  interface/first-load: { tier: rotating, seconds: 7, needs: [chromium, netns] }
-  interface/granted: { tier: rotating, seconds: 28, needs: [chromium, netns] }
+  interface/first-day: { tier: rotating, seconds: 52, needs: [chromium, netns] }
   interface/identity: { tier: rotating, seconds: 62, needs: [chromium, netns] }
   interface/import: { tier: rotating, seconds: 150, needs: [chromium, netns] }
-  interface/incident: { tier: rotating, seconds: 24, needs: [chromium, netns] }
-  interface/names: { tier: rotating, seconds: 25, needs: [chromium, netns] }
-  interface/sync: { tier: rotating, seconds: 40, needs: [chromium, netns] }
   interface/sync-actions: { tier: rotating, seconds: 70, needs: [chromium, netns] }
-  interface/kept: { tier: rotating, seconds: 38, needs: [chromium, netns] }
   interface/layouts: { tier: rotating, seconds: 9, needs: [netns, slapd] }
-  interface/leftovers: { tier: rotating, seconds: 30, needs: [chromium, netns] }
   interface/logins: { tier: rotating, seconds: 45, needs: [chromium, netns, oathtool] }
   interface/looks:
     tier: rotating
     seconds: 185
     needs: [chromium, faketime, netns]
     skips: [Only landmarks are compared]
-  interface/manual: { tier: rotating, seconds: 16, needs: [chromium, netns] }
-  interface/new-cluster: { tier: rotating, seconds: 22, needs: [chromium, netns] }
-  interface/overview: { tier: rotating, seconds: 42, needs: [chromium, netns] }
   interface/partial-access: { tier: rotating, seconds: 80, needs: [chromium, netns] }
-  interface/previews: { tier: rotating, seconds: 30, needs: [chromium, netns] }
-  interface/on-call: { tier: rotating, seconds: 20, needs: [chromium, netns] }
   interface/projects: { tier: rotating, seconds: 60, needs: [chromium, netns] }
   interface/promotion: { tier: rotating, seconds: 80, needs: [chromium, netns] }
   interface/provider-logins: { tier: rotating, seconds: 35, needs: [chromium, freeradius, netns, slapd] }
   interface/replication: { tier: rotating, seconds: 48, needs: [chromium, netns] }
-  interface/secret-life: { tier: rotating, seconds: 31, needs: [chromium, netns] }
   interface/rotation: { tier: rotating, seconds: 60, needs: [chromium, netns] }
-  interface/session-end: { tier: rotating, seconds: 35, needs: [chromium, netns] }
-  interface/sessions: { tier: rotating, seconds: 8, needs: [chromium, netns] }
-  interface/settings: { tier: rotating, seconds: 29, needs: [chromium, netns] }
   interface/setup: { tier: rotating, seconds: 68, needs: [chromium, netns, postgresql, slapd] }
   interface/snapshots: { tier: rotating, seconds: 25, needs: [chromium, curl, netns, postgresql] }
   interface/start-page: { tier: rotating, seconds: 50, needs: [chromium, netns, postgresql] }
-  interface/tabs: { tier: rotating, seconds: 23, needs: [chromium, netns] }
-  interface/tasks: { tier: core, seconds: 75, needs: [chromium, curl, netns] }
+  interface/tasks: { tier: rotating, seconds: 75, needs: [chromium, curl, netns] }
   interface/tools: { tier: rotating, seconds: 56, needs: [chromium, netns] }
   interface/tries: { tier: rotating, seconds: 16, needs: [chromium, netns, slapd] }
   interface/walk: { tier: rotating, seconds: 240, needs: [chromium, netns] }
-  interface/usage: { tier: rotating, seconds: 23, needs: [chromium, netns] }
 
   kit/dev: { tier: rotating, seconds: 80, needs: [chromium, netns] }
   kit/faults: { tier: rotating, seconds: 62 }
@@ -787,7 +712,7 @@ tasks:
   kit/planted-faults-3: { tier: rotating, seconds: 260, run: tools/test/planted/run.mjs --shard=3/4 }
   kit/planted-faults-4: { tier: rotating, seconds: 260, run: tools/test/planted/run.mjs --shard=4/4 }
   kit/protocols: { tier: rotating, seconds: 20 }
-  kit/releasing: { tier: core, seconds: 4, needs: [actionlint, history] }
+  kit/releasing: { tier: rotating, seconds: 4, needs: [actionlint, history] }
   kit/set-up: { tier: fast, seconds: 1 }
   kit/test-run: { tier: fast, seconds: 3 }
   kit/writing-an-engine: { tier: rotating, seconds: 72 }
@@ -798,7 +723,7 @@ tasks:
   kubernetes/csi: { tier: rotating, seconds: 29, needs: [go, image, kubernetes, redis] }
   kubernetes/csi-provider: { tier: rotating, seconds: 4, needs: [go] }
   kubernetes/guide: { tier: rotating, seconds: 60, needs: [image, kubernetes] }
-  kubernetes/helm: { tier: core, seconds: 139, needs: [image, kubernetes, micromamba] }
+  kubernetes/helm: { tier: rotating, seconds: 139, needs: [image, kubernetes, micromamba] }
   kubernetes/injector: { tier: rotating, seconds: 18, needs: [image, kubernetes] }
   kubernetes/kubelet: { tier: rotating, seconds: 3 }
   kubernetes/load: { tier: rotating, seconds: 170, needs: [image, kubernetes] }
@@ -809,27 +734,17 @@ tasks:
   kubernetes/seal-key: { tier: rotating, seconds: 60, needs: [history, image, kubernetes] }
   kubernetes/startup-probes: { tier: rotating, seconds: 2, needs: [kubernetes] }
 
-  namespaces/lifecycle: { tier: rotating, seconds: 19, needs: [oathtool] }
-  namespaces/names: { tier: rotating, seconds: 8 }
-  namespaces/tenant-quotas: { tier: rotating, seconds: 6 }
+  namespaces/*: { tier: rotating, seconds: 11, needs: [oathtool] }
 
-  operations/canary: { tier: rotating, seconds: 20 }
+  operations/*: { tier: rotating, seconds: 14, needs: [curl, openssl, procps, python, root] }
   operations/containers: { tier: rotating, seconds: 50, needs: [image] }
-  operations/dev-start: { tier: rotating, seconds: 6 }
-  operations/first-secret: { tier: rotating, seconds: 5, needs: [root] }
   operations/generated-docs: { tier: core, seconds: 9 }
   operations/heap-options: { tier: fast, seconds: 1 }
-  operations/import: { tier: rotating, seconds: 15 }
-  operations/import-identity: { tier: rotating, seconds: 18 }
-  operations/initialize: { tier: rotating, seconds: 35 }
   operations/install: { tier: rotating, seconds: 185, needs: [curl, git, ip, openssl, root] }
-  operations/lean-start: { tier: rotating, seconds: 3 }
-  operations/listeners: { tier: rotating, seconds: 20, needs: [openssl] }
   operations/monitoring: { tier: rotating, seconds: 28, needs: [prometheus] }
-  operations/no-ipv6: { tier: rotating, seconds: 18, needs: [python] }
   operations/node-runtime: { tier: rotating, seconds: 60, needs: [curl, openssl] }
-  operations/npm-start: { tier: core, seconds: 78 }
-  operations/npm-versions: { tier: rotating, seconds: 700, needs: [git] }
+  operations/npm-start: { tier: rotating, seconds: 78 }
+  operations/npm-versions: { tier: rotating, seconds: 470, needs: [git] }
   operations/open-telemetry: { tier: rotating, seconds: 44, needs: [postgresql, python, slapd] }
   operations/other-platforms:
     tier: rotating
@@ -837,14 +752,11 @@ tasks:
     needs: [python, qemu]
     env: { COFFER_PLATFORMS: linux-arm64 }
   operations/outbound: { tier: rotating, seconds: 21, needs: [tinyproxy] }
-  operations/process-name: { tier: rotating, seconds: 4, needs: [procps] }
   operations/production-cluster: { tier: rotating, seconds: 62, needs: [curl, ip, openssl, root] }
-  operations/proxies-and-harnesses: { tier: rotating, seconds: 6, needs: [curl] }
   operations/recovery-mode: { tier: rotating, seconds: 44, needs: [postgresql] }
   operations/reference: { tier: optional, seconds: 20, needs: [openbao] }
   operations/package-upgrade: { tier: rotating, seconds: 120, needs: [curl, root] }
   operations/release: { tier: rotating, seconds: 80, needs: [root, softhsm, systemd] }
-  operations/saved-files: { tier: rotating, seconds: 14, needs: [openssl] }
   operations/syslog: { tier: rotating, seconds: 4, needs: [root, rsyslog] }
 
   pki/acme: { tier: rotating, seconds: 128, needs: [acme-clients, openssl] }
@@ -863,23 +775,21 @@ tasks:
   platforms/linux: { tier: rotating, seconds: 105, needs: [openssl] }
   platforms/wine: { tier: rotating, seconds: 190, needs: [netns, openssl, wine] }
 
-  plugins/cluster: { tier: rotating, seconds: 39, needs: [go-plugins] }
+  plugins/*: { tier: rotating, seconds: 34, needs: [go-plugins] }
   plugins/conditional-writes: { tier: rotating, seconds: 10 }
   plugins/deleted-roles: { tier: rotating, seconds: 15 }
   plugins/faults: { tier: rotating, seconds: 62, needs: [go-plugins] }
   plugins/features: { tier: rotating, seconds: 25, needs: [go-plugins, oathtool, openssl] }
   plugins/google: { tier: rotating, seconds: 28, needs: [google-plugin, netns] }
-  plugins/install: { tier: rotating, seconds: 40, needs: [go-plugins] }
   plugins/key-pairs: { tier: rotating, seconds: 18, needs: [go-plugins, netns] }
   plugins/published: { tier: rotating, seconds: 12, needs: [go-plugins, redis] }
-  plugins/replication: { tier: rotating, seconds: 24, needs: [go-plugins] }
-  plugins/soak: { tier: rotating, seconds: 330, needs: [go-plugins], run: e2e/plugins/soak.mjs }
+  plugins/soak: { tier: rotating, seconds: 150, cores: 0.75, needs: [go-plugins], run: e2e/plugins/soak.mjs }
 
-  releases/changed-objects: { tier: core, seconds: 16, needs: [netns, openssl, releases, vault] }
+  releases/changed-objects: { tier: rotating, seconds: 16, needs: [netns, openssl, releases, vault] }
   releases/full-stop: { tier: rotating, seconds: 90, needs: [history, postgresql] }
   releases/requests: { tier: rotating, seconds: 306, needs: [mariadb, netns, postgresql, releases, slapd] }
   releases/rollback: { tier: rotating, seconds: 140, needs: [postgresql, releases] }
-  releases/rolling-upgrade: { tier: core, seconds: 51, cores: all, needs: [releases] }
+  releases/rolling-upgrade: { tier: rotating, seconds: 51, cores: all, needs: [releases] }
   releases/surface: { tier: core, seconds: 14 }
   releases/tallies: { tier: rotating, seconds: 90, needs: [releases] }
   releases/terraform:
@@ -891,24 +801,16 @@ tasks:
   releases/upgrades: { tier: rotating, seconds: 200, cores: all, needs: [releases] }
   releases/withdrawn-access: { tier: rotating, seconds: 15, needs: [releases] }
 
-  replication/cli-warnings: { tier: rotating, seconds: 15 }
-  replication/copy-authority: { tier: rotating, seconds: 12 }
+  replication/*: { tier: rotating, seconds: 23 }
   replication/disaster: { tier: rotating, seconds: 67, needs: [postgresql] }
   replication/disks: { tier: rotating, seconds: 40, needs: [root] }
-  replication/dr: { tier: rotating, seconds: 40 }
-  replication/forks: { tier: rotating, seconds: 25 }
   replication/lost-writes: { tier: rotating, seconds: 50, needs: [curl, postgresql] }
-  replication/lost-writes-status: { tier: rotating, seconds: 24 }
-  replication/performance: { tier: rotating, seconds: 39 }
-  replication/redaction: { tier: rotating, seconds: 18 }
   replication/switchovers: { tier: rotating, seconds: 31, run: e2e/replication/switchovers.mjs }
-  replication/trial: { tier: rotating, seconds: 28 }
   replication/waits: { tier: rotating, seconds: 30, needs: [postgresql] }
   replication/webhook-owner: { tier: rotating, seconds: 8, needs: [netns] }
 
   seals/auto-unseal: { tier: rotating, seconds: 49, needs: [moto, netns] }
   seals/behind-proxy: { tier: rotating, seconds: 20, needs: [netns, tinyproxy] }
-  seals/changed-seal: { tier: rotating, seconds: 35 }
   seals/cloud-seals: { tier: rotating, seconds: 35, needs: [netns] }
   seals/hsm-seal: { tier: rotating, seconds: 24, needs: [softhsm] }
   seals/managed-keys: { tier: rotating, seconds: 33, needs: [openssl, softhsm] }
@@ -917,44 +819,24 @@ tasks:
   seals/seal-lost: { tier: rotating, seconds: 34 }
   seals/stale-pin: { tier: rotating, seconds: 120, needs: [opencryptoki, pkcs11-compiler, root] }
 
-  security/acme-strangers: { tier: rotating, seconds: 2 }
+  security/*: { tier: rotating, seconds: 16, needs: [openssl, root] }
   security/active-directory: { tier: rotating, seconds: 50, needs: [root, samba] }
-  security/bad-input: { tier: rotating, seconds: 4 }
-  security/certificates: { tier: rotating, seconds: 14, needs: [openssl] }
   security/dear-certificates: { tier: rotating, seconds: 8, needs: [curl, openssl] }
-  security/derivation-key: { tier: rotating, seconds: 35 }
-  security/derived-keys: { tier: rotating, seconds: 16 }
   security/directory-logins: { tier: rotating, seconds: 23, cores: all, needs: [slapd] }
-  security/false-servers: { tier: rotating, seconds: 5 }
   security/fips: { tier: rotating, seconds: 28, needs: [debootstrap, micromamba, openssl, root] }
-  security/fuzz: { tier: rotating, seconds: 26 }
   security/gitleaks: { tier: rotating, seconds: 15, needs: [go] }
-  security/handshakes: { tier: rotating, seconds: 4, needs: [openssl] }
   security/ignored-protections: { tier: rotating, seconds: 25, needs: [releases] }
-  security/input-sweep: { tier: core, seconds: 71, needs: [netns, releases], run: e2e/security/input-sweep/run.mjs }
-  security/joining: { tier: rotating, seconds: 22 }
-  security/judged-again: { tier: rotating, seconds: 13 }
+  security/input-sweep: { tier: rotating, seconds: 71, needs: [netns, releases], run: e2e/security/input-sweep/run.mjs }
   security/known-classes: { tier: rotating, seconds: 61 }
-  security/listener-settings: { tier: rotating, seconds: 2 }
-  security/logins: { tier: rotating, seconds: 33 }
-  security/openid-logins: { tier: rotating, seconds: 21 }
   security/parsers: { tier: rotating, seconds: 16, needs: [openssl, ssh] }
-  security/plaintext: { tier: rotating, seconds: 13 }
-  security/plaintext-buffers: { tier: rotating, seconds: 3 }
-  security/policies: { tier: rotating, seconds: 14 }
-  security/process: { tier: rotating, seconds: 10, needs: [root] }
   security/schemathesis: { tier: rotating, seconds: 54, needs: [python] }
-  security/sealed: { tier: rotating, seconds: 36 }
-  security/spelling: { tier: rotating, seconds: 29 }
   security/standby-rules: { tier: fast, seconds: 5 }
   security/storage-not-trusted: { tier: rotating, seconds: 74, needs: [etcd, faketime, postgresql] }
-  security/strangers: { tier: rotating, seconds: 34 }
-  security/terminal: { tier: rotating, seconds: 7 }
   security/wycheproof: { tier: rotating, seconds: 37, needs: [python], skips: [COFFER_WYCHEPROOF] }
   security/x509-limbo: { tier: optional, seconds: 20, needs: [limbo] }
 
   simulation/quick: { tier: fast, seconds: 14, run: e2e/simulation/run.mjs --seed=1 --seeds=1 --length=100 --shrink=30 }
-  simulation/search: { tier: core, seconds: 140, run: e2e/simulation/run.mjs --seed=2 --seeds=6 }
+  simulation/search: { tier: rotating, seconds: 140, run: e2e/simulation/run.mjs --seed=2 --seeds=6 }
   simulation/expected-failures: { tier: rotating, seconds: 40, run: e2e/simulation/run.mjs --expected --seed=1 }
   simulation/real: { tier: rotating, seconds: 60, needs: [postgresql] }
   simulation/table: { tier: fast, seconds: 4 }
@@ -962,7 +844,6 @@ tasks:
   snapshots/beside-source: { tier: rotating, seconds: 60, needs: [mariadb, postgresql] }
   snapshots/clouds: { tier: rotating, seconds: 14, needs: [azurite, netns] }
   snapshots/damage: { tier: rotating, seconds: 30, needs: [netns, vault] }
-  snapshots/foreign-snapshot: { tier: rotating, seconds: 23 }
   snapshots/forced-restore: { tier: rotating, seconds: 25, needs: [netns, vault] }
   snapshots/hold: { tier: rotating, seconds: 28, needs: [postgresql] }
   snapshots/interrupted-schedules: { tier: rotating, seconds: 20, needs: [netns] }
@@ -973,22 +854,15 @@ tasks:
   snapshots/s3: { tier: rotating, seconds: 14, needs: [moto, netns] }
   snapshots/verify: { tier: rotating, seconds: 14 }
 
-  storage/ailing-database: { tier: rotating, seconds: 32, needs: [postgresql] }
-  storage/audit-devices: { tier: rotating, seconds: 16, needs: [postgresql] }
-  storage/authority: { tier: rotating, seconds: 32, needs: [postgresql] }
+  storage/*: { tier: rotating, seconds: 23, needs: [postgresql] }
   storage/consul: { tier: rotating, seconds: 48, needs: [consul] }
-  storage/database-away: { tier: rotating, seconds: 30, needs: [postgresql] }
   storage/downgrade: { tier: rotating, seconds: 28, needs: [etcd, postgresql] }
   storage/dynamodb: { tier: rotating, seconds: 32, cores: all, needs: [moto, netns] }
   storage/etcd: { tier: rotating, seconds: 38, needs: [etcd] }
   storage/etcd-cluster: { tier: rotating, seconds: 29, needs: [etcd] }
-  storage/file: { tier: rotating, seconds: 3 }
   storage/ha-storage: { tier: rotating, seconds: 16, needs: [etcd, postgresql] }
   storage/migrate: { tier: rotating, seconds: 100, needs: [consul, etcd, moto, netns, postgresql] }
   storage/pgbouncer: { tier: rotating, seconds: 15, needs: [pgbouncer, postgresql] }
-  storage/postgresql: { tier: core, seconds: 30, needs: [postgresql] }
-  storage/postgresql-failover: { tier: rotating, seconds: 16, needs: [postgresql] }
-  storage/postgresql-tls: { tier: rotating, seconds: 24, needs: [postgresql] }
   storage/rounds-on-etcd:
     tier: rotating
     seconds: 20
@@ -1000,27 +874,21 @@ tasks:
     needs: [postgresql]
     run: e2e/chaos/run.mjs --storage=postgresql --rounds=2 --seed=102
 
-  sync/contract: { tier: core, seconds: 3, needs: [netns] }
+  sync/*: { tier: rotating, seconds: 21, needs: [netns] }
   sync/counterparts: { tier: rotating, seconds: 12, needs: [moto, netns, sync-clients] }
-  sync/errors: { tier: core, seconds: 38, cores: 0.5, needs: [netns] }
+  sync/errors: { tier: rotating, seconds: 38, cores: 0.5, needs: [netns] }
   sync/failover: { tier: rotating, seconds: 300, needs: [netns] }
-  sync/foreign-versions: { tier: core, seconds: 15, needs: [netns] }
-  sync/lag: { tier: rotating, seconds: 45, needs: [netns] }
-  sync/quotas: { tier: core, seconds: 12, needs: [netns] }
   sync/static-role: { tier: rotating, seconds: 6, needs: [netns, postgresql] }
-  sync/stores: { tier: core, seconds: 6, needs: [netns] }
   sync/terraform: { tier: rotating, seconds: 25, needs: [netns, vault] }
-  sync/import: { tier: rotating, seconds: 45, needs: [netns] }
 
+  vault/*: { tier: rotating, seconds: 26, needs: [netns, vault] }
   vault/after-import-pki: { tier: rotating, seconds: 80, needs: [go, java, netns, openssl, vault] }
   vault/after-import:
     tier: rotating
     seconds: 120
     needs: [netns, oathtool, openssl, postgresql, releases, slapd, ssh, sshd, vault]
-  vault/agent: { tier: rotating, seconds: 40, needs: [netns, vault] }
   vault/azure-engine: { tier: rotating, seconds: 185, needs: [netns, vault] }
   vault/azure-failover: { tier: rotating, seconds: 190, needs: [netns] }
-  vault/auto-join: { tier: rotating, seconds: 45, needs: [netns, vault] }
   vault/catalog-templates: { tier: rotating, seconds: 7, needs: [consul, netns, vault] }
   vault/cloud-credentials: { tier: rotating, seconds: 60, needs: [netns, openssl] }
   vault/cloud-logins: { tier: rotating, seconds: 35, needs: [freeradius, netns, slapd, vault] }
@@ -1038,32 +906,22 @@ tasks:
     needs: [consul, kubernetes, moto, netns, openssl, postgresql, rabbitmq, slapd, vault]
   vault/import-left-behind: { tier: rotating, seconds: 45, needs: [go-plugins, netns, vault] }
   vault/import-plugins: { tier: rotating, seconds: 25, needs: [go-plugins, netns, vault] }
-  vault/import-sources: { tier: rotating, seconds: 37, needs: [netns, vault] }
-  vault/kv-expiry: { tier: rotating, seconds: 15, needs: [netns, vault] }
-  vault/kv-values: { tier: rotating, seconds: 25, needs: [netns, vault] }
   vault/mfa-providers: { tier: rotating, seconds: 64, needs: [freeradius, netns, oathtool, slapd, vault] }
   vault/cloud-restore: { tier: rotating, seconds: 170, cores: 0.5, needs: [netns] }
-  vault/gcp-engine: { tier: rotating, seconds: 30, needs: [netns, vault] }
   vault/gcp-failover: { tier: rotating, seconds: 60, needs: [netns] }
   vault/gcp-new-organization: { tier: rotating, seconds: 100, cores: 0.5, needs: [netns, vault] }
   vault/nomad: { tier: rotating, seconds: 10, needs: [freeradius, netns, nomad, slapd, vault] }
-  vault/operator: { tier: rotating, seconds: 34, needs: [netns, vault] }
-  vault/projects: { tier: rotating, seconds: 8, needs: [netns, vault] }
   vault/plugins: { tier: rotating, seconds: 75, needs: [go-plugins, netns, vault] }
   vault/reapplied-config: { tier: rotating, seconds: 38, needs: [moto, netns, postgresql, slapd, vault] }
-  vault/replication: { tier: rotating, seconds: 24, needs: [netns, vault] }
-  vault/reported-version: { tier: rotating, seconds: 20, needs: [netns, vault] }
-  vault/round-trips: { tier: rotating, seconds: 25, needs: [netns, vault] }
   vault/run: { tier: rotating, seconds: 70, needs: [netns, postgresql, vault] }
   vault/second-run: { tier: rotating, seconds: 110, needs: [mariadb, netns, postgresql, slapd, vault] }
   vault/surface: { tier: rotating, seconds: 89, needs: [netns, vault] }
   vault/terraform:
-    tier: core
+    tier: rotating
     seconds: 101
     cores: all
     needs: [influxdb, mariadb, moto, netns, openssl, postgresql, rabbitmq, redis, slapd, softhsm, vault]
   vault/terraform-aws: { tier: rotating, seconds: 40, needs: [moto, netns, vault] }
   vault/terraform-destroy: { tier: rotating, seconds: 40, needs: [netns, postgresql, vault] }
   vault/terraform-export: { tier: rotating, seconds: 60, needs: [netns, vault] }
-  vault/terraform-scep: { tier: rotating, seconds: 15, needs: [netns, vault] }
   vault/typescript-plugin: { tier: rotating, seconds: 94, needs: [netns, root, vault] }

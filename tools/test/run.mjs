@@ -1,7 +1,8 @@
 /** The command line of `npm test`. */
 import { parseArgs } from 'node:util';
-import { git } from '../git.mjs';
+import { git, hasCommit } from '../git.mjs';
 import { root } from '../install-packages.mjs';
+import { committedFiles, coveringTasks } from './covering-tasks.mjs';
 import { readManifest, recordCost, subjectOf } from './manifest.mjs';
 import { resumeProgress, saveProgress } from './progress.mjs';
 import { REQUIREMENTS, installFor } from './requirements.mjs';
@@ -14,8 +15,9 @@ const USAGE = `npm test -- [OPTION…] [NAME…]
 
 Builds, then runs the fast tier, or the tasks, subjects and tiers that are named.
 
-  --ci           the core, and the share of the rotating tier whose turn it is
-  --share=N      only that share; with --ci, the core too
+  --ci           the core, tasks that cover the change, and the share of the rotating tier whose turn it is
+  --base=COMMIT  for --ci, where the change begins; default: a day before the last commit
+  --share=N      only that share; with --ci, in place of the one whose turn it is
   --all          all tasks, with a new seed; resumes an unfinished run
   --long         --all, with more repetition and large sizes
   --seed=N       is added to each test's fixed seed; default: COFFER_TEST_SEED
@@ -40,6 +42,7 @@ function readOptions() {
       ...Object.fromEntries(FLAGS.map((name) => [name, { type: 'boolean' }])),
       ...Object.fromEntries(Object.keys(NUMBERS).map((name) => [name, { type: 'string' }])),
       'test-name-pattern': { type: 'string' },
+      base: { type: 'string' },
       without: { type: 'string', multiple: true, default: [] },
     },
   });
@@ -53,6 +56,8 @@ function readOptions() {
   }
   const unknown = values.without.find((need) => !Object.hasOwn(REQUIREMENTS, need));
   if (unknown !== undefined) throw new Error(`--without: unknown requirement "${unknown}"`);
+  if (values.base !== undefined && !(values.ci && hasCommit(root, values.base)))
+    throw new Error(`--base: expected --ci and a commit, got "${values.base}"`);
   const hasShare = values.ci || values.share !== undefined;
   const all = values.all || values.long;
   if (hasShare && (all || names.length > 0)) throw new Error('--ci and --share take no names, --all or --long');
@@ -62,12 +67,18 @@ function readOptions() {
 }
 
 /** @returns {Task[]} */
-function select(manifest, { names, ci, hasShare, share, all, install }) {
+function select(manifest, { names, ci, base, hasShare, share, all, install }) {
   if (names.length > 0) return namedTasks(manifest, names);
   if (!hasShare) return ofTier(manifest, 'fast', ...(all || install ? ['core', 'rotating', 'optional'] : []));
   share ??= shareOfCommit(manifest, Number(git(root, 'rev-list', '--count', 'HEAD')));
-  console.log(`${ci ? 'the core, and ' : ''}share ${share} of ${manifest.shares}`);
-  return [...(ci ? ofTier(manifest, 'core') : []), ...ofShare(manifest, share)];
+  console.log(`share ${share} of ${manifest.shares}`);
+  if (!ci) return ofShare(manifest, share);
+  const due = [...ofTier(manifest, 'core'), ...ofShare(manifest, share)];
+  const { tasks, further } = coveringTasks(manifest, committedFiles(root, base), due);
+  console.log(
+    `the core, and ${tasks.length} of the ${tasks.length + further.length} other tasks that cover the change`,
+  );
+  return [...due, ...tasks];
 }
 
 /** @param {Task[]} tasks @returns {string[]} */
