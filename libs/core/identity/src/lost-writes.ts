@@ -13,24 +13,24 @@ const INDEXES = [
 type Named = StoredEntity | StoredGroup;
 
 /** A deletion is never repeated: it would also remove deny policies and MFA requirements. */
-function lostNamed(type: string, { name: id, change }: LostRecord, former?: Named, current?: Named): LostObject {
-  const removed = current?.policies?.filter((policy) => !former?.policies?.includes(policy)) ?? [];
+function lostNamed(type: string, { name: id, change }: LostRecord, replaced?: Named, surviving?: Named): LostObject {
+  const removed = surviving?.policies?.filter((policy) => !replaced?.policies?.includes(policy)) ?? [];
   return {
-    ...lostAccessRecord(type)({ name: (current ?? former)?.name ?? id, change }),
+    ...lostAccessRecord(type)({ name: (surviving ?? replaced)?.name ?? id, change }),
     details: { id, ...(removed.length > 0 && { removed_policies: removed }) },
   };
 }
 
 async function lostEntity(record: LostRecord): Promise<LostObject | readonly LostObject[]> {
-  const [former, current] = await lostVersions<StoredEntity>(record);
-  const object = lostNamed('entity', record, former, current);
-  if (!current) {
+  const [replaced, surviving] = await lostVersions<StoredEntity>(record);
+  const object = lostNamed('entity', record, replaced, surviving);
+  if (!surviving) {
     // A login creates the entity again, and it is not disabled then.
-    if (former?.disabled)
+    if (replaced?.disabled)
       return { ...object, change: 'disabled', impact: 'access', remedy: 'Create it with its aliases, and disable it.' };
-    return former?.policies.length ? object : { ...object, impact: 'data' };
+    return replaced?.policies.length ? object : { ...object, impact: 'data' };
   }
-  if (!former?.disabled || current.disabled) return object;
+  if (!replaced?.disabled || surviving.disabled) return object;
   const disabled: LostObject = {
     ...object,
     change: 'disabled',
@@ -42,9 +42,9 @@ async function lostEntity(record: LostRecord): Promise<LostObject | readonly Los
   return object.details?.removed_policies ? [disabled, object] : disabled;
 }
 
-async function lostMember({ name, change, former, current }: LostRecord): Promise<LostObject> {
+async function lostMember({ name, change, replaced, surviving }: LostRecord): Promise<LostObject> {
   const [groupId = '', entityId = ''] = name.split('/');
-  const view = change === 'deleted' ? current : former;
+  const view = change === 'deleted' ? surviving : replaced;
   const [group, entity] = [
     await view.getJson<Named>(groupKey(groupId)),
     await view.getJson<Named>(entityKey(entityId)),
@@ -57,9 +57,9 @@ async function lostMember({ name, change, former, current }: LostRecord): Promis
 }
 
 /** Describes a record by which a directory blocks logins. Its deletion gave a name back, which exposes nothing. */
-async function lostLoginBlock({ key, name, change, former }: LostRecord): Promise<LostObject | undefined> {
+async function lostLoginBlock({ key, name, change, replaced }: LostRecord): Promise<LostObject | undefined> {
   if (change === 'deleted') return undefined;
-  const owner = await former.getJson<string | true>(key);
+  const owner = await replaced.getJson<string | true>(key);
   return {
     type: 'scim-login',
     // The record of a former name holds the entity's ID, and that of a deleted user is named after it.

@@ -4,17 +4,17 @@ import { childrenOf, endings, parsePath, pathKey, splitPath } from './records.ts
 import type { StoredNamespace } from './records.ts';
 
 async function lostNamespace(record: LostRecord): Promise<LostObject> {
-  const [former, current] = await lostVersions<StoredNamespace>(record);
-  const object = { type: 'namespace', name: (current ?? former)?.path ?? record.name, change: record.change };
-  if (!current) return { ...object, impact: 'review', remedy: 'Create it again if it is needed.' };
-  if (former?.id !== current.id || former.ending)
+  const [replaced, surviving] = await lostVersions<StoredNamespace>(record);
+  const object = { type: 'namespace', name: (surviving ?? replaced)?.path ?? record.name, change: record.change };
+  if (!surviving) return { ...object, impact: 'review', remedy: 'Create it again if it is needed.' };
+  if (replaced?.id !== surviving.id || replaced.ending)
     return {
       ...object,
       change: 'deleted',
       impact: 'access',
       remedy: 'Lock it, or delete it again with all that it holds.',
     };
-  if (former.lock === undefined || current.lock !== undefined)
+  if (replaced.lock === undefined || surviving.lock !== undefined)
     return {
       ...object,
       impact: 'review',
@@ -25,7 +25,7 @@ async function lostNamespace(record: LostRecord): Promise<LostObject> {
     change: 'locked',
     impact: 'access',
     remedy: 'Lock it again, and keep the new unlock key.',
-    repeat: { method: 'POST', path: `namespaces/api-lock/lock/${splitPath(current.path).name}` },
+    repeat: { method: 'POST', path: `namespaces/api-lock/lock/${splitPath(surviving.path).name}` },
     resolvedBy: { member: 'lock' },
   };
 }
@@ -39,11 +39,12 @@ export const lostNamespaceRecords: LostRecordDescribers = {
 
 /** The path of a namespace that either side has. */
 export async function namespacePathIn(
-  { former, current }: Pick<LostRecord, 'former' | 'current'>,
+  { replaced, surviving }: Pick<LostRecord, 'replaced' | 'surviving'>,
   id: string,
 ): Promise<string> {
   if (id === ROOT_NAMESPACE.id) return '';
-  const path = (await former.getParsed(pathKey(id), parsePath)) ?? (await current.getParsed(pathKey(id), parsePath));
+  const path =
+    (await replaced.getParsed(pathKey(id), parsePath)) ?? (await surviving.getParsed(pathKey(id), parsePath));
   return path ?? `(deleted namespace ${id})/`;
 }
 

@@ -19,11 +19,11 @@ type Store = Pick<ParsingBackend, 'keys' | 'getParsed'>;
 
 /** Describes policies in a report of lost writes. */
 export const lostPolicyRecords: LostRecordDescribers = {
-  [POLICY_RECORDS]: async ({ name: stored, change, key, current }) => {
+  [POLICY_RECORDS]: async ({ name: stored, change, key, surviving }) => {
     const name = decodeURIComponent(stored.slice(stored.indexOf('/') + 1));
     // It exists without a record, too.
     if (name === 'default') return lostAccessRecord('policy')({ name, change: 'changed' });
-    const policy = change === 'deleted' ? await current.getParsed(key, parseLoaded) : undefined;
+    const policy = change === 'deleted' ? await surviving.getParsed(key, parseLoaded) : undefined;
     const paths = policy?.parsed.rules.map(({ path }) => path.split(WILDCARD, 1).join());
     return { ...lostAccessRecord('policy', 'policies/acl/')({ name, change }), paths };
   },

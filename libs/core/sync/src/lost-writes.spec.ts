@@ -4,9 +4,9 @@ import { SYNC_PREFIX, associations } from './records.ts';
 
 it('names the copies of a lost association as the destination does', async () => {
   const name = 'aws-sm/prod/kv_1/app';
-  const former = { getJson: () => ({ id: 'a', copies: [{ name: 'vault/kv_1/app' }] }) };
-  const current = { getJson: () => undefined };
-  const record = { key: SYNC_PREFIX + associations.key(name), name, change: 'created', former, current };
+  const replaced = { getJson: () => ({ id: 'a', copies: [{ name: 'vault/kv_1/app' }] }) };
+  const surviving = { getJson: () => undefined };
+  const record = { key: SYNC_PREFIX + associations.key(name), name, change: 'created', replaced, surviving };
   const object = await lostSyncRecords[SYNC_PREFIX + associations.prefix]?.(record as unknown as LostRecord);
   expect(object).toMatchObject({ impact: 'external', details: { copies: ['vault/kv_1/app'] } });
 });

@@ -4,8 +4,8 @@ import { SYNC_PREFIX, associations, leftCopies, names, sources } from './records
 import type { Association } from './records.ts';
 
 /** The `sourceId` under which the other side has the association, if one side has moved its secret. */
-async function movedTo({ key, name, change, former, current }: LostRecord): Promise<string | undefined> {
-  const [own, other] = change === 'created' ? [former, current] : [current, former];
+async function movedTo({ key, name, change, replaced, surviving }: LostRecord): Promise<string | undefined> {
+  const [own, other] = change === 'created' ? [replaced, surviving] : [surviving, replaced];
   const [prefix, destination] = [key.slice(0, -associations.key(name).length), name.split('/', 2).join('/')];
   const association = await own.getJson<Association>(key);
   for (const copy of association?.copies ?? []) {
@@ -30,7 +30,7 @@ async function lostAssociation(record: LostRecord): Promise<LostObject | undefin
   }
   if (change === 'deleted')
     return { ...object, impact: 'access', remedy: 'Remove it again, or the destination receives later values.' };
-  const association = await record.former.getJson<Association>(record.key);
+  const association = await record.replaced.getJson<Association>(record.key);
   return {
     ...object,
     impact: 'external',

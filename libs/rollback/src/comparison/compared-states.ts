@@ -4,7 +4,7 @@ import type { MaybePromise } from '@coffer/kernel';
 import type { ComparedView, LostRecord } from '@coffer/sdk';
 import type { Difference } from './differences.ts';
 
-type Views = Pick<LostRecord, 'former' | 'current'>;
+type Views = Pick<LostRecord, 'replaced' | 'surviving'>;
 type Decrypt = (key: string, ciphertext: Uint8Array) => MaybePromise<Uint8Array>;
 
 /** The plaintext of this site's state, with and without its lost writes. */
@@ -23,23 +23,23 @@ export class ComparedStates {
 
   /** Whether both sites have the same value, though they wrote it apart. */
   async isEqual(key: string): Promise<boolean> {
-    const [former, current] = [await this.#barrier.get(key), await this.#current(key)];
-    return former !== undefined && current !== undefined && Buffer.compare(former, current) === 0;
+    const [replaced, surviving] = [await this.#barrier.get(key), await this.#surviving(key)];
+    return replaced !== undefined && surviving !== undefined && Buffer.compare(replaced, surviving) === 0;
   }
 
   /** The same objects for the same storage prefix, so that describers can cache by them. */
   views(prefix: string): Views {
     const views = this.#views.get(prefix) ?? {
-      former: this.#view(prefix, (key) => this.#barrier.get(key)),
-      current: this.#view(prefix, (key) => this.#current(key)),
+      replaced: this.#view(prefix, (key) => this.#barrier.get(key)),
+      surviving: this.#view(prefix, (key) => this.#surviving(key)),
     };
     this.#views.set(prefix, views);
     return views;
   }
 
-  #current(key: string): MaybePromise<Uint8Array | undefined> {
+  #surviving(key: string): MaybePromise<Uint8Array | undefined> {
     const difference = this.differences.get(key);
-    return difference ? difference.current && this.#decrypt(key, difference.current) : this.#barrier.get(key);
+    return difference ? difference.surviving && this.#decrypt(key, difference.surviving) : this.#barrier.get(key);
   }
 
   #view(prefix: string, get: (key: string) => MaybePromise<Uint8Array | undefined>): ComparedView {

@@ -11,9 +11,9 @@ const ENTRY_BYTES = 200;
 
 /** A record that differs between the two sites, and that this site may have written after the fork. */
 export interface Difference {
-  readonly isInFormer: boolean;
-  /** The new primary's ciphertext. */
-  readonly current: Uint8Array | undefined;
+  readonly isInReplaced: boolean;
+  /** The ciphertext in the surviving state. */
+  readonly surviving: Uint8Array | undefined;
   /** The new primary's version is proven to be from before the fork. */
   readonly isFromBeforeFork: boolean;
 }
@@ -24,11 +24,11 @@ export interface Differences {
 }
 
 type Pages = AsyncIterable<readonly StateRecord[]>;
-type Pair = readonly [key: string, former: Uint8Array | undefined, current: Uint8Array | undefined];
+type Pair = readonly [key: string, replaced: Uint8Array | undefined, surviving: Uint8Array | undefined];
 
 interface States {
-  readonly former: Pages;
-  readonly current: Pages;
+  readonly replaced: Pages;
+  readonly surviving: Pages;
   /** See `movedRecordCheck`. */
   readonly isMoved?: (key: string) => boolean;
   readonly isIgnored?: (key: string) => boolean;
@@ -45,11 +45,11 @@ async function* recordsOf(pages: Pages): AsyncGenerator<StateRecord, undefined> 
 }
 
 /** Both states come in the order of their keys. */
-async function* unequalRecords({ former, current, isLate }: States): AsyncGenerator<Pair> {
-  const own = recordsOf(former);
+async function* unequalRecords({ replaced, surviving, isLate }: States): AsyncGenerator<Pair> {
+  const own = recordsOf(replaced);
   try {
     let next = (await own.next()).value;
-    for await (const [key, value] of recordsOf(current)) {
+    for await (const [key, value] of recordsOf(surviving)) {
       if (isLate?.()) return;
       for (; next && compareKeys(next[0], key) < 0; next = (await own.next()).value)
         yield [next[0], next[1], undefined];
@@ -78,17 +78,21 @@ export async function findDifferences(
 ): Promise<Differences> {
   const byKey = new Map<string, Difference>();
   let bytes = 0;
-  for await (const [key, former, current] of unequalRecords(states)) {
+  for await (const [key, replaced, surviving] of unequalRecords(states)) {
     if (states.isLate?.()) break;
     if (states.isIgnored?.(key)) continue;
-    const isUnderSharedKey = current !== undefined && termOf(current) <= sharedTerm;
+    const isUnderSharedKey = surviving !== undefined && termOf(surviving) <= sharedTerm;
     const isFromBeforeFork = fork.isPromotion && isUnderSharedKey;
-    const isPossible = !fork.isLogComplete && (former !== undefined || isUnderSharedKey);
+    const isPossible = !fork.isLogComplete && (replaced !== undefined || isUnderSharedKey);
     if (!fork.written.has(key) && !isFromBeforeFork && !isPossible && !states.isMoved?.(key)) continue;
-    bytes += ENTRY_BYTES + key.length + (current?.length ?? 0);
+    bytes += ENTRY_BYTES + key.length + (surviving?.length ?? 0);
     if (bytes > bytesMax) return { byKey, isTruncated: true };
     // The copy lets go of the record's page.
-    byKey.set(key, { isInFormer: former !== undefined, current: current && new Uint8Array(current), isFromBeforeFork });
+    byKey.set(key, {
+      isInReplaced: replaced !== undefined,
+      surviving: surviving && new Uint8Array(surviving),
+      isFromBeforeFork,
+    });
   }
   return { byKey, isTruncated: states.isLate?.() === true };
 }

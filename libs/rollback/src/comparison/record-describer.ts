@@ -16,9 +16,9 @@ import type { PresentState } from './present-state.ts';
 
 const withinNamespace = (key: string): string => key.slice(placeOf(namespaceIdOfKey(key)).length);
 
-function changeOf({ isInFormer, current }: Difference): LostRecord['change'] {
-  if (!isInFormer) return 'deleted';
-  return current ? 'changed' : 'created';
+function changeOf({ isInReplaced, surviving }: Difference): LostRecord['change'] {
+  if (!isInReplaced) return 'deleted';
+  return surviving ? 'changed' : 'created';
 }
 
 /** What is reported of a record that nothing explains. */
@@ -32,7 +32,7 @@ export const unknownRecord = (key: string, difference: Difference): LostObject =
 
 /** Turns storage records into the objects that users know, by asking the engine or part of the core that owns each. */
 export class RecordDescriber {
-  readonly #former: PresentState;
+  readonly #replaced: PresentState;
   readonly #written: Fork['written'];
   readonly #states: ComparedStates;
   /** Of both states, by uuid. */
@@ -42,11 +42,11 @@ export class RecordDescriber {
   readonly #byAccessor = new Map<string, MountEntry>();
   readonly #core: LostRecordDescribers;
 
-  constructor(former: PresentState, states: ComparedStates, fork: Fork) {
-    this.#former = former;
+  constructor(replaced: PresentState, states: ComparedStates, fork: Fork) {
+    this.#replaced = replaced;
     this.#written = fork.written;
     this.#states = states;
-    this.#mounts = new Map(former.mounts);
+    this.#mounts = new Map(replaced.mounts);
     const core = lostCoreRecords({
       ...states.views(''),
       endMs: fork.endMs,
@@ -54,19 +54,19 @@ export class RecordDescriber {
       lostKeys: () => inTurns(states.differences.keys()),
       loggedKeys: () => inTurns(fork.written.keys()),
       isFromBeforeFork: (key) => states.differences.get(key)?.isFromBeforeFork ?? true,
-      formerMounts: former.mounts,
-      isBuiltIn: (entry) => former.builtInType(entry) !== undefined,
+      replacedMounts: replaced.mounts,
+      isBuiltIn: (entry) => replaced.builtInType(entry) !== undefined,
       leaseDetails: async (accessor) =>
-        (await this.#former.typeOf(this.#byAccessor.get(accessor)))?.lostWrites?.leaseDetails ?? [],
+        (await this.#replaced.typeOf(this.#byAccessor.get(accessor)))?.lostWrites?.leaseDetails ?? [],
     });
     this.#core = { ...core, ...lostNamespaceRecords };
   }
 
   /** Reads the mounts that the former primary removed. Call it first. */
   async load(): Promise<void> {
-    const { current } = this.#states.views('');
+    const { surviving } = this.#states.views('');
     for await (const key of inTurns(this.#states.differences.keys())) {
-      const entry = mountOfRecord(key) && (await current.getJson<MountEntry>(key));
+      const entry = mountOfRecord(key) && (await surviving.getJson<MountEntry>(key));
       if (!entry) continue;
       this.#differingMounts.push(entry);
       if (!this.#mounts.has(entry.uuid)) this.#mounts.set(entry.uuid, entry);
@@ -93,9 +93,9 @@ export class RecordDescriber {
       const entry = this.#mounts.get(mountOfKey(key)?.uuid ?? '');
       return impact === 'external' && isStaged(entry);
     }
-    const { former, current } = this.#states.views('');
+    const { replaced, surviving } = this.#states.views('');
     const { parseLease } = leaseRecords;
-    const lease = (await former.getParsed(key, parseLease)) ?? (await current.getParsed(key, parseLease));
+    const lease = (await replaced.getParsed(key, parseLease)) ?? (await surviving.getParsed(key, parseLease));
     return lease?.secret !== undefined && isStaged(this.#byAccessor.get(lease.mountAccessor));
   }
 
@@ -115,7 +115,7 @@ export class RecordDescriber {
   async describe(key: string, difference: Difference): Promise<readonly LostObject[]> {
     const place = mountOfKey(key);
     const entry = place && this.#mounts.get(place.uuid);
-    const describers = place ? ((await this.#former.typeOf(entry))?.lostWrites?.records ?? {}) : this.#core;
+    const describers = place ? ((await this.#replaced.typeOf(entry))?.lostWrites?.records ?? {}) : this.#core;
     const within = place?.within ?? withinNamespace(key);
     const [prefix, describe] = Object.entries(describers)
       .filter(([each]) => within.startsWith(each))

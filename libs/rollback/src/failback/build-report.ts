@@ -63,11 +63,11 @@ async function countByMount({ written }: Fork, describer: RecordDescriber): Prom
 
 async function listLeases({ written }: Fork, { byKey }: Differences): Promise<Record<'created' | 'ended', string[]>> {
   const [created, ended]: [string[], string[]] = [[], []];
-  for await (const [key, { isInFormer, current, isFromBeforeFork }] of inTurns(byKey)) {
+  for await (const [key, { isInReplaced, surviving, isFromBeforeFork }] of inTurns(byKey)) {
     const id = leaseIdOfKey(key);
     if (id === undefined || !(written.has(key) || isFromBeforeFork)) continue;
-    if (!current) created.push(id);
-    if (!isInFormer) ended.push(id);
+    if (!surviving) created.push(id);
+    if (!isInReplaced) ended.push(id);
   }
   return { created, ended };
 }
@@ -102,15 +102,19 @@ async function compare(
   const { raft, barrier, random } = deps;
   const { sharedTerm } = keyring;
   const found: { set?: Uint8Array } = {};
-  const former = await PresentState.of(deps);
-  const isMoved = await movedRecordCheck(raft, former, fork);
+  const replaced = await PresentState.of(deps);
+  const isMoved = await movedRecordCheck(raft, replaced, fork);
   const own = await raft.snapshot();
   const differences = await findDifferences(
-    { former: own.pages(), current: pagesOf(contents, found), isMoved },
+    { replaced: own.pages(), surviving: pagesOf(contents, found), isMoved },
     fork,
     sharedTerm,
   ).finally(() => own.close());
-  const describer = new RecordDescriber(former, new ComparedStates(barrier, differences.byKey, keyring.decrypt), fork);
+  const describer = new RecordDescriber(
+    replaced,
+    new ComparedStates(barrier, differences.byKey, keyring.decrypt),
+    fork,
+  );
   await describer.load();
   const set = parseSet(found.set && (await keyring.decrypt(SET_KEY, found.set)));
   const timeline = set?.history.find(({ start }) => start >= (fork.wal ?? 0)) ?? set?.history.at(-1);
@@ -119,18 +123,18 @@ async function compare(
   const add = async (
     object: LostObject & Pick<StoredObject, 'isGone'>,
     key: string,
-    current: Uint8Array | undefined,
+    surviving: Uint8Array | undefined,
   ): Promise<void> => {
     const id = Buffer.from(random.bytes(ID_BYTES)).toString('hex');
     list.add({
       ...object,
       // An earlier version may have granted more.
-      ...(current && termOf(current) > sharedTerm && { paths: undefined, login: undefined, rights: undefined }),
+      ...(surviving && termOf(surviving) > sharedTerm && { paths: undefined, login: undefined, rights: undefined }),
       ...saved,
       ...(await describer.locate(key)),
       id,
       key,
-      digest: digestOf(current),
+      digest: digestOf(surviving),
       sharedTerm,
       promotedMs,
     });
@@ -144,7 +148,7 @@ async function compare(
     });
   for await (const [key, difference] of inTurns(differences.byKey)) {
     for (const object of await describe(key, difference))
-      await add(withSafeRequest(object, difference, fork.written.has(key)), key, difference.current);
+      await add(withSafeRequest(object, difference, fork.written.has(key)), key, difference.surviving);
   }
   const hasMount = (uuid: string): boolean => describer.hasMount(uuid);
   for await (const [key, object] of endedOnBoth(raft, fork, differences, { describe, hasMount }))

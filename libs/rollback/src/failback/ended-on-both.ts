@@ -10,7 +10,7 @@ import type { RecordDescriber } from '../comparison/record-describer.ts';
 import { accessKindOf } from './attribution.ts';
 
 const { DUE_INDEX } = leaseRecords;
-const GONE = { isInFormer: false, current: undefined, isFromBeforeFork: false };
+const GONE = { isInReplaced: false, surviving: undefined, isFromBeforeFork: false };
 const ENDED = { impact: 'access', remedy: 'It has ended on both clusters.' } as const;
 
 /** The salted IDs of the tokens that only expired, or that the new primary never had. */

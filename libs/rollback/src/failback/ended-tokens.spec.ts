@@ -9,10 +9,14 @@ import type { StoredObject } from './stored-report.ts';
 const key = `${TOKEN_SOURCES}id`;
 const DELETED = { generation: 'lost', origin: { prefix: 'auth/approle/', name: 'web' } };
 
-async function described(former: object, current?: object, isFromBeforeFork = true): Promise<LostObject | undefined> {
+async function described(
+  replaced: object,
+  surviving?: object,
+  isFromBeforeFork = true,
+): Promise<LostObject | undefined> {
   const viewOf = (value?: object) => ({ getJson: () => value });
   const comparison = { isFromBeforeFork: () => isFromBeforeFork } as unknown as Parameters<typeof lostCoreRecords>[0];
-  const record = { key, name: 'id', former: viewOf(former), current: viewOf(current) } as unknown as LostRecord;
+  const record = { key, name: 'id', replaced: viewOf(replaced), surviving: viewOf(surviving) } as unknown as LostRecord;
   return (await lostCoreRecords(comparison)[TOKEN_SOURCES]?.(record)) as LostObject | undefined;
 }
 

@@ -18,8 +18,8 @@ describe('the differences of two states', () => {
     findDifferences(
       {
         isLate,
-        former: state({ 'a-created': 2, 'b-changed': 1, 'b-deleted': 1, 'core/keyring': 2, same: 1, 'z-created': 2 }),
-        current: state({ 'a-deleted': 1, 'b-changed': 2, 'b-created': 2, both: 2, 'core/keyring': 1, same: 1 }),
+        replaced: state({ 'a-created': 2, 'b-changed': 1, 'b-deleted': 1, 'core/keyring': 2, same: 1, 'z-created': 2 }),
+        surviving: state({ 'a-deleted': 1, 'b-changed': 2, 'b-created': 2, both: 2, 'core/keyring': 1, same: 1 }),
       },
       { wal: 1, endMs: 0, isPromotion: true, isLogComplete: false, written: new Map(), ...fork },
       1,

@@ -10,7 +10,7 @@ import type { PresentState } from '../comparison/present-state.ts';
  */
 export async function movedRecordCheck(
   storage: Pick<Reader, 'get'>,
-  former: PresentState,
+  replaced: PresentState,
   { written }: Fork,
 ): Promise<(key: string) => boolean> {
   const [uuids, keys] = [new Set<string>(), new Set<string>()];
@@ -18,7 +18,7 @@ export async function movedRecordCheck(
     if (deletes === 0) continue;
     const mount = mountOfRecord(key);
     if (mount) uuids.add(mount.uuid);
-    const upgraded = await former.upgradedKey(key);
+    const upgraded = await replaced.upgradedKey(key);
     if (upgraded !== undefined && !(await storage.get(key))) keys.add(upgraded);
   }
   return (key) => keys.has(key) || uuids.has(mountOfRecord(key)?.uuid ?? '');

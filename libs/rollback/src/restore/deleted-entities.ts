@@ -60,9 +60,9 @@ export async function wasDisabled(present: ComparedView, id: string): Promise<bo
 async function deletedEntities(states: ComparedStates): Promise<ReadonlyMap<string, Difference>> {
   const deleted = new Map<string, Difference>();
   for await (const [key, difference] of inTurns(states.differences)) {
-    if (difference.isInFormer || !isRecordOf(key, 'sys/identity/entity/')) continue;
+    if (difference.isInReplaced || !isRecordOf(key, 'sys/identity/entity/')) continue;
     const id = key.slice(key.lastIndexOf('/') + 1);
-    const successor = await entityOfToken(states.views('').former, id);
+    const successor = await entityOfToken(states.views('').replaced, id);
     if (!successor || successor.disabled) deleted.set(id, difference);
   }
   return deleted;
@@ -76,22 +76,22 @@ export async function* accessOfDeletedEntities(
 ): AsyncGenerator<Found> {
   const deleted = await deletedEntities(states);
   if (deleted.size === 0) return;
-  const { former, current: restored } = states.views('');
+  const { replaced, surviving } = states.views('');
   for (const [id, difference] of deleted) {
     const key = entityKey(id);
     const place = await describer.locate(key);
     yield { object: batchTokensOf(id), place: { ...place, mount: TOKEN_MOUNT }, key, difference };
-    const saved = await entityOfToken(restored, id);
-    if (saved && !saved.disabled && (await wasDisabled(former, id)))
+    const saved = await entityOfToken(surviving, id);
+    if (saved && !saved.disabled && (await wasDisabled(replaced, id)))
       yield { object: disabledEntity(id, saved.name), place, key, difference };
   }
   // A token that the present state lacks is found by the comparison itself.
   for (const namespace of present.namespaces)
     for await (const { saltedId, accessor, entityId } of present.services.tokens.revocable.all(namespace)) {
-      const entity = entityId === '' ? undefined : await entityOfToken(restored, entityId);
+      const entity = entityId === '' ? undefined : await entityOfToken(surviving, entityId);
       const difference = entity && deleted.get(entity.id);
       const key = tokenKey(saltedId);
-      if (!difference || !(await restored.getParsed(key, parseToken))) continue;
+      if (!difference || !(await surviving.getParsed(key, parseToken))) continue;
       const place = { namespace: namespace.path, mount: TOKEN_MOUNT };
       yield { object: serviceToken(accessor, saltedId), place, key, difference };
     }

@@ -36,12 +36,12 @@ async function isUnblocked(
   namespaceId: string,
   { name, mountAccessor }: Alias,
 ): Promise<boolean> {
-  const { former, current: restored } = states.views('');
+  const { replaced, surviving } = states.views('');
   const mount = present.mounts.values().find(({ accessor }) => accessor === mountAccessor);
-  if (mount && !(await restored.getJson(mountRecordKey(mount)))) return describer.hasPredecessor(mount);
-  for (const holder of await entitiesByAlias(restored, namespaceId, mountAccessor, name)) {
+  if (mount && !(await surviving.getJson(mountRecordKey(mount)))) return describer.hasPredecessor(mount);
+  for (const holder of await entitiesByAlias(surviving, namespaceId, mountAccessor, name)) {
     const hasAlias = holder.aliases.some((alias) => alias.mountAccessor === mountAccessor && alias.name === name);
-    if (hasAlias && (holder.disabled || (await wasDisabled(former, holder.id)))) return false;
+    if (hasAlias && (holder.disabled || (await wasDisabled(replaced, holder.id)))) return false;
   }
   return true;
 }
@@ -53,9 +53,9 @@ export async function* aliasesOfDisabledEntities(
   describer: RecordDescriber,
 ): AsyncGenerator<Found> {
   for await (const [recordKey, ofEntity] of inTurns(states.differences)) {
-    if (!ofEntity.isInFormer || !isRecordOf(recordKey, 'sys/identity/entity/')) continue;
+    if (!ofEntity.isInReplaced || !isRecordOf(recordKey, 'sys/identity/entity/')) continue;
     const id = recordKey.slice(recordKey.lastIndexOf('/') + 1);
-    const entity = await entityOfToken(states.views('').former, id);
+    const entity = await entityOfToken(states.views('').replaced, id);
     if (!entity?.disabled) continue;
     const namespaceId = namespaceIdOf(id);
     for (const alias of entity.aliases) {

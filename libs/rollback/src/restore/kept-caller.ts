@@ -32,7 +32,7 @@ async function* recordsOfToken({ services, states }: Comparison, token: TokenEnt
   yield [tokenKey(saltedId), encode(token)];
   yield [services.tokens.accessorKeyOf(accessor), encode({ accessor, saltedId })];
   if (parent !== '') yield [childKey(parent, saltedId), EMPTY];
-  const lease = await readLease(states.views('').former, leaseKeyOf(token));
+  const lease = await readLease(states.views('').replaced, leaseKeyOf(token));
   if (!lease) return;
   yield [idKey(namespace.id, lease.id), encodeLease(lease)];
   if (lease.dueMs > 0) yield [dueKey(lease.dueMs, namespace.id, lease.id), EMPTY];
@@ -43,7 +43,7 @@ async function newerTokens({ services, states }: Comparison, accessor: string): 
   const found = new Map<string, TokenEntry>();
   let token = await services.tokens.byAccessor(accessor);
   while (token && !found.has(token.saltedId)) {
-    const saved = await states.views('').current.getParsed(tokenKey(token.saltedId), parseToken);
+    const saved = await states.views('').surviving.getParsed(tokenKey(token.saltedId), parseToken);
     if (saved?.accessor === token.accessor) break;
     found.set(token.saltedId, token);
     token = token.parent === '' ? undefined : await services.tokens.bySaltedId(token.parent);
@@ -55,11 +55,11 @@ async function newerTokens({ services, states }: Comparison, accessor: string): 
 async function missingIssuer(comparison: Comparison, token: TokenEntry, mount: LiveMount): Promise<string | undefined> {
   const { services, states, describe } = comparison;
   for await (const [key, difference] of inTurns(states.differences)) {
-    if (difference.isInFormer && mountOfRecord(key)?.uuid === mount.entry.uuid) {
-      const saved = await states.views('').current.getJson<MountEntry>(key);
+    if (difference.isInReplaced && mountOfRecord(key)?.uuid === mount.entry.uuid) {
+      const saved = await states.views('').surviving.getJson<MountEntry>(key);
       if (!saved || prefixOf(saved) !== mount.prefix) return 'auth method';
     }
-    if (difference.current || !key.startsWith(mount.storagePrefix)) continue;
+    if (difference.surviving || !key.startsWith(mount.storagePrefix)) continue;
     for (const { type, name } of await describe(key, difference)) {
       const isGrant = type === 'user' || type === 'role';
       if (isGrant && services.tokens.withdrawals.comesFrom(token, mount, { type, name })) return type;
@@ -71,7 +71,7 @@ async function missingIssuer(comparison: Comparison, token: TokenEntry, mount: L
 /** Without its entity, a token would escape that entity's policies. Without its issuer, no deletion would end it. */
 async function missingOwner(comparison: Comparison, token: TokenEntry): Promise<string | undefined> {
   const { services, states } = comparison;
-  if (token.entityId !== '' && !(await entityOfToken(states.views('').current, token.entityId))) return 'entity';
+  if (token.entityId !== '' && !(await entityOfToken(states.views('').surviving, token.entityId))) return 'entity';
   const mount = services.router.mount(token.namespace, token.path);
   return mount && missingIssuer(comparison, token, mount);
 }
@@ -87,7 +87,7 @@ export async function keepCaller(
   records: Map<string, Uint8Array>,
 ): Promise<string | undefined> {
   const caller = await comparison.services.tokens.byAccessor(accessor);
-  const saved = comparison.states.views('').current;
+  const saved = comparison.states.views('').surviving;
   const entity = caller?.entityId ? await entityOfToken(saved, caller.entityId) : undefined;
   if (entity?.disabled) return DISABLED;
   const tokens = await newerTokens(comparison, accessor);

@@ -15,8 +15,8 @@ const { parseToken, tokenKey } = tokenRecords;
 
 /** Returns the renewals that an earlier restore stored when it lost a lease, for the records that it lost too. */
 async function lostRenewals(states: ComparedStates, key: string, leaseId: string): Promise<readonly Renewal[]> {
-  const leftover = await states.views('').former.getJson<StoredLeftover>(leftoverKey(key, leaseId));
-  return leftover?.renewals?.filter(({ leaseKey }) => states.differences.get(leaseKey)?.isInFormer === false) ?? [];
+  const leftover = await states.views('').replaced.getJson<StoredLeftover>(leftoverKey(key, leaseId));
+  return leftover?.renewals?.filter(({ leaseKey }) => states.differences.get(leaseKey)?.isInReplaced === false) ?? [];
 }
 
 /**
@@ -26,22 +26,22 @@ async function lostRenewals(states: ComparedStates, key: string, leaseId: string
  * @returns whether all records could be read
  */
 export async function keepExpiries(states: ComparedStates, isAncestor: boolean, added: Additions): Promise<boolean> {
-  const { former: present, current: restored } = states.views('');
+  const { replaced, surviving } = states.views('');
   const lost = new Map<string, Renewal>();
   const keepPresent = async (leaseKey: string): Promise<void> => {
-    const renewal = await readRenewal(present, leaseKey);
-    if (renewal) await applyRenewal(restored, renewal, isAncestor, added);
+    const renewal = await readRenewal(replaced, leaseKey);
+    if (renewal) await applyRenewal(surviving, renewal, isAncestor, added);
   };
-  const arePresentKept = await visitSavedRecords(states, async (key, { isInFormer }) => {
-    if (isInFormer && isRecordOf(key, TOKEN_KEYS)) {
+  const arePresentKept = await visitSavedRecords(states, async (key, { isInReplaced }) => {
+    if (isInReplaced && isRecordOf(key, TOKEN_KEYS)) {
       // A renewal may have written only the token. A lease that differs too gets a visit of its own.
-      const token = await present.getParsed(key, parseToken);
+      const token = await replaced.getParsed(key, parseToken);
       if (token && !states.differences.has(leaseKeyOf(token))) await keepPresent(leaseKeyOf(token));
       return;
     }
     const leaseId = leaseIdOfKey(key);
     if (leaseId === undefined) return;
-    if (isInFormer) return keepPresent(key);
+    if (isInReplaced) return keepPresent(key);
     // Leases can share a token, and different restores may have lost them.
     for (const renewal of await lostRenewals(states, key, leaseId)) {
       const known = lost.get(renewal.leaseKey);
@@ -51,7 +51,7 @@ export async function keepExpiries(states: ComparedStates, isAncestor: boolean, 
   if (lost.size === 0) return arePresentKept;
   const areLostKept = await visitSavedRecords(states, async (key) => {
     const renewal = lost.get(key);
-    if (renewal) await applyRenewal(restored, renewal, false, added);
+    if (renewal) await applyRenewal(surviving, renewal, false, added);
   });
   return arePresentKept && areLostKept;
 }

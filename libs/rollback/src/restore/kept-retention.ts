@@ -13,10 +13,10 @@ import type { Additions } from './renewals.ts';
  */
 export async function keepRetention(states: ComparedStates, systemPrefix: string, added: Additions): Promise<void> {
   const prefix = systemPrefix + SCHEDULES;
-  const { former, current } = states.views(prefix);
-  for (const name of await former.list('')) {
-    const present = await former.getJson<SnapshotSchedule>(name);
-    const restored = await current.getJson<SnapshotSchedule>(name);
+  const { replaced, surviving } = states.views(prefix);
+  for (const name of await replaced.list('')) {
+    const present = await replaced.getJson<SnapshotSchedule>(name);
+    const restored = await surviving.getJson<SnapshotSchedule>(name);
     if (present && restored && present.retain > restored.retain)
       added.records.set(prefix + name, encodeJson({ ...restored, retain: present.retain }));
   }

@@ -9,10 +9,10 @@ import { visitSavedRecords } from './saved-records.ts';
 const { childKey, createdBy, encode, parseToken } = tokenRecords;
 
 async function keepState(states: ComparedStates, key: string, added: Additions): Promise<void> {
-  const { former: present, current: restored } = states.views('');
-  const token = await present.getParsed(key, parseToken);
+  const { replaced, surviving } = states.views('');
+  const token = await replaced.getParsed(key, parseToken);
   const renewed = added.records.get(key);
-  const saved = renewed ? parseToken(renewed) : await restored.getParsed(key, parseToken);
+  const saved = renewed ? parseToken(renewed) : await surviving.getParsed(key, parseToken);
   // A custom ID may have been given to a new token. The end of a token is repeated as a revocation.
   if (!saved || token?.accessor !== saved.accessor || token.revoking || token.numUses < 0) return;
   const { saltedId, numUses, parent, creator } = token;
@@ -29,7 +29,7 @@ async function keepState(states: ComparedStates, key: string, added: Additions):
  * @returns whether all records could be read
  */
 export function keepTokenStates(states: ComparedStates, added: Additions): Promise<boolean> {
-  return visitSavedRecords(states, async (key, { isInFormer }) => {
-    if (isInFormer && isRecordOf(key, TOKEN_KEYS)) await keepState(states, key, added);
+  return visitSavedRecords(states, async (key, { isInReplaced }) => {
+    if (isInReplaced && isRecordOf(key, TOKEN_KEYS)) await keepState(states, key, added);
   });
 }

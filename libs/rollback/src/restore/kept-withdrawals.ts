@@ -16,7 +16,7 @@ export async function keptWithdrawals(
   states: ComparedStates,
   keptKeys: readonly string[],
 ): Promise<ReadonlyMap<string, Uint8Array>> {
-  const restored = states.views('').current;
+  const restored = states.views('').surviving;
   const taskKeys = states.differences.keys().filter((key) => key.startsWith(TOKEN_CLEANUP));
   const records = new Map<string, Uint8Array>();
   for await (const key of inTurns([...keptKeys, ...taskKeys])) {

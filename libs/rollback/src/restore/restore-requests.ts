@@ -27,12 +27,12 @@ const DERIVATION_KEY: LostObject = {
 
 /** Creates a disabled entity that the snapshot lacks. Its aliases follow: see `aliasesOfDisabledEntities`. */
 async function withNewEntity(object: LostObject, { states }: RestoreFacts): Promise<LostObject | undefined> {
-  const { former, current: restored } = states.views('');
+  const { replaced, surviving } = states.views('');
   const id = String(object.details?.id);
   const namespaceId = namespaceIdOf(id);
-  const entity = await entityOfToken(former, id);
-  if (!entity || !(await hasNamespaceIn(restored, namespaceId))) return undefined;
-  const isNameTaken = (await entityByName(restored, namespaceId, entity.name)) !== undefined;
+  const entity = await entityOfToken(replaced, id);
+  if (!entity || !(await hasNamespaceIn(surviving, namespaceId))) return undefined;
+  const isNameTaken = (await entityByName(surviving, namespaceId, entity.name)) !== undefined;
   const [uuid] = id.split('.');
   const body = { id: uuid, name: isNameTaken ? undefined : entity.name, disabled: true };
   return { ...object, repeat: { method: 'POST', path: 'entity/import', body }, resolvedBy: { member: 'disabled' } };

@@ -14,7 +14,7 @@ export async function visitSavedRecords(
 ): Promise<boolean> {
   let isComplete = true;
   for await (const [key, difference] of inTurns(states.differences)) {
-    if (difference.current) await visit(key, difference).catch(() => (isComplete = false));
+    if (difference.surviving) await visit(key, difference).catch(() => (isComplete = false));
   }
   return isComplete;
 }

@@ -80,7 +80,7 @@ async function ownerCheck(
   const ownId = raft.clusterId();
   const isCopy = (await raft.get(TAKEOVER_PENDING_KEY)) !== undefined;
   const isAllOwn = !isCopy || (doubt === undefined && snapshot.meta.ClusterID === ownId);
-  return async (key) => (isAllOwn ? ownId : (await states.views('').former.getJson<OwnedWork>(key))?.createdOn);
+  return async (key) => (isAllOwn ? ownId : (await states.views('').replaced.getJson<OwnedWork>(key))?.createdOn);
 }
 
 async function addLeftover(
@@ -100,11 +100,11 @@ function addFinding({ summary, plan, obsoleteKeys }: Findings, { object, place, 
   const { type, change, name } = object;
   if (change === 'deleted' && (type === 'namespace' || type === 'issuer')) summary.addUnknown(NO_TRACE);
   // This snapshot has the record that an earlier restore rolled back.
-  if (!difference.isInFormer) obsoleteKeys.add(leftoverKey(key, name));
+  if (!difference.isInReplaced) obsoleteKeys.add(leftoverKey(key, name));
   if (!plan || !isRevocation(object)) return summary.add(object, place);
   // With a plan, the snapshot precedes the present state, also where it lacks a record.
   const { repeat } = withSafeRequest(object, { isFromBeforeFork: true }, true);
-  plan.push({ ...object, ...place, ...NO_FAILOVER, repeat, contents: [], key, digest: digestOf(difference.current) });
+  plan.push({ ...object, ...place, ...NO_FAILOVER, repeat, contents: [], key, digest: digestOf(difference.surviving) });
 }
 
 /** Adds the access that comes back with an entity's record, though no record of its own differs. */
@@ -141,7 +141,7 @@ async function compare(
   const isIgnored = await present.derivedRecordCheck();
   const own = await raft.snapshot();
   const { byKey, isTruncated } = await findDifferences(
-    { former: own.pages(), current: pages(), isIgnored, isLate },
+    { replaced: own.pages(), surviving: pages(), isIgnored, isLate },
     fork,
     Infinity,
   ).finally(() => own.close());
@@ -171,7 +171,7 @@ async function compare(
       if (!object) continue;
       // A token is accepted until the expiry of its ancestor has been carried out, which may take a while.
       const countsAncestors = !plan || object.type === 'lease';
-      const expiresMs = await expiryOf(object, key, states.views('').current, findings, countsAncestors);
+      const expiresMs = await expiryOf(object, key, states.views('').surviving, findings, countsAncestors);
       if (expiresMs <= expiredUntilMs) continue;
       if (await describer.belongsToImportSource(object, key)) continue;
       const found = { object, place: await describer.locate(key), key, difference };
@@ -179,7 +179,7 @@ async function compare(
       else if (object.impact !== 'external') addFinding(findings, found);
       else {
         const createdOn = await ownerOf(key);
-        await addLeftover(findings, found, states.views('').former, { restore_time: isoTime(fork.endMs), createdOn });
+        await addLeftover(findings, found, states.views('').replaced, { restore_time: isoTime(fork.endMs), createdOn });
         if (createdOn === raft.clusterId()) summary.add(object, found.place);
       }
     }

@@ -8,7 +8,7 @@ export interface ComparedView extends Pick<ReadableView, 'getJson' | 'getParsed'
   list(prefix: string): MaybePromise<readonly string[]>;
 }
 
-/** A record that the former primary wrote, and that is different on the new one. */
+/** A record that the replaced state has written, and that is different in the surviving one. */
 export interface LostRecord {
   /** In both views. */
   readonly key: string;
@@ -17,10 +17,10 @@ export interface LostRecord {
   readonly change: 'created' | 'changed' | 'deleted';
   /** The log shows that the former primary wrote a value, even if it deleted the record later. */
   readonly wasWritten: boolean;
-  /** The former primary's state. */
-  readonly former: ComparedView;
-  /** The same state, with the new primary's version of each lost record. */
-  readonly current: ComparedView;
+  /** The state that is replaced: the former primary's, or the one before a restore. */
+  readonly replaced: ComparedView;
+  /** The state that takes its place: the new primary's, or the snapshot. */
+  readonly surviving: ComparedView;
 }
 
 /**
@@ -113,13 +113,13 @@ export interface LostWritesDeclaration {
   readonly leaseDetails?: readonly string[];
 }
 
-/** The JSON record on the former primary, and on the new one. */
+/** The JSON record in the replaced state, and in the surviving one. */
 export async function lostVersions<T>({
   key,
-  former,
-  current,
+  replaced,
+  surviving,
 }: LostRecord): Promise<readonly [T | undefined, T | undefined]> {
-  return [await former.getJson<T>(key), await current.getJson<T>(key)];
+  return [await replaced.getJson<T>(key), await surviving.getJson<T>(key)];
 }
 
 /**
@@ -169,13 +169,15 @@ export function lostAccountRecord<T>(
   return async (record) => {
     const { change } = record;
     const name = record.name || record.key;
-    const [former, current] = (await lostVersions<T>(record)).map((stored) => (stored ? accountOf(stored) : undefined));
-    const { username } = former ?? current ?? {};
-    const alternate = former?.alternateUsername ?? current?.alternateUsername;
+    const [replaced, surviving] = (await lostVersions<T>(record)).map((stored) =>
+      stored ? accountOf(stored) : undefined,
+    );
+    const { username } = replaced ?? surviving ?? {};
+    const alternate = replaced?.alternateUsername ?? surviving?.alternateUsername;
     const details = alternate === undefined ? { username } : { username, alternate_username: alternate };
     const object = { ...lostAccessRecord(type)({ name, change }), details };
-    if (!former || JSON.stringify(former.secret) === JSON.stringify(current?.secret)) return object;
-    if (current)
+    if (!replaced || JSON.stringify(replaced.secret) === JSON.stringify(surviving?.secret)) return object;
+    if (surviving)
       return { ...object, change: 'rotated', impact: 'external', remedy: remedy(name, alternate !== undefined) };
     const created =
       'Create it again. If its credential was rotated, reset that in the other system, or read it from a snapshot ' +

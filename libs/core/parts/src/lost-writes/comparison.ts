@@ -2,7 +2,7 @@ import type { MountEntry } from '@coffer/core-api';
 import type { LostRecord } from '@coffer/sdk';
 
 /** What is known of a fork beyond the single record. Its views cover the whole store. */
-export interface Comparison extends Pick<LostRecord, 'former' | 'current'> {
+export interface Comparison extends Pick<LostRecord, 'replaced' | 'surviving'> {
   /** The former primary wrote nothing after this wall-clock time. */
   readonly endMs: number;
   /** Storage keys of all lost records. */
@@ -13,7 +13,7 @@ export interface Comparison extends Pick<LostRecord, 'former' | 'current'> {
   /** False for a lost record that the new primary may have written, too. */
   readonly isFromBeforeFork: (key: string) => boolean;
   /** By uuid. */
-  readonly formerMounts: ReadonlyMap<string, MountEntry>;
+  readonly replacedMounts: ReadonlyMap<string, MountEntry>;
   /** Whether every namespace has this mount. */
   readonly isBuiltIn: (entry: MountEntry) => boolean;
   /** See `LostWritesDeclaration.leaseDetails`. */

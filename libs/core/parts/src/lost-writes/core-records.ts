@@ -48,14 +48,17 @@ const DERIVED = [
 /** Whether a comparison of two states leaves the record out. */
 export const isDerivedRecord = (key: string): boolean => DERIVED.some((prefix) => isRecordOf(key, prefix));
 
-async function lostMount(record: LostRecord, { formerMounts, isBuiltIn }: Comparison): Promise<LostObject | undefined> {
-  const [former, current] = await lostVersions<MountEntry>(record);
-  const entry = current ?? former;
+async function lostMount(
+  record: LostRecord,
+  { replacedMounts, isBuiltIn }: Comparison,
+): Promise<LostObject | undefined> {
+  const [replaced, surviving] = await lostVersions<MountEntry>(record);
+  const entry = surviving ?? replaced;
   if (!entry || (isBuiltIn(entry) && record.change !== 'changed')) return undefined;
   const object = { type: 'mount', name: prefixOf(entry), details: { type: entry.type } };
-  if (!current) return { ...object, change: 'created', impact: 'review', remedy: 'Enable it again if it is needed.' };
+  if (!surviving) return { ...object, change: 'created', impact: 'review', remedy: 'Enable it again if it is needed.' };
   // It may have moved to another namespace.
-  const kept = formerMounts.get(entry.uuid);
+  const kept = replacedMounts.get(entry.uuid);
   if (kept && !kept.isGoing) {
     const details = { ...object.details, former_path: kept.namespace.path + prefixOf(kept) };
     const remedy = 'It was tuned or moved, or was about to be disabled. Make the change again.';
@@ -72,10 +75,10 @@ async function lostMount(record: LostRecord, { formerMounts, isBuiltIn }: Compar
 }
 
 /** Tasks follow from the records that they are about. An intent may be the only trace of a change elsewhere. */
-async function lostDuty(record: LostRecord, { formerMounts }: Comparison): Promise<LostObject | undefined> {
+async function lostDuty(record: LostRecord, { replacedMounts }: Comparison): Promise<LostObject | undefined> {
   const [uuid = '', kind] = record.name.split('/');
   if (kind !== 'intent' || record.change !== 'created') return undefined;
-  const entry = formerMounts.get(uuid);
+  const entry = replacedMounts.get(uuid);
   const [intent] = await lostVersions<{ readonly kind: string }>(record);
   return {
     type: 'unfinished-operation',
@@ -96,7 +99,7 @@ export const lostCoreRecords = (comparison: Comparison): LostRecordDescribers =>
   ...lostManagedKeyRecords,
   ...lostSyncRecords,
   ...lostRotationRecords(
-    (accessor) => [...comparison.formerMounts.values()].find((entry) => entry.accessor === accessor)?.path,
+    (accessor) => [...comparison.replacedMounts.values()].find((entry) => entry.accessor === accessor)?.path,
   ),
   [TOKEN_SOURCES]: (record) => lostSource(record, comparison),
   'core/mounts/': (record) => lostMount(record, comparison),

@@ -23,17 +23,17 @@ export async function lostSource(
   record: LostRecord,
   { isFromBeforeFork }: Pick<Comparison, 'isFromBeforeFork'>,
 ): Promise<LostObject | undefined> {
-  const [former, current] = await lostVersions<SourceRecord>(record);
-  if (former?.generation === undefined || former.generation === current?.generation) return undefined;
-  const hasEndedOnBoth = !isFromBeforeFork(record.key) && isLastWriteDeletion(current);
+  const [replaced, surviving] = await lostVersions<SourceRecord>(record);
+  if (replaced?.generation === undefined || replaced.generation === surviving?.generation) return undefined;
+  const hasEndedOnBoth = !isFromBeforeFork(record.key) && isLastWriteDeletion(surviving);
   if (hasEndedOnBoth) return undefined;
-  const { prefix = '', name = '' } = former.origin ?? {};
+  const { prefix = '', name = '' } = replaced.origin ?? {};
   return {
     type: ENDED_TOKENS,
     name: prefix + name || record.name,
     change: 'revoked',
     impact: 'access',
     remedy: name === '' ? REMEDY_FOR_MOUNT : REMEDY_FOR_GRANT,
-    resolvedBy: { member: 'generation', otherThan: current?.generation },
+    resolvedBy: { member: 'generation', otherThan: surviving?.generation },
   };
 }

@@ -18,8 +18,8 @@ const checks = (dueMs: number, more: object = {}) =>
   new RevocationChecks({
     endMs: END_MS,
     isLogComplete: true,
-    former: view({}),
-    current: view({ top: '', middle: 'top', leaf: 'middle' }),
+    replaced: view({}),
+    surviving: view({ top: '', middle: 'top', leaf: 'middle' }),
     isFromBeforeFork: (key: string) => !key.endsWith('top'),
     loggedKeys: () => Readable.from([leaseRecords.dueKey(dueMs, 'root', 'login/htop')]),
     lostKeys: () => Readable.from(['sys/token/id/leaf']),
@@ -43,17 +43,17 @@ describe('a token that ended on the former primary', () => {
   });
 
   it('was revoked if its renewed ancestor outlived it', async () => {
-    expect(await checks(END_MS, { former: view({ top: '' }) }).tokenMayHaveExpired('leaf')).toBe(false);
+    expect(await checks(END_MS, { replaced: view({ top: '' }) }).tokenMayHaveExpired('leaf')).toBe(false);
   });
 
   it('may have expired if nothing is known of its parent', async () => {
     expect(
-      await checks(0, { isLogComplete: false, current: view({ leaf: 'middle' }) }).tokenMayHaveExpired('leaf'),
+      await checks(0, { isLogComplete: false, surviving: view({ leaf: 'middle' }) }).tokenMayHaveExpired('leaf'),
     ).toBe(true);
   });
 
   it('has survivors if any descendant became an orphan', async () => {
-    expect(await checks(0, { former: view({ leaf: '' }) }).hasSurvivors('top')).toBe(true);
+    expect(await checks(0, { replaced: view({ leaf: '' }) }).hasSurvivors('top')).toBe(true);
     expect(await checks(0).hasSurvivors('top')).toBe(false);
   });
 });

@@ -39,7 +39,7 @@ export class RevocationChecks {
 
   /** Whether descendants of a token outlived it, by `revoke-orphan`. */
   async hasSurvivors(saltedId: string): Promise<boolean> {
-    const revocation = await this.#comparison.former.getParsed(revokingKey(saltedId), parseRevocation);
+    const revocation = await this.#comparison.replaced.getParsed(revokingKey(saltedId), parseRevocation);
     return (
       revocation?.children === 'orphaned' || (await (this.#aboveOrphans ??= this.#readAboveOrphans())).has(saltedId)
     );
@@ -47,13 +47,13 @@ export class RevocationChecks {
 
   /** A token and its ancestors on the new primary, as far as they ended on the former one. */
   async *#endedAncestry(saltedId: string): AsyncGenerator<readonly [string, TokenEntry | undefined]> {
-    const { former, current } = this.#comparison;
+    const { replaced, surviving } = this.#comparison;
     const seen = new Set(['']);
     for (let id = saltedId; !seen.has(id);) {
       seen.add(id);
-      const own = await former.getParsed(tokenKey(id), parseToken);
+      const own = await replaced.getParsed(tokenKey(id), parseToken);
       if (own && !own.revoking) return;
-      const token = await current.getParsed(tokenKey(id), parseToken);
+      const token = await surviving.getParsed(tokenKey(id), parseToken);
       yield [id, token];
       id = token?.parent ?? '';
     }
@@ -69,14 +69,14 @@ export class RevocationChecks {
   }
 
   async #readAboveOrphans(): Promise<ReadonlySet<string>> {
-    const { lostKeys, former, current } = this.#comparison;
+    const { lostKeys, replaced, surviving } = this.#comparison;
     const ids = new Set<string>();
     for await (const key of lostKeys()) {
-      const token = isRecordOf(key, 'sys/token/id/') ? await former.getParsed(key, parseToken) : undefined;
+      const token = isRecordOf(key, 'sys/token/id/') ? await replaced.getParsed(key, parseToken) : undefined;
       if (token?.parent !== '' || token.revoking) continue;
       // An ancestor that was revoked may lie above one that was not.
-      let id = (await current.getParsed(key, parseToken))?.parent;
-      for (; id && !ids.has(id); id = (await current.getParsed(tokenKey(id), parseToken))?.parent) ids.add(id);
+      let id = (await surviving.getParsed(key, parseToken))?.parent;
+      for (; id && !ids.has(id); id = (await surviving.getParsed(tokenKey(id), parseToken))?.parent) ids.add(id);
     }
     return ids;
   }

@@ -25,10 +25,10 @@ const tokenDetails = (token: TokenEntry | undefined): Readonly<Record<string, un
 
 async function revokedToken(
   { saltedId, accessor }: Pick<TokenEntry, 'saltedId' | 'accessor'>,
-  { current }: LostRecord,
+  { surviving }: LostRecord,
   checks: RevocationChecks,
 ): Promise<LostObject> {
-  const token = await current.getParsed(tokenKey(saltedId), parseToken);
+  const token = await surviving.getParsed(tokenKey(saltedId), parseToken);
   const object = {
     type: 'token',
     name: accessor,
@@ -46,19 +46,19 @@ async function revokedToken(
 
 /** The accessor's record is never rewritten, so it shows a revocation even if the new primary has renewed the token. */
 async function lostAccessor(record: LostRecord, checks: RevocationChecks): Promise<LostObject | undefined> {
-  const index = record.change === 'deleted' ? await record.current.getParsed(record.key, parseAccessor) : undefined;
+  const index = record.change === 'deleted' ? await record.surviving.getParsed(record.key, parseAccessor) : undefined;
   return index && revokedToken(index, record, checks);
 }
 
 async function lostToken(record: LostRecord, checks: RevocationChecks): Promise<LostObject | undefined> {
-  const former = await record.former.getParsed(record.key, parseToken);
-  const current = await record.current.getParsed(record.key, parseToken);
-  if (!former) return undefined;
-  if (former.revoking || former.numUses < 0) return current && revokedToken(former, record, checks);
-  const object = { type: 'token', name: former.accessor, change: record.change, details: tokenDetails(former) };
-  if (!current)
+  const replaced = await record.replaced.getParsed(record.key, parseToken);
+  const surviving = await record.surviving.getParsed(record.key, parseToken);
+  if (!replaced) return undefined;
+  if (replaced.revoking || replaced.numUses < 0) return surviving && revokedToken(replaced, record, checks);
+  const object = { type: 'token', name: replaced.accessor, change: record.change, details: tokenDetails(replaced) };
+  if (!surviving)
     return { ...object, impact: 'data', remedy: 'It is not valid on the new primary. Its holder needs a new one.' };
-  if (former.numUses < current.numUses || former.expiresMs < current.expiresMs)
+  if (replaced.numUses < surviving.numUses || replaced.expiresMs < surviving.expiresMs)
     return {
       ...object,
       impact: 'review',
@@ -82,11 +82,12 @@ async function lostLease(
   comparison: Comparison,
   checks: RevocationChecks,
 ): Promise<LostObject | undefined> {
-  const former = await readLease(record.former, record.key);
-  const current = await readLease(record.current, record.key);
-  const lease = former ?? current;
+  const replaced = await readLease(record.replaced, record.key);
+  const surviving = await readLease(record.surviving, record.key);
+  const lease = replaced ?? surviving;
   // A revocation that is queued, or that failed, has only moved the expiry.
-  const isEnding = former && current && former.expiresMs <= comparison.endMs && former.expiresMs < current.expiresMs;
+  const isEnding =
+    replaced && surviving && replaced.expiresMs <= comparison.endMs && replaced.expiresMs < surviving.expiresMs;
   if (!lease || (!lease.secret && !isEnding)) return undefined;
   const object = {
     type: 'lease',
@@ -95,8 +96,8 @@ async function lostLease(
     details: await leaseDetails(lease, comparison),
     ...(!lease.secret && { saltedTokenId: lease.saltedTokenId }),
   };
-  if (!current) return { ...object, impact: 'external', remedy: UNKNOWN_LEASE };
-  if (former && !isEnding) return { ...object, impact: 'data', remedy: LOST_RENEWAL };
+  if (!surviving) return { ...object, impact: 'external', remedy: UNKNOWN_LEASE };
+  if (replaced && !isEnding) return { ...object, impact: 'data', remedy: LOST_RENEWAL };
   const revoked = { ...object, change: 'revoked', impact: 'access' } as const;
   if ((await checks.leaseMayHaveExpired(lease)) || (await checks.tokenMayHaveExpired(lease.saltedTokenId)))
     return { ...revoked, remedy: MAY_HAVE_EXPIRED };
@@ -115,13 +116,13 @@ const batchRevocation = (type: string, name: string, body: Readonly<Record<strin
 });
 
 async function lostBatchToken(record: LostRecord): Promise<LostObject | undefined> {
-  const [former] = await lostVersions<{ readonly expiresMs: number }>(record);
-  if (!former) return undefined;
-  const body = { id: record.name, expire_time: isoTime(former.expiresMs) };
+  const [replaced] = await lostVersions<{ readonly expiresMs: number }>(record);
+  if (!replaced) return undefined;
+  const body = { id: record.name, expire_time: isoTime(replaced.expiresMs) };
   return {
     ...batchRevocation('batch-token', record.name, body),
     resolvedBy: { member: 'expiresMs' },
-    expiresMs: former.expiresMs,
+    expiresMs: replaced.expiresMs,
   };
 }
 
@@ -130,8 +131,8 @@ interface BatchRanges {
 }
 
 async function lostBatchRanges(record: LostRecord): Promise<readonly LostObject[]> {
-  const [former, current] = await lostVersions<BatchRanges>(record);
-  const lost = former?.ranges.filter((range) => !current?.ranges.some((other) => isDeepStrictEqual(range, other)));
+  const [replaced, surviving] = await lostVersions<BatchRanges>(record);
+  const lost = replaced?.ranges.filter((range) => !surviving?.ranges.some((other) => isDeepStrictEqual(range, other)));
   return (lost ?? []).map((range) => ({
     ...batchRevocation('batch-tokens', record.name, {
       ...(record.name !== '-' && { entity_id: record.name }),
@@ -157,11 +158,11 @@ interface BatchKeys {
 
 /** A cluster also adds a key by itself, which invalidates no token. */
 async function lostBatchKeys(record: LostRecord): Promise<LostObject | undefined> {
-  const [former, current] = await lostVersions<BatchKeys>(record);
-  const accepted = current?.keys ?? [{ version: 1 }];
-  const oldest = former?.keys.at(-1)?.version ?? 1;
+  const [replaced, surviving] = await lostVersions<BatchKeys>(record);
+  const accepted = surviving?.keys ?? [{ version: 1 }];
+  const oldest = replaced?.keys.at(-1)?.version ?? 1;
   const retired = accepted.map(({ version }) => version).filter((version) => version < oldest);
-  const isRotated = former?.keys.some(
+  const isRotated = replaced?.keys.some(
     (key) => key.rotatedMs && !accepted.some((other) => isDeepStrictEqual(key, other)),
   );
   if (retired.length === 0 && !isRotated) return undefined;

@@ -24,9 +24,9 @@ async function secretIdLogin(view: ComparedView, roleName: string): Promise<Pick
   return { login: role && { alias: role.roleId, isShared: true, serviceRoleKey }, rights: rightsOf(role) };
 }
 
-async function lostAccessor({ name, change, former, current }: LostRecord): Promise<LostObject> {
+async function lostAccessor({ name, change, replaced, surviving }: LostRecord): Promise<LostObject> {
   const accessor = name.slice(name.indexOf('/') + 1);
-  const role = await roleOf(change === 'deleted' ? current : former, name);
+  const role = await roleOf(change === 'deleted' ? surviving : replaced, name);
   const object = { type: 'secret-id', name: accessor, details: { role } };
   if (change !== 'deleted')
     return { ...object, change, impact: 'data', remedy: 'It is not valid on the new primary. Issue a new one.' };
@@ -35,20 +35,20 @@ async function lostAccessor({ name, change, former, current }: LostRecord): Prom
     ...object,
     change: 'revoked',
     impact: 'access',
-    ...(role !== undefined && (await secretIdLogin(current, role))),
+    ...(role !== undefined && (await secretIdLogin(surviving, role))),
     remedy: 'It was destroyed or used up. Destroy it by its accessor.',
     repeat: role === undefined ? undefined : { method: 'POST', path: `role/${role}/secret-id-accessor/destroy`, body },
   };
 }
 
 async function lostUses(record: LostRecord): Promise<LostObject | undefined> {
-  const [former, current] = await lostVersions<SecretId>(record);
-  if (!former || former.accessor !== current?.accessor) return undefined;
-  const details = { role: await roleOf(record.current, record.name) };
+  const [replaced, surviving] = await lostVersions<SecretId>(record);
+  if (!replaced || replaced.accessor !== surviving?.accessor) return undefined;
+  const details = { role: await roleOf(record.surviving, record.name) };
   const remedy = 'Logins on the former primary are not counted against its uses. Destroy it if that matters.';
   return {
     type: 'secret-id',
-    name: former.accessor,
+    name: replaced.accessor,
     change: 'changed',
     impact: 'review',
     details,
@@ -58,13 +58,13 @@ async function lostUses(record: LostRecord): Promise<LostObject | undefined> {
 }
 
 async function lostRole(record: LostRecord): Promise<LostObject> {
-  const [former, current] = await lostVersions<Role>(record);
-  const contents = current && !former ? [secretIdAccessors.key(`${current.secretIdSalt}/`)] : [];
+  const [replaced, surviving] = await lostVersions<Role>(record);
+  const contents = surviving && !replaced ? [secretIdAccessors.key(`${surviving.secretIdSalt}/`)] : [];
   return {
     ...lostAccessRecord('role', 'role/')(record),
     contents,
-    login: current && { alias: current.roleId },
-    rights: rightsOf(current),
+    login: surviving && { alias: surviving.roleId },
+    rights: rightsOf(surviving),
   };
 }
 

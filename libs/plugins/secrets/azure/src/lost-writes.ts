@@ -10,10 +10,10 @@ export const lostWrites: LostWritesDeclaration = {
     config: lostSecretConfig,
     'role/': async (record) => {
       const object = lostAccessRecord('role', 'roles/')(record);
-      const [former] = await lostVersions<Role>(record);
-      if (!former?.persistent) return object;
+      const [replaced] = await lostVersions<Role>(record);
+      if (!replaced?.persistent) return object;
       const remedy = 'In Azure, undo what this write did to the application of persist_app. Then write the role again.';
-      return { ...object, impact: 'external', remedy, details: { objects: former.persistent.objects } };
+      return { ...object, impact: 'external', remedy, details: { objects: replaced.persistent.objects } };
     },
     'retired-credentials/': null,
     'fallback-credentials/': null,

@@ -3,8 +3,8 @@ import { lostWrites } from './lost-writes.ts';
 
 const copy = (password: string, keptMs = 1) => ({ config: { details: { username: 'steward', password } }, keptMs });
 
-function describeCopies(former: unknown, current: unknown) {
-  const views = { former: { getJson: () => former }, current: { getJson: () => current } };
+function describeCopies(replaced: unknown, surviving: unknown) {
+  const views = { replaced: { getJson: () => replaced }, surviving: { getJson: () => surviving } };
   const record = { key: 'former-config/old', name: 'old', change: 'changed', ...views } as unknown as LostRecord;
   return lostWrites.records['former-config/']?.(record);
 }

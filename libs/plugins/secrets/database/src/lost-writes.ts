@@ -9,9 +9,9 @@ type Copies = readonly { readonly config: Connection; readonly keptMs: number }[
 
 /** A hidden copy gets the new password when another connection rotates the same account. */
 async function lostCopyPassword(record: LostRecord): Promise<LostObject | undefined> {
-  const [former = [], current = []] = await lostVersions<Copies>(record);
-  const outdated = current.find(({ config, keptMs }) => {
-    const versions = former.filter((copy) => copy.keptMs === keptMs);
+  const [replaced = [], surviving = []] = await lostVersions<Copies>(record);
+  const outdated = surviving.find(({ config, keptMs }) => {
+    const versions = replaced.filter((copy) => copy.keptMs === keptMs);
     return versions.length > 0 && versions.every((copy) => copy.config.details.password !== config.details.password);
   });
   if (!outdated) return undefined;

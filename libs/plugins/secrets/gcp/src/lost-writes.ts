@@ -24,13 +24,13 @@ export const lostWrites: LostWritesDeclaration = {
     'static-account/': lostAccount('static-account', 'rotate-key'),
     'impersonated-account/': lostAccessRecord('impersonated-account', 'impersonated-account/'),
     'grants/': async (record) => {
-      const [former = [], current = []] = await lostVersions<readonly Grant[]>(record);
-      const names = without(former, current).map((grant) => `${describeGrant(grant)} for ${record.name}`);
+      const [replaced = [], surviving = []] = await lostVersions<readonly Grant[]>(record);
+      const names = without(replaced, surviving).map((grant) => `${describeGrant(grant)} for ${record.name}`);
       return names.map((name) => ({ ...LEFT, type: 'binding', name, change: 'created' }));
     },
     'cleanup/': async (record) => {
-      const [item, current] = await lostVersions<CleanupItem>(record);
-      return item && !current ? { ...LEFT, type: item.type, name: item.name, change: 'created' } : undefined;
+      const [item, surviving] = await lostVersions<CleanupItem>(record);
+      return item && !surviving ? { ...LEFT, type: item.type, name: item.name, change: 'created' } : undefined;
     },
     'deleted-account/': null,
     'retired-credentials/': null,

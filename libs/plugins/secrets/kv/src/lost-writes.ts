@@ -22,7 +22,7 @@ function lostSecret({ name, change }: LostRecord): LostObject {
 
 /** An upgrade to version 2 deletes the record and keeps the secret. */
 async function lostUnversionedSecret(record: LostRecord): Promise<LostObject> {
-  const upgraded = await record.former.getParsed(`metadata/${record.name}`, parseKeyBytes);
+  const upgraded = await record.replaced.getParsed(`metadata/${record.name}`, parseKeyBytes);
   if (!upgraded) return lostSecret(record);
   const first = versionOf(upgraded, 1);
   const isKept = first !== undefined && !first.destroyed && first.deletedMs === 0;
@@ -33,26 +33,26 @@ async function lostUnversionedSecret(record: LostRecord): Promise<LostObject> {
 }
 
 async function lostVersionedSecret(record: LostRecord): Promise<LostObject> {
-  const former = await record.former.getParsed(record.key, parseKeyBytes);
-  const current = await record.current.getParsed(record.key, parseKeyBytes);
+  const replaced = await record.replaced.getParsed(record.key, parseKeyBytes);
+  const surviving = await record.surviving.getParsed(record.key, parseKeyBytes);
   const object = lostSecret(record);
-  if (!former) return object;
+  if (!replaced) return object;
   const [lost, deleted, destroyed]: [number[], number[], number[]] = [[], [], []];
-  for (const own of former.versions) {
-    const other = current && versionOf(current, own.version);
+  for (const own of replaced.versions) {
+    const other = surviving && versionOf(surviving, own.version);
     if (other?.createdMs !== own.createdMs) lost.push(own.version);
     else if (own.destroyed && !other.destroyed) destroyed.push(own.version);
     else if (own.deletedMs > 0 && own.deletedMs < (other.deletedMs || Infinity)) deleted.push(own.version);
   }
-  if (current && current.createdMs !== former.createdMs) {
+  if (surviving && surviving.createdMs !== replaced.createdMs) {
     const remedy = `It was created anew: destroy the versions from before the failover. ${object.remedy}`;
     return { ...object, impact: 'access', details: { lost_versions: lost }, remedy };
   }
-  const [before, after] = [settingsOf(current), settingsOf(former)];
+  const [before, after] = [settingsOf(surviving), settingsOf(replaced)];
   const settings = Object.entries(after).filter(([name, value]) => before[name] !== value);
   const details = { lost_versions: lost, ...Object.fromEntries(settings) };
   if (deleted.length + destroyed.length === 0) {
-    if (!current || settings.length === 0) return { ...object, details };
+    if (!surviving || settings.length === 0) return { ...object, details };
     const remedy = 'Write these settings to its metadata again. Lost versions are in the saved snapshot.';
     return { ...object, impact: 'review', details, remedy };
   }

@@ -9,33 +9,33 @@ import { fromSerialKey } from './pki.ts';
 const REVOKED = { change: 'revoked', impact: 'access', resolvedBy: { member: 'revokedMs' } } as const;
 
 async function lostCertificate(record: LostRecord): Promise<LostObject | undefined> {
-  const [former, current] = await lostVersions<StoredCertificate>(record);
+  const [replaced, surviving] = await lostVersions<StoredCertificate>(record);
   const name = fromSerialKey(record.name);
-  if (!former) {
-    if (!record.wasWritten || current?.revokedMs !== 0) return undefined;
+  if (!replaced) {
+    if (!record.wasWritten || surviving?.revokedMs !== 0) return undefined;
     const remedy = 'It was probably revoked before its record or its mount was deleted. Revoke it again.';
-    return { type: 'certificate', name, ...REVOKED, remedy, expiresMs: current.notAfterMs };
+    return { type: 'certificate', name, ...REVOKED, remedy, expiresMs: surviving.notAfterMs };
   }
-  const certificate = pemOf('CERTIFICATE', former.certificate);
-  const details = { issuer_id: former.issuerId, not_after: isoTime(former.notAfterMs) };
-  const object = { type: 'certificate', name, details, expiresMs: former.notAfterMs };
-  if (former.revokedMs > 0) {
+  const certificate = pemOf('CERTIFICATE', replaced.certificate);
+  const details = { issuer_id: replaced.issuerId, not_after: isoTime(replaced.notAfterMs) };
+  const object = { type: 'certificate', name, details, expiresMs: replaced.notAfterMs };
+  if (replaced.revokedMs > 0) {
     const repeat = {
       method: 'POST',
       path: 'revoke',
-      body: current ? { serial_number: name } : { certificate },
+      body: surviving ? { serial_number: name } : { certificate },
     } as const;
     return { ...object, ...REVOKED, remedy: 'Revoke it again.', repeat };
   }
-  if (current) return undefined;
+  if (surviving) return undefined;
   const remedy = 'It is valid, and missing from the inventory. To revoke it, send the certificate itself.';
   return { ...object, details: { ...details, certificate }, change: 'created', impact: 'data', remedy };
 }
 
 async function lostIssuer(record: LostRecord): Promise<LostObject> {
-  const [former, current] = await lostVersions<Issuer>(record);
-  const object = { ...lostKeyRecord('issuer')(record), details: { issuer_name: (current ?? former)?.name } };
-  if (!former?.revokedMs || current?.revokedMs !== 0) return object;
+  const [replaced, surviving] = await lostVersions<Issuer>(record);
+  const object = { ...lostKeyRecord('issuer')(record), details: { issuer_name: (surviving ?? replaced)?.name } };
+  if (!replaced?.revokedMs || surviving?.revokedMs !== 0) return object;
   const remedy = 'Revoke it again. That invalidates what it has issued on the new primary, too.';
   const repeatAfterRestore = { method: 'POST', path: `issuer/${record.name}/revoke` } as const;
   return { ...object, ...REVOKED, remedy, repeatAfterRestore };

@@ -18,21 +18,21 @@ const settingsOf = (key: Key): Readonly<Record<string, unknown>> => ({
 });
 
 async function lostKey(record: LostRecord): Promise<readonly LostObject[]> {
-  const [former, current] = await lostVersions<Key>(record);
+  const [replaced, surviving] = await lostVersions<Key>(record);
   const object = lostAccessRecord('key')(record);
-  if (!former) return [object];
-  const lost = Object.entries(former.versions)
+  if (!replaced) return [object];
+  const lost = Object.entries(replaced.versions)
     .filter(([number, { secret, publicKey }]) => {
-      const other = current?.versions[number];
+      const other = surviving?.versions[number];
       return other?.secret !== secret || other.publicKey !== publicKey;
     })
     .map(([number]) => Number(number));
-  const settings = Object.entries(settingsOf(former)).filter(
-    ([name, value]) => current && settingsOf(current)[name] !== value,
+  const settings = Object.entries(settingsOf(replaced)).filter(
+    ([name, value]) => surviving && settingsOf(surviving)[name] !== value,
   );
   const changed = { ...object, details: Object.fromEntries(settings) };
   if (lost.length === 0) return [changed];
-  const change = current ? 'rotated' : 'created';
+  const change = surviving ? 'rotated' : 'created';
   const versions: LostObject = { ...object, change, impact: 'key', details: { lost_versions: lost }, remedy: RECOVER };
   return settings.length > 0 ? [changed, versions] : [versions];
 }
