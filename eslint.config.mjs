@@ -44,8 +44,12 @@ const boundaries = [
   { sourceTag: 'scope:core-lib', onlyDependOnLibsWithTags: core },
   { sourceTag: 'scope:core-service', onlyDependOnLibsWithTags: [...core, 'scope:plugin-lib'] },
   {
-    sourceTag: 'scope:core-parts',
-    onlyDependOnLibsWithTags: ['scope:kernel', 'scope:sdk', 'scope:core-api', 'scope:core-service', 'scope:core-lib'],
+    sourceTag: 'scope:feature',
+    onlyDependOnLibsWithTags: [...core, 'scope:core-service', 'scope:feature', 'scope:plugin-lib'],
+  },
+  {
+    sourceTag: 'scope:parts',
+    onlyDependOnLibsWithTags: [...core, 'scope:core-service', 'scope:feature'],
   },
   { sourceTag: 'scope:pipeline', onlyDependOnLibsWithTags: [...core, 'scope:core-service'] },
   {
@@ -241,7 +245,7 @@ export default tseslint.config(
   },
   {
     files: [
-      'libs/{plugins/{auth,secrets,shared},formats,integrations,storage/cluster,core,http/gateway,node,sdk/sdk}/**/*.ts',
+      'libs/{plugins/{auth,secrets,shared},formats,integrations,storage/cluster,core,features,parts,http/gateway,node,sdk/sdk}/**/*.ts',
       'apps/server/**/*.ts',
     ],
     ignores: ['**/*.{spec,fixture}.ts'],
@@ -258,6 +262,16 @@ export default tseslint.config(
     rules: {
       '@typescript-eslint/no-restricted-imports': ['error', { paths: connecting }],
       'no-restricted-globals': ['error', ...['fetch', 'WebSocket'].map((name) => ({ name, message: USE_OUTBOUND }))],
+    },
+  },
+  {
+    files: ['libs/{node,rollback}/src/**/*.ts'],
+    ignores: ['**/*.{spec,fixture}.ts'],
+    rules: {
+      'no-restricted-imports': [
+        'error',
+        { patterns: [{ group: ['@coffer/feature-*'], message: 'A node reaches features through their hooks.' }] },
+      ],
     },
   },
   {

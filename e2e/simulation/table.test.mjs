@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import * as fc from 'fast-check';
 import { PLUGINS } from '../../apps/server/dist/plugins.js';
-import { CORE_PARTS } from '../../libs/core/parts/dist/core-parts.js';
+import { CORE_PARTS } from '../../libs/parts/dist/core-parts.js';
 import { EXPECTED_FAILURES } from './expected-failures.mjs';
 import { ACTIONS, FEATURES } from './features/index.mjs';
 import { Sequences } from './sequences.mjs';

@@ -54,7 +54,8 @@ subjects:
     ]
   cluster: [libs/storage/raft, libs/storage/cluster, libs/node, libs/core/pipeline, libs/core/events]
   conditions: [libs/node, libs/core/audit, libs/core/events, libs/core/leases, libs/core/mounts, libs/core/sync]
-  conformance: [apps/cli, libs/base, libs/core, libs/formats, libs/http, libs/plugins, libs/sdk]
+  conformance:
+    [apps/cli, libs/base, libs/core, libs/formats, libs/http, libs/plugins, libs/sdk, libs/features, libs/parts]
   containers: [Dockerfile, deploy/image]
   controllers: [docs/kubernetes, libs/plugins/auth/kubernetes]
   damage: [libs/storage/cluster]
@@ -92,6 +93,8 @@ subjects:
       libs/storage/replication,
       libs/clients/projects,
       libs/plugins/secrets/database,
+      libs/features,
+      libs/parts,
     ]
   snapshots: [libs/storage/snapshot, libs/storage/cluster, libs/rollback, libs/node]
   storage: [libs/storage/storage, libs/storage/storage-remote, libs/storage/postgresql-client, libs/core/records]
@@ -237,7 +240,7 @@ tasks:
     needs: [mariadb, moto, postgresql, redis, slapd]
     specs: [apps/server/src/shared-account-servers.spec.ts]
   specs/cluster: { tier: fast, seconds: 42, cores: 0.75, specs: [libs/storage/cluster] }
-  specs/core: { tier: fast, seconds: 85, specs: [libs/core, libs/rollback, libs/node] }
+  specs/core: { tier: fast, seconds: 85, specs: [libs/core, libs/features, libs/parts, libs/rollback, libs/node] }
   specs/databases:
     tier: rotating
     seconds: 165

@@ -58,13 +58,16 @@ export const tidy = [
     rules: { 'max-lines-per-function': ['error', { max: 110 }] },
   },
   {
-    files: ['libs/{core,http/gateway,encryption/barrier,storage/storage,node}/**/*.ts', 'apps/server/src/**/*.ts'],
+    files: [
+      'libs/{core,features,parts,http/gateway,encryption/barrier,storage/storage,node}/**/*.ts',
+      'apps/server/src/**/*.ts',
+    ],
     // The upgrade check is an API client of older servers and of Vault, which have no traits to ask for.
     ignores: [...tests, 'apps/server/src/{plugins,dev/*}.ts', 'apps/server/src/upgrade/**'],
     rules: { 'tidy/engine-name': 'error' },
   },
   {
-    files: ['libs/{core,http,node,plugins}/**/src/**/*.ts', 'apps/server/src/**/*.ts'],
+    files: ['libs/{core,features,parts,http,node,plugins}/**/src/**/*.ts', 'apps/server/src/**/*.ts'],
     ignores: [...tests, 'libs/core/{authorizer,policies}/**', '!libs/core/policies/**/*.path.ts'],
     rules: { 'tidy/one-decision': 'error' },
   },

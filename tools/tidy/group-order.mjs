@@ -13,6 +13,8 @@ const GROUPS = [
   'libs/encryption',
   'libs/core',
   'libs/http',
+  'libs/features',
+  'libs/parts',
   'libs/rollback',
   'libs/node',
   'libs/plugins',

@@ -21,7 +21,7 @@ it('no feature has a format that all served data has', () => {
 });
 
 it('no route, field or engine is gated by such a format', () => {
-  const sources = globSync(['libs/{core,plugins,node}/**/*.ts', 'apps/server/src/**/*.ts'], {
+  const sources = globSync(['libs/{core,features,plugins,node}/**/*.ts', 'apps/server/src/**/*.ts'], {
     cwd: root,
     exclude: ['**/dist', '**/node_modules', '**/*.spec.ts', '**/*.fixture.ts'],
   });
