@@ -53,7 +53,7 @@ subjects:
       libs/formats/secret-files,
     ]
   cluster: [libs/storage/raft, libs/storage/cluster, libs/node, libs/core/pipeline, libs/core/events]
-  conditions: [libs/node, libs/core/audit, libs/core/events, libs/core/leases, libs/core/mounts, libs/core/sync]
+  conditions: [libs/node, libs/core/audit, libs/core/events, libs/core/leases, libs/core/mounts, libs/features/sync]
   conformance:
     [apps/cli, libs/base, libs/core, libs/formats, libs/http, libs/plugins, libs/sdk, libs/features, libs/parts]
   containers: [Dockerfile, deploy/image]
@@ -98,7 +98,7 @@ subjects:
     ]
   snapshots: [libs/storage/snapshot, libs/storage/cluster, libs/rollback, libs/node]
   storage: [libs/storage/storage, libs/storage/storage-remote, libs/storage/postgresql-client, libs/core/records]
-  sync: [libs/core/sync, libs/plugins/sync, libs/integrations]
+  sync: [libs/features/sync, libs/plugins/sync, libs/integrations]
   vault: [libs/clients/import, libs/core/system, apps/cli]
 
 # The variables of `npm run test:long`. For named tasks, the environment overrides them.

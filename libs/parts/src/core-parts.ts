@@ -28,9 +28,9 @@ import { quotas, tenantQuotas } from '@coffer/core-quotas';
 import { receipts } from '@coffer/core-receipts';
 import { router } from '@coffer/core-router';
 import { secretRotations, secrets } from '@coffer/core-secrets';
-import { sync } from '@coffer/core-sync';
 import { tokens } from '@coffer/core-tokens';
 import { controlGroups, wrapping } from '@coffer/core-wrapping';
+import { sync } from '@coffer/feature-sync';
 
 /**
  * All services of the core: the one list that an unsealed node is made from. Its order says nothing: each part names

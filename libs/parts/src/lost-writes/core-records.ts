@@ -1,12 +1,12 @@
-import { prefixOf } from '@coffer/core-router';
 import type { MountEntry } from '@coffer/core-api';
 import { lostIdentityRecords } from '@coffer/core-identity';
 import { lostManagedKeyRecords } from '@coffer/core-managed-keys';
 import { storagePrefixOf } from '@coffer/core-mounts';
 import { lostPolicyRecords } from '@coffer/core-policies';
 import { TOKEN_SOURCES, isRecordOf } from '@coffer/core-records';
+import { prefixOf } from '@coffer/core-router';
 import { EXPIRY_INDEXED_RECORD, lostRotationRecords } from '@coffer/core-secrets';
-import { lostSyncRecords } from '@coffer/core-sync';
+import { lostSyncRecords } from '@coffer/feature-sync';
 import { lostVersions } from '@coffer/sdk';
 import type { LostObject, LostRecord, LostRecordDescribers } from '@coffer/sdk';
 import type { Comparison } from './comparison.ts';
