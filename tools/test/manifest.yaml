@@ -37,6 +37,7 @@ subjects:
     - libs/core/secrets
     - libs/core/tokens
     - libs/core/wrapping
+    - libs/features/kv-rotation
   agent: [libs/clients/agent, libs/base/child-process, libs/base/go-template, libs/formats/go-encodings]
   audit: [libs/core/audit, libs/plugins/audit, libs/base/log-rotation]
   auth: [libs/plugins/auth, libs/plugins/shared, libs/integrations, libs/core/identity, libs/core/mfa]
@@ -60,7 +61,15 @@ subjects:
   controllers: [docs/kubernetes, libs/plugins/auth/kubernetes]
   damage: [libs/storage/cluster]
   document: [apps/cli, libs/base/config, Dockerfile]
-  engines: [libs/plugins/secrets, libs/core/leases, libs/core/secrets, libs/core/engine-host, libs/core/scheduler]
+  engines:
+    [
+      libs/plugins/secrets,
+      libs/core/leases,
+      libs/core/secrets,
+      libs/core/engine-host,
+      libs/core/scheduler,
+      libs/features/kv-rotation,
+    ]
   guest: [deploy/debian, deploy/systemd, tools/release]
   harness: [libs/testing]
   interface: [apps/ui, libs/clients/api-types, libs/clients/projects, libs/base/hcl, libs/formats/secret-files]

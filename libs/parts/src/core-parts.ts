@@ -27,9 +27,10 @@ import {
 import { quotas, tenantQuotas } from '@coffer/core-quotas';
 import { receipts } from '@coffer/core-receipts';
 import { router } from '@coffer/core-router';
-import { secretRotations, secrets } from '@coffer/core-secrets';
+import { secrets } from '@coffer/core-secrets';
 import { tokens } from '@coffer/core-tokens';
 import { controlGroups, wrapping } from '@coffer/core-wrapping';
+import { secretRotations } from '@coffer/feature-kv-rotation';
 import { sync } from '@coffer/feature-sync';
 
 /**

@@ -1,8 +1,8 @@
 /* Finds the clients that are known to still run on a former value. */
 import { USAGE_DAYS } from '@coffer/core-api';
 import type { UsageGroup } from '@coffer/core-api';
+import { readersOf } from '@coffer/core-secrets';
 import { SerialQueue } from '@coffer/kernel';
-import { readersOf } from '../secret-usage.ts';
 import type { RotationDeps } from './deps.ts';
 import { RotatedSecret } from './rotated-secret.ts';
 import type { RotationStore } from './rotation-store.ts';
