@@ -68,7 +68,11 @@ export const tidy = [
   },
   {
     files: ['libs/{core,features,parts,http,node,plugins}/**/src/**/*.ts', 'apps/server/src/**/*.ts'],
-    ignores: [...tests, 'libs/core/{authorizer,policies}/**', '!libs/core/policies/**/*.path.ts'],
+    ignores: [
+      ...tests,
+      'libs/{core/authorizer,core/policies,features/access-review}/**',
+      '!libs/{core/policies,features/access-review}/**/*.path.ts',
+    ],
     rules: { 'tidy/one-decision': 'error' },
   },
   {

@@ -11,25 +11,22 @@ import { dependents, mounts } from '@coffer/core-mounts';
 import { namespaces } from '@coffer/core-namespaces';
 import { passwords } from '@coffer/core-passwords';
 import { externalPlugins } from '@coffer/core-plugins';
-import {
-  accessReview,
-  approvers,
-  authorizer,
-  capabilities,
-  evaluations,
-  explanations,
-  owners,
-  policies,
-  policyTrials,
-  policyUsage,
-  policyUses,
-} from '@coffer/core-policies';
+import { authorizer, capabilities, owners, policies } from '@coffer/core-policies';
 import { quotas, tenantQuotas } from '@coffer/core-quotas';
 import { receipts } from '@coffer/core-receipts';
 import { router } from '@coffer/core-router';
 import { secrets } from '@coffer/core-secrets';
 import { tokens } from '@coffer/core-tokens';
 import { controlGroups, wrapping } from '@coffer/core-wrapping';
+import {
+  accessReview,
+  approvers,
+  evaluations,
+  explanations,
+  policyTrials,
+  policyUsage,
+  policyUses,
+} from '@coffer/feature-access-review';
 import { secretRotations } from '@coffer/feature-kv-rotation';
 import { sync } from '@coffer/feature-sync';
 

@@ -1,5 +1,5 @@
 import { generateKeyPairSync, sign } from 'node:crypto';
-import type { OfReport, Row, WhoReport } from '@coffer/core-policies';
+import type { OfReport, Row, WhoReport } from '@coffer/feature-access-review';
 import { askedNode } from '../asked-node.fixture.ts';
 
 type Data = Record<string, unknown>;

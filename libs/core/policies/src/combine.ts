@@ -2,7 +2,7 @@ import type { Access, Acl, Capability, Decision, Grant } from '@coffer/core-api'
 import { deny, isForbidden, isGrant, withConditions } from '@coffer/core-authorizer';
 import type { NamespaceRef } from '@coffer/sdk';
 import { allApprovals } from './control-group.ts';
-import { tracedFrom } from './trial/trace.ts';
+import { tracedFrom } from './trace.ts';
 
 /** A decision under further restrictions: any denial wins, and conditions add up. */
 export function restrictedBy(decision: Decision, restrictions: readonly Decision[], access: Access): Decision {

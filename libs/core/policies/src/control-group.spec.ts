@@ -2,7 +2,7 @@ import { ROOT_NAMESPACE } from '@coffer/sdk';
 import { isApproved } from '@coffer/core-authorizer';
 import type { ControlGroup } from '@coffer/core-api';
 import { CompiledAcl } from './compiled-acl.ts';
-import { writeRule } from './explain/write-rule.ts';
+import { writeRule } from './write-rule.ts';
 import { parsePolicy } from './parse-policy.ts';
 
 const LEADS = `path "kv/a" {

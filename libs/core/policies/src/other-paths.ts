@@ -9,8 +9,8 @@ import { UNRESTRICTED, capabilityOf, decideByRules, restrictionsOf } from './rul
 import type { Permission } from './rule.ts';
 import { specificity } from './specificity.ts';
 import type { RoutedPath } from './specificity.ts';
-import { TRACE, tracedAtOtherPath } from './trial/trace.ts';
-import type { TracedAccess } from './trial/trace.ts';
+import { TRACE, tracedAtOtherPath } from './trace.ts';
+import type { TracedAccess } from './trace.ts';
 
 /** A path in its one spelling, with all rules that match it, the most specific first. */
 export interface MatchedPath {

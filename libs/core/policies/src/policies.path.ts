@@ -16,7 +16,7 @@ import { dependsOnPolicy, reviewPolicy } from './held-policy.ts';
 import { PolicyHistory } from './history/policy-history.ts';
 import type { PolicyService, PolicyWrite } from './policy-service.ts';
 import { policyResponse } from './responses.ts';
-import type { Finding } from './trial/lint-rules.ts';
+import type { Finding } from './protection/lint-rules.ts';
 
 /** Kept as it was sent, apart from base64. */
 const text = { spelling: 'policy-text', asWritten: true } as const;

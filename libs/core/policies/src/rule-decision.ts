@@ -6,8 +6,8 @@ import type { Fields, JsonObject, Operation } from '@coffer/sdk';
 import { allControlGroups, approvalFor, tellsWritesApart } from './control-group.ts';
 import { impliedFault, missingParameter, parameterFault, restrictsParameters } from './parameters.ts';
 import type { PathRule, Permission } from './rule.ts';
-import { TRACE, traced } from './trial/trace.ts';
-import type { TracedAccess } from './trial/trace.ts';
+import { TRACE, traced } from './trace.ts';
+import type { TracedAccess } from './trace.ts';
 
 /** The capability that an operation needs. */
 export const capabilityOf = (operation: Operation): Capability =>

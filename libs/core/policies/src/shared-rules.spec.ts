@@ -2,7 +2,7 @@ import type { Route } from '@coffer/core-api';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import { CompiledAcl } from './compiled-acl.ts';
 import type { AppliedPolicy, NameRouter } from './compiled-acl.ts';
-import { RandomPolicies, written } from './explain/random-policies.fixture.ts';
+import { RandomPolicies, written } from './random-policies.fixture.ts';
 import { parsePolicy } from './parse-policy.ts';
 import { numbers } from './plain-rules.fixture.ts';
 import type { PathRule } from './rule.ts';

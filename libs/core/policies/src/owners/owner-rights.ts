@@ -3,8 +3,8 @@ import { mayRequest, mfaFor, tokenLike } from '@coffer/core-authorizer';
 import type { PartDeps } from '@coffer/core-define-part';
 import { foldName, policyNames } from '@coffer/sdk';
 import type { LoginGrant } from '@coffer/sdk';
-import { TRACE } from '../trial/trace.ts';
-import type { TracedAccess } from '../trial/trace.ts';
+import { TRACE } from '../trace.ts';
+import type { TracedAccess } from '../trace.ts';
 
 export type OwnersDeps = PartDeps<
   'authorizer' | 'identity' | 'mounts' | 'router' | 'tokens',

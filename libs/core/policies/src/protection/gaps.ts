@@ -9,9 +9,9 @@ import type { ParsedPolicy } from '../parse-policy.ts';
 import { isConditional, isDeny } from '../rule.ts';
 import type { PathRule } from '../rule.ts';
 import { hasSegmentWildcards } from '../segment-rule.ts';
-import { samplePath } from '../trial/policy-edit.ts';
-import { decideAll } from '../trial/trace.ts';
-import type { TracedDecision } from '../trial/trace.ts';
+import { samplePath } from '../sample-path.ts';
+import { decideAll } from '../trace.ts';
+import type { TracedDecision } from '../trace.ts';
 import { WRITES, kv2Secret, writesAt } from './write-ways.ts';
 import type { RouteOf, Write } from './write-ways.ts';
 

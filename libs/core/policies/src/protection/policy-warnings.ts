@@ -4,8 +4,8 @@ import { loopShare } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
 import type { NamespaceRef, Operation } from '@coffer/sdk';
 import type { PathRule } from '../rule.ts';
-import { visibleRoutes } from '../trial/lint-rules.ts';
-import type { Finding } from '../trial/lint-rules.ts';
+import { visibleRoutes } from './lint-rules.ts';
+import type { Finding } from './lint-rules.ts';
 import { findGaps } from './gaps.ts';
 
 export interface ProtectionDeps {

@@ -1,0 +1,15 @@
+export * from './explain/explain.part.ts';
+export type { Explanations } from './explain/explain.path.ts';
+export type { Explainer } from './explain/explainer.ts';
+export * from './trial/policy-trial.part.ts';
+export type { PolicyTrial } from './trial/policy-trial.ts';
+export * from './usage/policy-usage.part.ts';
+export type { PolicyUsageDeps } from './usage/policy-usage.ts';
+export * from './review/review.part.ts';
+export type { AccessReview } from './review/access-review.ts';
+export type { OfReport, Row, WhoReport } from './review/review-schema.ts';
+export * from './checks/approvers.part.ts';
+export * from './checks/policy-uses.part.ts';
+export type { PolicyUseDeps } from './checks/policy-uses.ts';
+export * from './evaluate/evaluate.part.ts';
+export type { Evaluator } from './evaluate/evaluator.ts';
