@@ -5,9 +5,9 @@ import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { it } from 'node:test';
+import { CONDITION_TYPES } from '../../apps/server/dist/condition-types.js';
 import { STANZAS } from '../../libs/base/config/dist/settings/stanzas.js';
 import { SEAL_TYPES } from '../../libs/encryption/seals/dist/seal-types.js';
-import { CONDITION_TYPES } from '../../libs/node/dist/index.js';
 import { conditionsPage } from '../../tools/docs/reference/conditions.mjs';
 import { node, root } from '../harness/program.mjs';
 

@@ -5,7 +5,7 @@
 import { existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { CONDITION_TYPES } from '@coffer/node';
+import { CONDITION_TYPES } from '../../apps/server/src/condition-types.ts';
 import { apiPages } from './reference/api.mjs';
 import { cliPage } from './reference/cli.mjs';
 import { conditionsPage } from './reference/conditions.mjs';

@@ -1,3 +1,6 @@
+import { CERT_CONDITIONS } from '@coffer/auth-cert/conditions';
+import { DATABASE_CONDITIONS } from '@coffer/engine-database/conditions';
+import { PKI_CONDITIONS } from '@coffer/engine-pki/conditions';
 import { mountTypeNames } from '@coffer/kernel';
 import type { ListedPlugin } from '@coffer/sdk-nest';
 
@@ -41,6 +44,7 @@ export const PLUGINS: ListedPlugin[] = [
       'redis-database-plugin',
       'valkey-database-plugin',
     ],
+    conditions: DATABASE_CONDITIONS,
     load: async () => (await import('@coffer/engine-database')).DatabaseModule,
   },
   { kind: 'secret', names: ['aws'], load: async () => (await import('@coffer/engine-aws')).AwsModule },
@@ -54,9 +58,19 @@ export const PLUGINS: ListedPlugin[] = [
     names: ['kubernetes'],
     load: async () => (await import('@coffer/auth-kubernetes')).KubernetesAuthModule,
   },
-  { kind: 'auth', names: ['cert'], load: async () => (await import('@coffer/auth-cert')).CertAuthModule },
+  {
+    kind: 'auth',
+    names: ['cert'],
+    conditions: CERT_CONDITIONS,
+    load: async () => (await import('@coffer/auth-cert')).CertAuthModule,
+  },
   { kind: 'secret', names: ['transit'], load: async () => (await import('@coffer/engine-transit')).TransitModule },
-  { kind: 'secret', names: ['pki'], load: async () => (await import('@coffer/engine-pki')).PkiModule },
+  {
+    kind: 'secret',
+    names: ['pki'],
+    conditions: PKI_CONDITIONS,
+    load: async () => (await import('@coffer/engine-pki')).PkiModule,
+  },
   {
     kind: 'secret',
     names: ['kubernetes'],

@@ -20,6 +20,6 @@ export * from './cluster/standby-list.ts';
 export * from './monitoring/time-leads.ts';
 export { RESTORE_HOLD_KEY, TAKEOVER_PENDING_KEY } from '@coffer/replication';
 export type { ReplicationParts } from './replication/replication-deps.ts';
-export { CONDITION_TYPES } from './conditions/condition-types.ts';
+export { conditionTypes } from './conditions/condition-types.ts';
 export { MIGRATIONS } from './upgrade/migrations.ts';
 export { ServiceLifecycle } from './service-lifecycle.ts';

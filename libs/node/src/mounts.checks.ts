@@ -5,7 +5,7 @@ import { prefixOf } from '@coffer/core-router';
 import { loopShare } from '@coffer/kernel';
 import type { EngineType, ReadableView } from '@coffer/sdk';
 import type { NodeCondition } from './conditions/node-subject.ts';
-import { EXPIRY_NOTICE_MS, ROTATION_GRACE_MS, productionCheck } from './conditions/production-check.ts';
+import { ROTATION_GRACE_MS, productionCheck } from './conditions/production-check.ts';
 import type { NodeServices } from './services.ts';
 
 interface StoredMount {
@@ -18,7 +18,7 @@ interface StoredMount {
 type Inspect = (mount: StoredMount, services: NodeServices, nowMs: number) => Promise<readonly Finding[]>;
 
 /** Reads only storage, so that it loads no namespace. */
-const inEachMount =
+export const inEachMount =
   (inspect: Inspect): NodeCondition['detect'] =>
   async ({ life, parts: { clock } }, within) => {
     const services = life.unsealed();
@@ -47,26 +47,6 @@ export const mountChecks: readonly NodeCondition[] = [
         (one) => one.accessors.includes(entry.accessor) || one.mountTypes.includes(entry.type),
       );
       return isCovered ? [] : [{ message: `No login enforcement covers all users of ${entry.accessor}.` }];
-    }),
-  }),
-  productionCheck('ca-expiry', 'namespace', 'certificates-and-rotation', {
-    title: 'No CA in use expires within 30 days',
-    effect: 'Clients reject its certificates once it has expired.',
-    remedy: "Renew the CA. Make the new issuer the default, and replace the old one in each role's issuer_ref.",
-    detect: inEachMount(async ({ type, view }, _services, nowMs) =>
-      ((await type.expiringIssuers?.(view, nowMs + EXPIRY_NOTICE_MS)) ?? []).map(({ path, endMs }) => ({
-        path,
-        message: `The issuer is valid until ${new Date(endMs).toISOString()}.`,
-      })),
-    ),
-  }),
-  productionCheck('database-tls', 'namespace', 'certificates-and-rotation', {
-    title: 'Database connections to other hosts verify the server, or state another TLS mode',
-    effect: 'An attacker on the network can pose as the database, and obtain its passwords.',
-    remedy: "Write the connection with the database's CA, or with the TLS mode that you accept.",
-    detect: inEachMount(async ({ type, view }) => {
-      const found = (await type.unverifiedConnections?.(view)) ?? [];
-      return found.map(({ path, remedy }) => ({ path, message: `The server is not verified: ${remedy}.` }));
     }),
   }),
   productionCheck('rotations', 'namespace', 'certificates-and-rotation', {

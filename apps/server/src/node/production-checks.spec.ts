@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
-import { CONDITION_TYPES } from '@coffer/node';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { Operation } from '@coffer/sdk';
 import { InmemBackend } from '@coffer/storage';
 import { OffsetClock } from '@coffer/testing';
+import { CONDITION_TYPES } from '../condition-types.ts';
 import { InProcessServer } from '../in-process-server.fixture.ts';
 import { wholeNode } from '../whole-node.fixture.ts';
 import type { Data } from '../whole-node.fixture.ts';

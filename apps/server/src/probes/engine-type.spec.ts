@@ -1,5 +1,13 @@
 import { RequestError, defineIntent, definePath, defineSecretType, defineTask, field } from '@coffer/sdk';
-import type { EngineType, LoginAuth, MountContext, PluginInfo, Response } from '@coffer/sdk';
+import type {
+  EngineType,
+  LoginAuth,
+  MountContext,
+  MountFinding,
+  PluginInfo,
+  ReadableView,
+  Response,
+} from '@coffer/sdk';
 import { PROBED_LOGIN, probedNode } from './probed-node.fixture.ts';
 
 /** A mount of the probing type. */
@@ -23,6 +31,14 @@ const making = defineIntent('making', {
   undo: (_: Probe, { id }: { readonly id: string }) => void calls.push(`undone ${id}`),
 });
 const reminding = defineTask('reminding', { run: (_: Probe, name) => void calls.push(`reminded of ${name}`) });
+
+const described = { effect: 'Nothing.', remedy: 'Delete it.', runbook: '' };
+const ITEM_WRITTEN = { ...described, code: 'item-written', severity: 'warning' } as const;
+const NO_ITEM = { ...described, code: 'no-item', severity: 'advice', title: 'No item is written' } as const;
+
+async function findItem(view: ReadableView): Promise<readonly MountFinding[]> {
+  return (await view.get('item')) ? [{ path: 'item', message: 'It is written.' }] : [];
+}
 
 const secretType: EngineType<Probe> = {
   help: { synopsis: 'Tells of each call.', description: '' },
@@ -77,6 +93,10 @@ const secretType: EngineType<Probe> = {
   secretTypes: [lent],
   intentTypes: [making],
   taskTypes: [reminding],
+  conditions: [
+    { info: ITEM_WRITTEN, detect: ({ mount }) => findItem(mount.view) },
+    { info: NO_ITEM, inspect: findItem },
+  ],
   forOptions: ({ form = '' }) =>
     form === 'newer' ? (newerType as unknown as EngineType) : (secretType as unknown as EngineType),
   checkOptions({ form = '' }) {
@@ -176,6 +196,7 @@ const node = await probedNode(
       impliedOptions,
       alwaysBuiltIn: true,
       databases: ['probe-database-plugin'],
+      conditions: [ITEM_WRITTEN, NO_ITEM],
     },
     type: secretType as unknown as EngineType,
   },
@@ -204,6 +225,11 @@ async function authMount(): Promise<string> {
 }
 
 const unmount = (path: string) => node.ask('DELETE', `sys/mounts/${path}`);
+
+async function itemCheck(): Promise<Readonly<Record<string, unknown>> | undefined> {
+  const { data } = await node.ask('GET', 'sys/checks');
+  return (data?.checks as readonly Readonly<Record<string, unknown>>[]).find(({ code }) => code === 'no-item');
+}
 
 /** From a mount of older data to a newer type. */
 async function upgrade(): Promise<void> {
@@ -242,10 +268,6 @@ const upgradeOnce = (): Promise<void> => (upgrading ??= upgrade());
 // `externalAccounts` takes several mounts: ../shared-accounts.spec.ts probes it.
 // `credentialRoles` takes a report: ../usage/roles.spec.ts probes it.
 // `syncSource` takes a destination: the specs in ../sync probe it.
-// `expiringIssuers` takes a CA: production-checks.spec.ts probes it.
-// So does `revokedIssuers`: e2e/conditions/revoked-issuer.test.mjs.
-// `unverifiedConnections` takes a database connection: production-checks.spec.ts probes it.
-// `overdueCrls` takes a CA: e2e/conditions/crls.test.mjs probes it.
 // `retainedRoles` and `deleteAccounts` take a cloud: e2e/vault/gcp-engine.test.mjs probes them.
 const TYPE_PROBES: Readonly<
   Record<
@@ -255,10 +277,6 @@ const TYPE_PROBES: Readonly<
       | 'migrations'
       | 'clientNameKey'
       | 'loginRole'
-      | 'expiringIssuers'
-      | 'revokedIssuers'
-      | 'unverifiedConnections'
-      | 'overdueCrls'
       | 'retainedRoles'
       | 'deleteAccounts'
       | 'keyPrefixes'
@@ -302,6 +320,14 @@ const TYPE_PROBES: Readonly<
     const { status, data } = await node.ask('POST', 'sys/secrets/copy', { from: `${path}/tea`, to: `${path}/cup` });
     expect([status, data?.secrets]).toEqual([200, [{ from: `${path}/tea`, to: `${path}/cup`, versions: 1 }]]);
     expect(calls).toContain('put cup');
+  },
+  async conditions() {
+    const path = await mount();
+    await node.ask('POST', `${path}/item`);
+    const found = { path: `${path}/item`, message: 'It is written.' };
+    const { data } = await node.ask('GET', 'sys/conditions');
+    expect(data?.conditions).toContainEqual(expect.objectContaining({ ...found, code: 'item-written' }));
+    expect((await itemCheck())?.findings).toContainEqual(expect.objectContaining(found));
   },
   async forOptions() {
     upgraded.resolve();
@@ -413,6 +439,9 @@ const INFO_PROBES: Readonly<Record<keyof PluginInfo, () => Promise<void>>> = {
   async alwaysBuiltIn() {
     const { body } = await node.ask('POST', 'sys/mounts/x', { type: 'probe', plugin_version: 'v1.0.0' });
     expect(body.errors).toEqual([expect.stringContaining('cannot select non-builtin version')]);
+  },
+  async conditions() {
+    expect(await itemCheck()).toMatchObject({ title: 'No item is written', remedy: 'Delete it.' });
   },
   async databases() {
     const { data } = await node.ask('GET', 'sys/plugins/catalog');

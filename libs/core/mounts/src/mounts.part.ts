@@ -19,9 +19,7 @@ import { importHoldPaths } from './import-hold.path.ts';
 import { mountDependents } from './mount-dependents.ts';
 import { storagePrefixOf } from './mount-record.ts';
 import { MountService } from './mount-service.ts';
-import { crlOverdue } from './overdue-crl.conditions.ts';
 import { isRestrictingPolicy, restrictingGroupBeyond } from './restricting-group.ts';
-import { issuerRevoked } from './revoked-issuer.conditions.ts';
 import { claimWellKnown } from './well-known.ts';
 import { mountTainted, mountUnavailable, taskFailing } from './mount-failure.conditions.ts';
 import { importHold, importLeftBehind, rotationPostponed } from './mount-pause.conditions.ts';
@@ -105,8 +103,6 @@ export const mounts = definePart({
     mountTainted,
     mountUnavailable,
     taskFailing,
-    crlOverdue,
-    issuerRevoked,
     sharedAccount,
   ],
   paths: importHoldPaths,

@@ -8,9 +8,7 @@ import { StorageError } from '@coffer/storage';
 import { checkResult } from './check-results.ts';
 import type { CheckResult } from './check-results.ts';
 import type { ClusterConditions } from './cluster-conditions.ts';
-import { CONDITION_TYPES } from './condition-types.ts';
 import { conditionData } from './condition.ts';
-import { isAsked } from './evaluate.ts';
 import { visibleConditions } from './visible-conditions.ts';
 
 const acknowledgementShape = {
@@ -39,11 +37,8 @@ interface Acknowledgement {
 /** In the storage of the namespace's own `sys/` mount. */
 const keyOf = ({ code }: ConditionInfo): string => `check-acknowledgements/${code}`;
 
-const checksOf = (within: NamespaceRef): readonly ConditionInfo[] =>
-  CONDITION_TYPES.filter((type) => isAsked({ kind: 'checks', within }, type));
-
-function checkNamed(code: string | undefined, within: NamespaceRef): ConditionInfo {
-  const checks = checksOf(within);
+function checkNamed(cluster: ClusterConditions, code: string | undefined, within: NamespaceRef): ConditionInfo {
+  const checks = cluster.typesOf({ kind: 'checks', within });
   const type = checks.find((one) => one.code === code);
   if (type) return type;
   throw badRequest(`code: must be a production check of this namespace: ${checks.map((one) => one.code).join(', ')}`);
@@ -69,7 +64,7 @@ async function readChecks(cluster: ClusterConditions, context: RequestContext): 
   const within = context.request.namespace;
   const reports = await cluster.collect({ kind: 'checks', within });
   const outdated: string[] = [];
-  const checks = checksOf(within).map(async (type) => {
+  const checks = cluster.typesOf({ kind: 'checks', within }).map(async (type) => {
     const { code, title = code, remedy, runbook } = type;
     const checked = checkResult(type, reports, within);
     const stored = await readAcknowledgement(type, context);
@@ -109,7 +104,7 @@ const acknowledgementPath = (cluster: ClusterConditions): PathDeclaration<unknow
       handler: async (_: unknown, { code, reason: sent, ttl }, context): Promise<undefined> => {
         const { request, nowMs, view } = context;
         const within = request.namespace;
-        const type = checkNamed(code, within);
+        const type = checkNamed(cluster, code, within);
         const reason = checkReason('reason', sent);
         if (reason === '') throw badRequest('reason: must not be empty');
         if (ttl === 0) throw badRequest('ttl: must be at least one second');
@@ -132,7 +127,7 @@ const acknowledgementPath = (cluster: ClusterConditions): PathDeclaration<unknow
       summary: 'Remove an acknowledgement',
       response: returns.empty,
       handler: (_: unknown, { code }, { request, view }): undefined => {
-        view.delete(keyOf(checkNamed(code, request.namespace)));
+        view.delete(keyOf(checkNamed(cluster, code, request.namespace)));
       },
     },
   });

@@ -1,10 +1,12 @@
 import { ForwardError } from '@coffer/cluster';
+import type { ConditionInfo } from '@coffer/core-api';
 import { encodeJson, parseFrozen } from '@coffer/core-records';
 import { NEVER_ABORTED } from '@coffer/sdk';
 import type { NodeAddress } from '@coffer/storage';
 import { PartCalls } from '../forwarding/part-calls.ts';
 import type { ConditionMonitor } from './condition-monitor.ts';
-import { DETECT_MS_MAX } from './evaluate.ts';
+import { conditionTypes } from './condition-types.ts';
+import { DETECT_MS_MAX, isAsked } from './evaluate.ts';
 import type { Evaluation, Query } from './evaluate.ts';
 import type { NodeSubject } from './node-subject.ts';
 
@@ -38,6 +40,11 @@ export class ClusterConditions {
         for (const key of parseFrozen(keys) as readonly string[]) tx.delete(key);
       });
     });
+  }
+
+  /** The conditions or production checks that a query asks for. */
+  typesOf(query: Query): readonly ConditionInfo[] {
+    return conditionTypes(this.#subject.parts.plugins).filter((type) => isAsked(query, type));
   }
 
   /** Has the active node delete these records. A secondary's results end none of the primary's. */

@@ -17,6 +17,8 @@ import { deploymentChecks } from '../deployment.checks.ts';
 import { mountChecks } from '../mounts.checks.ts';
 import { sealChecks } from '../seals/seal.checks.ts';
 import { backupCheck } from '../snapshots/backup.checks.ts';
+import { engineConditions } from './engine-conditions.ts';
+import type { PluginList } from './engine-conditions.ts';
 import type { NodeCondition } from './node-subject.ts';
 
 export const NODE_CONDITIONS: readonly NodeCondition[] = [
@@ -52,4 +54,6 @@ export const NODE_UNREACHABLE: ConditionInfo = {
 };
 
 /** All conditions and production checks. */
-export const CONDITION_TYPES: readonly ConditionInfo[] = [NODE_UNREACHABLE, ...NODE_CONDITIONS, ...PART_CONDITIONS];
+export function conditionTypes(plugins: PluginList): readonly ConditionInfo[] {
+  return [NODE_UNREACHABLE, ...NODE_CONDITIONS, ...engineConditions(plugins), ...PART_CONDITIONS];
+}

@@ -4,6 +4,7 @@ import type { NamespaceRef } from '@coffer/sdk';
 import { inTime } from '../in-time.ts';
 import { NODE_CONDITIONS } from './condition-types.ts';
 import type { Condition } from './condition.ts';
+import { engineConditions } from './engine-conditions.ts';
 import type { NodeSubject } from './node-subject.ts';
 
 export interface Query {
@@ -57,6 +58,7 @@ export async function evaluate(
   const runsServices = leads && (query.kind === 'checks' || life.replication?.isWritable !== false);
   const conditions = await Promise.all([
     ...NODE_CONDITIONS.map((type) => detect(type, subject, leads)),
+    ...engineConditions(parts.plugins).map((type) => detect(type, subject, runsServices)),
     ...(services ? PART_CONDITIONS.map((type) => detect(type, services, runsServices)) : []),
   ]);
   return { codes, conditions: conditions.flat() };

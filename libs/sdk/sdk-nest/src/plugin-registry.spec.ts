@@ -129,4 +129,18 @@ describe('PluginRegistry', () => {
       await expect(loaded(more)).rejects.toThrow('names each secret type');
     expect(await loaded({ secretTypes: [secret], intentTypes: [intent] })).toBeDefined();
   });
+
+  it('refuses a condition that is only described, or only detected', async () => {
+    const info = { code: 'stale', severity: 'warning', effect: 'x', remedy: 'x', runbook: 'x' } as const;
+    const loaded = async (described: Partial<PluginInfo>, detected: Partial<EngineType>) => {
+      const module = moduleOf(SecretsEngine(), { ...ENGINE, ...detected });
+      const plugins = await registryOf({ ...listed('secret', ['a'], () => Promise.resolve(module)), ...described });
+      return plugins.engine('secret', 'a');
+    };
+    const described = { conditions: [info] };
+    const detected = { conditions: [{ info, detect: () => Promise.resolve([]) }] };
+    await expect(loaded(described, {})).rejects.toThrow('is listed with the conditions that it detects');
+    await expect(loaded({}, detected)).rejects.toThrow('is listed with the conditions that it detects');
+    expect(await loaded(described, detected)).toBeDefined();
+  });
 });

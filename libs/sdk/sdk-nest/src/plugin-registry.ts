@@ -92,7 +92,7 @@ export class PluginRegistry {
     const [provider, ...others] = providers.filter(isOfKind);
     assert(provider !== undefined && others.length === 0, `the module of ${labelOf(plugin)} provides one of that kind`);
     const type = (await this.#loader.load(() => module)).get(provider);
-    if (plugin.kind === 'secret' || plugin.kind === 'auth') checkEngine(labelOf(plugin), type as EngineType);
+    if (plugin.kind === 'secret' || plugin.kind === 'auth') checkEngine(plugin, type as EngineType);
     return type;
   }
 }
@@ -100,11 +100,17 @@ export class PluginRegistry {
 const labelOf = ({ kind, names }: PluginInfo): string => `${kind} plugin ${names[0] ?? ''}`;
 
 /**
- * @throws AssertionFailure for a missing help text, two paths of one shape, or two secret types or intents of one name
+ * @throws AssertionFailure for a missing help text, two paths of one shape, two secret types or intents of one name,
+ * or a condition that lacks its description or its detector
  */
-function checkEngine(label: string, { help, paths, secretTypes = [], intentTypes = [] }: EngineType): void {
+function checkEngine(plugin: PluginInfo, type: EngineType): void {
+  const { help, paths, secretTypes = [], intentTypes = [], conditions = [] } = type;
+  const label = labelOf(plugin);
   assert(help.synopsis !== '' && help.description !== '', `${label} has a help text`);
   new PathTable(paths);
-  for (const names of [secretTypes.map(({ type }) => type), intentTypes.map(({ kind }) => kind)])
+  for (const names of [secretTypes.map((secret) => secret.type), intentTypes.map(({ kind }) => kind)])
     assert(new Set(names).size === names.length, `${label} names each secret type and intent once`);
+  const described = new Set(plugin.conditions?.map(({ code }) => code));
+  const detected = new Set(conditions.map(({ info }) => info.code));
+  assert(described.symmetricDifference(detected).size === 0, `${label} is listed with the conditions that it detects`);
 }

@@ -2,11 +2,12 @@ import type { CredentialRoles } from './credential-roles.ts';
 import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
 import type { DatabasePlugins } from './database-plugin.ts';
 import type { ExternalSessions } from './external-sessions.ts';
-import type { ImportedLogin, LoginRenewal, LoginToRenew, LoginWithUnknownGroups, OverdueCrl } from './login.ts';
+import type { ImportedLogin, LoginRenewal, LoginToRenew, LoginWithUnknownGroups } from './login.ts';
 import type { LoginGrant } from './login-grant.ts';
 import type { IntentType } from './work/intent.ts';
 import type { LostWritesDeclaration } from './lost-writes.ts';
 import type { ManagedKeys } from './managed-key.ts';
+import type { MountCheck, MountCheckInfo, MountCondition, MountConditionInfo } from './mount-condition.ts';
 import type { MountEvents } from './mount-event.ts';
 import type { OffLoopWork } from './work/off-loop-work.ts';
 import type { AccountClaim, ExternalAccounts } from './outbound/external-account.ts';
@@ -217,14 +218,6 @@ export interface MountContext {
   derivationVersion?(): number;
 }
 
-/** A connection that sends passwords to a server that it does not verify. */
-export interface UnverifiedConnection {
-  /** Relative to the mount. */
-  readonly path: string;
-  /** How to state a TLS mode, as a clause in the imperative. */
-  readonly remedy: string;
-}
-
 /** The valid credentials of a static role. */
 export interface StaticCredentials {
   readonly role: string;
@@ -279,20 +272,8 @@ export interface EngineType<E = unknown> {
   readonly secrets?: SecretTree;
   /** Lets secrets sync copy its secrets to external stores. Ignored in an external plugin. */
   readonly syncSource?: SyncSource;
-  /** For `operator check`: the CAs in use that expire before a time. Ignored in an external plugin. */
-  expiringIssuers?(view: ReadableView, beforeMs: number): Promise<readonly { path: string; endMs: number }[]>;
-  /**
-   * For the condition `issuer-revoked`: the CAs in use, each with the serial number of the revoked certificate in its
-   * chain. It runs every few seconds. Ignored in an external plugin.
-   */
-  revokedIssuers?(view: ReadableView): Promise<readonly { path: string; serial: string }[]>;
-  /**
-   * For `operator check`: the stored connections to other hosts that state no TLS mode, and do not verify the server.
-   * Ignored in an external plugin.
-   */
-  unverifiedConnections?(view: ReadableView): Promise<readonly UnverifiedConnection[]>;
-  /** For the condition `crl-overdue`. It runs every few seconds. Ignored in an external plugin. */
-  overdueCrls?(engine: E): Promise<readonly OverdueCrl[]>;
+  /** Detects the conditions and production checks of `PluginInfo.conditions`. Ignored in an external plugin. */
+  readonly conditions?: readonly (MountCondition<E> | MountCheck)[];
   /** Types whose paths depend on a mount's options (KV's versions): the type that serves these. */
   forOptions?(options: Readonly<Record<string, string>>): EngineType;
   /** Before a mount comes to be. @throws RequestError for options that nothing of this type serves */
@@ -414,4 +395,6 @@ export interface PluginInfo {
   readonly alwaysBuiltIn?: true;
   /** Names by which its connections call kinds of databases: Vault lists each as a plugin. */
   readonly databases?: readonly string[];
+  /** Describes each of `EngineType.conditions`. Import them from a file that loads no other code of the engine. */
+  readonly conditions?: readonly (MountConditionInfo | MountCheckInfo)[];
 }

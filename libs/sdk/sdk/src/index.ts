@@ -18,6 +18,7 @@ export * from './grant-names.ts';
 export type * from './credential-roles.ts';
 export * from './login-grant.ts';
 export * from './lost-writes.ts';
+export type * from './mount-condition.ts';
 export * from './mount-event.ts';
 export type * from './paths/issued-credential.ts';
 export * from './paths/path.ts';

@@ -94,16 +94,6 @@ export interface LoginToRenew extends Pick<LoginAuth, 'internal' | 'metadata' | 
 /** `LoginAuth.internal` of a token that another server issued. */
 export type ImportedLogin = Readonly<Record<string, unknown>>;
 
-/** A certificate revocation list that logins are checked against, and that could not be refreshed. */
-export interface OverdueCrl {
-  /** Below the mount. */
-  readonly path: string;
-  /** In milliseconds since 1970, like the next. */
-  readonly sinceMs: number;
-  /** From when on logins fail; Infinity if they never do. */
-  readonly deniedMs: number;
-}
-
 /** What a renewal of a login may decide. */
 export interface LoginRenewal {
   readonly parameters: TokenParameters;

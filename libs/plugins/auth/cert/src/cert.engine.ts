@@ -1,22 +1,14 @@
 import { lostAccessRecord, storedGrants } from '@coffer/sdk';
-import type {
-  EngineType,
-  LoginRenewal,
-  LoginToRenew,
-  MountContext,
-  OverdueCrl,
-  ReadableView,
-  RequestContext,
-} from '@coffer/sdk';
+import type { EngineType, LoginRenewal, LoginToRenew, MountContext, ReadableView, RequestContext } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { CertLogins } from './cert-logins.ts';
 import { certPath, certsPath } from './certs.path.ts';
 import { configPath } from './config.path.ts';
-import { config } from './config.ts';
 import { bindingsOf, entries } from './entry.ts';
 import { importListPath } from './import.path.ts';
 import { revocationListPath, listsPath } from './lists.path.ts';
 import { loginPath } from './login.path.ts';
+import { overdueCrls } from './overdue-crls.ts';
 import { refreshLists } from './refresh-lists.ts';
 import { renew } from './renewal.ts';
 import { lists } from './revocations.ts';
@@ -31,6 +23,7 @@ export class CertMethod implements EngineType<CertLogins> {
   };
   readonly lostWrites = { records: { 'cert/': lostAccessRecord('role', 'certs/') } };
   readonly paths = [configPath, certsPath, certPath, listsPath, revocationListPath, importListPath, loginPath];
+  readonly conditions = [overdueCrls];
   readonly periodicWork = 'maintenance';
 
   create(mount: MountContext): CertLogins {
@@ -51,12 +44,6 @@ export class CertMethod implements EngineType<CertLogins> {
 
   periodic(engine: CertLogins, signal: AbortSignal): Promise<void> {
     return refreshLists(engine, signal);
-  }
-
-  async overdueCrls({ mount, revocations }: CertLogins): Promise<readonly OverdueCrl[]> {
-    const overdue = await revocations.overdue(mount.clock.nowMs());
-    if (overdue.length === 0 || (await config.get(mount.view)).denyOverdueCrl) return overdue;
-    return overdue.map((crl) => ({ ...crl, deniedMs: Infinity }));
   }
 
   renewLogin(

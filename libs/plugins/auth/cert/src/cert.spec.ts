@@ -4,6 +4,8 @@ import { describeEngine, openEngine } from '@coffer/testing';
 import type { Asker, OpenEngine } from '@coffer/testing';
 import { certify, dearCertificate, revocationList } from '@coffer/testing/certificates';
 import type { Certified } from '@coffer/testing/certificates';
+import type { CertLogins } from './cert-logins.ts';
+import { overdueCrls } from './overdue-crls.ts';
 import { CertMethod } from './cert.engine.ts';
 import type { Entry } from './entry.ts';
 import { ANY_ISSUER, lists } from './revocations.ts';
@@ -252,7 +254,7 @@ describe('cert', () => {
     let engine: OpenEngine;
     let lasting: Certified;
     const logIn = () => login(engine, showing(lasting), { name: 'lasting' });
-    const overdue = () => engine.withType((type, own) => type.overdueCrls?.(own));
+    const overdue = () => engine.withType((_, own) => overdueCrls.detect(own as CertLogins));
     const store = (list: Partial<StoredList>) =>
       engine.mount.transact((view) =>
         lists.put(view, 'root', { issuerName: ANY_ISSUER, serialNumbers: [], url: 'http://127.0.0.1:1/', ...list }),
@@ -273,7 +275,10 @@ describe('cert', () => {
       await engine.clock.advance(graceMs - 1000);
       const response = await logIn();
       expect(engine.warnings).toEqual([expect.stringContaining('past its nextUpdate')]);
-      expect(await overdue()).toMatchObject([{ path: 'crls/root', deniedMs: nextUpdateMs + graceMs }]);
+      const failure = expect.stringContaining(
+        `fail from ${new Date(nextUpdateMs + graceMs).toISOString()} on`,
+      ) as string;
+      expect(await overdue()).toMatchObject([{ path: 'crls/root', message: failure }]);
       await engine.clock.advance(1000);
       await expect(logIn()).rejects.toThrow('crls/root is overdue');
       await expect(engine.renewLogin(response, showing(lasting))).rejects.toThrow('crls/root is overdue');

@@ -1,5 +1,5 @@
 import { collection } from '@coffer/sdk';
-import type { OverdueCrl, ReadableView } from '@coffer/sdk';
+import type { ReadableView } from '@coffer/sdk';
 import { normalizedName } from '@coffer/x509';
 import type { Link } from './judge-client.work.ts';
 
@@ -22,6 +22,16 @@ export interface StoredList {
 export const ANY_ISSUER = '';
 
 export const lists = collection<StoredList>('crls/');
+
+/** A certificate revocation list that logins are checked against, and that could not be refreshed. */
+export interface OverdueCrl {
+  /** Below the mount. */
+  readonly path: string;
+  /** In milliseconds since 1970, like the next. */
+  readonly sinceMs: number;
+  /** From when on logins fail; Infinity if they never do. */
+  readonly deniedMs: number;
+}
 
 interface IssuerLists {
   readonly serialNumbers: Set<string>;

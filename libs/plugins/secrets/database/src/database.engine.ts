@@ -44,7 +44,7 @@ export class DatabaseEngine implements EngineType<Database> {
   readonly externalSessions = externalSessions;
   readonly syncSource = syncSource;
   readonly periodicWork = 'maintenance';
-  readonly unverifiedConnections = unverifiedConnections;
+  readonly conditions = [unverifiedConnections];
   readonly paths = [
     connectionsPath,
     connectionPath,

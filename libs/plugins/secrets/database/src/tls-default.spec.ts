@@ -57,7 +57,7 @@ const fieldsOf = (type: string, place: string): Readonly<Record<string, unknown>
 });
 
 const stored = () => engine.withType((_, own) => connectionNamed((own as Database).mount.view, 'db'));
-const listed = () => engine.withType((_, own) => unverifiedConnections((own as Database).mount.view));
+const listed = () => unverifiedConnections.inspect(engine.mount.view, engine.clock.nowMs());
 
 async function modeOf(type: string): Promise<string | undefined> {
   return MODES[type]?.(settingsOf(await stored()));

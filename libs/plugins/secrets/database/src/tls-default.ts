@@ -1,9 +1,10 @@
 /** Which connections verify their server although they state no TLS mode. `verifiesByDefault` applies it to a host. */
 import { needsVerifiedTls } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
-import type { ReadableView, UnverifiedConnection } from '@coffer/sdk';
+import type { MountCheck, MountFinding } from '@coffer/sdk';
 import { connections, driverTypeOf, settingsOf } from './connection.ts';
 import type { Connection } from './connection.ts';
+import { DATABASE_TLS } from './database.conditions.ts';
 import { DatabaseFailure, isInvalidSetting } from './driver/database-driver.ts';
 
 /** The server of a connection that states no TLS mode. */
@@ -59,13 +60,17 @@ export function withTlsRemedy(error: unknown, connection: Connection): unknown {
   return new RequestError(error.code, message, { cause });
 }
 
-/** See `EngineType.unverifiedConnections`. */
-export async function unverifiedConnections(view: ReadableView): Promise<readonly UnverifiedConnection[]> {
-  const found: UnverifiedConnection[] = [];
-  for (const name of await connections.list(view)) {
-    const connection = await connections.get(view, name);
-    if (!connection || connection.verifiesTlsByDefault || !unstatedServerOf(connection)?.isRemote) continue;
-    found.push({ path: `config/${name}`, remedy: driverTypeOf(connection).tlsRemedy });
-  }
-  return found;
-}
+/** Finds the stored connections to other hosts that state no TLS mode, and do not verify the server. */
+export const unverifiedConnections: MountCheck = {
+  info: DATABASE_TLS,
+  async inspect(view) {
+    const findings: MountFinding[] = [];
+    for (const name of await connections.list(view)) {
+      const connection = await connections.get(view, name);
+      if (!connection || connection.verifiesTlsByDefault || !unstatedServerOf(connection)?.isRemote) continue;
+      const message = `The server is not verified: ${driverTypeOf(connection).tlsRemedy}.`;
+      findings.push({ path: `config/${name}`, message });
+    }
+    return findings;
+  },
+};

@@ -92,8 +92,7 @@ export class PkiEngine implements EngineType<Pki> {
     ...scepPaths,
   ];
   readonly secretTypes = [certificateSecret];
-  readonly expiringIssuers = expiringIssuers;
-  readonly revokedIssuers = revokedIssuers;
+  readonly conditions = [revokedIssuers, expiringIssuers];
   readonly keyPrefixes = ['key/', 'issuer/'];
   readonly taskTypes = [
     renewingLists,

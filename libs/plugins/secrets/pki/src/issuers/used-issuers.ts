@@ -1,9 +1,13 @@
 import { mapInSlices } from '@coffer/kernel';
 import { rolePaths } from '@coffer/sdk';
-import type { EngineType, ReadableView } from '@coffer/sdk';
+import type { MountCheck, MountCondition, ReadableView } from '@coffer/sdk';
 import { roles } from '../issuing/role.ts';
+import { CA_EXPIRY, ISSUER_REVOKED } from '../pki.conditions.ts';
+import type { Pki } from '../pki.ts';
 import { issuersConfig, issuersForChains } from './issuers.ts';
 import type { FoundIssuer } from './issuers.ts';
+
+const EXPIRY_NOTICE_MS = 30 * 86_400_000;
 
 /** Returns the paths of the roles that use an issuer. */
 export async function rolesOf(view: ReadableView, { id, issuer }: FoundIssuer): Promise<readonly string[]> {
@@ -26,12 +30,26 @@ async function usedIssuers(
   return matching.filter(({ id, issuer }) => used.has(id) || (issuer.name !== '' && used.has(issuer.name)));
 }
 
-export const expiringIssuers: NonNullable<EngineType['expiringIssuers']> = async (view, beforeMs) => {
-  const expiring = await usedIssuers(view, ({ certificate }) => certificate.notAfterMs < beforeMs);
-  return expiring.map(({ id, certificate }) => ({ path: `issuer/${id}`, endMs: certificate.notAfterMs }));
+export const expiringIssuers: MountCheck = {
+  info: CA_EXPIRY,
+  async inspect(view, nowMs) {
+    const expiring = await usedIssuers(view, ({ certificate }) => certificate.notAfterMs < nowMs + EXPIRY_NOTICE_MS);
+    return expiring.map(({ id, certificate }) => ({
+      path: `issuer/${id}`,
+      message: `The issuer is valid until ${new Date(certificate.notAfterMs).toISOString()}.`,
+    }));
+  },
 };
 
-export const revokedIssuers: NonNullable<EngineType['revokedIssuers']> = async (view) => {
-  const revoked = await usedIssuers(view, ({ issuer }) => issuer.revokedInChain !== undefined);
-  return revoked.map(({ id, issuer }) => ({ path: `issuer/${id}`, serial: issuer.revokedInChain?.serial ?? '' }));
+export const revokedIssuers: MountCondition<Pki> = {
+  info: ISSUER_REVOKED,
+  async detect({ mount }) {
+    const revoked = await usedIssuers(mount.view, ({ issuer }) => issuer.revokedInChain !== undefined);
+    return revoked.map(({ id, issuer }) => {
+      const path = `issuer/${id}`;
+      const serial = issuer.revokedInChain?.serial ?? '';
+      const message = `${mount.path()}${path} is in use, but the CA certificate ${serial} in its chain is revoked.`;
+      return { path, message };
+    });
+  },
 };
