@@ -1095,7 +1095,7 @@ rotated-secret-is-destroyed:
 incident-misses-a-role:
   kind: access
   file: libs/core/audit/src/incident/copies/holders.ts
-  find: type.credentialRoles ?? []
+  find: type.roles ?? []
   replace: '[]'
   test:
     file: apps/server/src/leaked-value.spec.ts

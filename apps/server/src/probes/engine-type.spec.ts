@@ -263,12 +263,11 @@ const upgradeOnce = (): Promise<void> => (upgrading ??= upgrade());
 // `clientNameKey` takes a deleted role: client-names.spec.ts probes it.
 // `renewsLocally` changes no response: renew.path.spec.ts probes it.
 // `externalSessions` takes a database: e2e/engines/database-sessions.test.mjs probes it.
-// So does `servedPasswords`: e2e/engines/alternating-users.test.mjs.
-// So does `staticCredentials`: e2e/engines/leaked-value.test.mjs.
 // `externalAccounts` takes several mounts: ../shared-accounts.spec.ts probes it.
-// `credentialRoles` takes a report: ../usage/roles.spec.ts probes it.
+// `roles` takes a report: ../usage/roles.spec.ts probes it.
+// Their `credentials` take a database: e2e/engines/alternating-users.test.mjs and leaked-value.test.mjs probe them.
 // `syncSource` takes a destination: the specs in ../sync probe it.
-// `retainedRoles` and `deleteAccounts` take a cloud: e2e/vault/gcp-engine.test.mjs probes them.
+// `ownsAccount` and `deleteAccounts` take a cloud: e2e/vault/gcp-engine.test.mjs probes them.
 const TYPE_PROBES: Readonly<
   Record<
     Exclude<
@@ -277,15 +276,12 @@ const TYPE_PROBES: Readonly<
       | 'migrations'
       | 'clientNameKey'
       | 'loginRole'
-      | 'retainedRoles'
       | 'deleteAccounts'
       | 'keyPrefixes'
       | 'lostWrites'
       | 'syncSource'
-      | 'credentialRoles'
+      | 'roles'
       | 'externalSessions'
-      | 'servedPasswords'
-      | 'staticCredentials'
       | 'externalAccounts'
       | 'renewsLocally'
     >,

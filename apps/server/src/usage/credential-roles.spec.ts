@@ -19,14 +19,17 @@ it('declares each kind of role, and every route that issues its credentials', ()
   // An ACME account is no role: it issues certificates for any name.
   for (const { prefix, type, entry, builtIn } of mounts.filter((mount) => mount.prefix !== 'acme/')) {
     if (entry.table === 'auth' || builtIn) continue;
-    const { paths, credentialRoles = [] } = type;
+    const { paths, roles = [] } = type;
     const patterns = paths.map(({ pattern }) => pattern);
-    for (const { folder, usedBy } of credentialRoles) {
+    if (roles.filter(({ credentials }) => credentials).length > 1)
+      faults.push(`${prefix} has two kinds of static role`);
+    for (const { folder, usedBy, credentials } of roles) {
+      if (credentials && !usedBy.test(`${credentials.folder}:name`)) faults.push(`${prefix}${folder} is not served`);
       if (!patterns.some((pattern) => pattern.startsWith(`${folder}:`))) faults.push(`${prefix}${folder} is no route`);
       if (!patterns.some((pattern) => usedBy.test(pattern))) faults.push(`nothing uses ${prefix}${folder}`);
     }
     for (const { pattern } of paths.filter((path) => path.issues === 'lease' || ISSUING.test(path.pattern)))
-      if (credentialRoles.filter(({ usedBy }) => usedBy.test(pattern)).length !== 1) faults.push(prefix + pattern);
+      if (roles.filter(({ usedBy }) => usedBy.test(pattern)).length !== 1) faults.push(prefix + pattern);
   }
   expect(mounts.length).toBeGreaterThan(20);
   expect(faults).toEqual([]);

@@ -9,3 +9,4 @@ export * from './mount-gate.ts';
 export * from './outside-work.ts';
 export * from './refuse-unlisted.ts';
 export * from './shown-mount.ts';
+export * from './role-kinds.ts';

@@ -1,5 +1,5 @@
 import type { LiveMount, PauseSources } from '@coffer/core-api';
-import { callEngine } from '@coffer/core-engine-host';
+import { callEngine, rolesWithAccounts } from '@coffer/core-engine-host';
 import { isStaged, pauseOf } from '@coffer/core-records';
 import type { Clock } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';
@@ -18,7 +18,7 @@ async function deleteOrReject(deps: Deps, mount: LiveMount): Promise<void> {
   // Where rotations wait, another cluster may be using the same accounts.
   const pause = pauseOf(deps, 'rotation', { entry: mount.entry, isRestored: true });
   if (pause) {
-    const roles = (await mount.type.retainedRoles?.(mount.context.view)) ?? [];
+    const roles = await rolesWithAccounts(mount);
     if (roles.length > 0) throw badRequest(`another cluster may still use them (${pause})`);
     return;
   }

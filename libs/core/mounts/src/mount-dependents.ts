@@ -1,5 +1,6 @@
 import type { Consequence, Dependent, DependentsSearch, MountEntry, Mounts } from '@coffer/core-api';
 import { permits } from '@coffer/core-authorizer';
+import { rolesWithAccounts } from '@coffer/core-engine-host';
 import { prefixOf } from '@coffer/core-router';
 import { deletesAccounts } from './delete-accounts.ts';
 
@@ -45,9 +46,9 @@ export async function* mountDependents(mounts: Mounts, { target, caller }: Depen
   const reads = (path: string): boolean => permits(caller, { namespace, path, operation: 'read' });
   async function* retained({ uuid }: MountEntry): AsyncIterable<Dependent> {
     const live = mounts.live(uuid);
-    if (!live?.type.retainedRoles) return;
+    if (!live) return;
     const consequence = deletesAccounts(live) ? ACCOUNTS : RETAINED;
-    for (const role of await live.type.retainedRoles(live.context.view))
+    for (const role of await rolesWithAccounts(live))
       yield { consequence, name: live.prefix + role, isVisible: reads(live.prefix + role) };
   }
   if (target.kind === 'mount' && !target.movesTo) yield* retained(target.entry);

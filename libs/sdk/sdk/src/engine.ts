@@ -1,4 +1,3 @@
-import type { CredentialRoles } from './credential-roles.ts';
 import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
 import type { DatabasePlugins } from './database-plugin.ts';
 import type { ExternalSessions } from './external-sessions.ts';
@@ -13,6 +12,7 @@ import type { OffLoopWork } from './work/off-loop-work.ts';
 import type { AccountClaim, ExternalAccounts } from './outbound/external-account.ts';
 import type { PathDeclaration } from './paths/path.ts';
 import type { RequestContext } from './context.ts';
+import type { RoleKind } from './role-kind.ts';
 import type { SecretTree } from './secret-tree.ts';
 import type { SecretType } from './secret-type.ts';
 import type { SyncSource } from './sync-source.ts';
@@ -218,23 +218,6 @@ export interface MountContext {
   derivationVersion?(): number;
 }
 
-/** The valid credentials of a static role. */
-export interface StaticCredentials {
-  readonly role: string;
-  /** The path that returns them, below the mount. */
-  readonly path: string;
-  /** Its passwords and keys, also those of a user who is not served. They are compared, and never shown. */
-  readonly values: readonly string[];
-}
-
-/** The current passwords of a static role. */
-export interface ServedPasswords {
-  /** One for each of its users; empty for one who has no served password. They are neither stored nor shown. */
-  readonly digests: readonly string[];
-  /** When the oldest was first served, in wall-clock milliseconds; 0 if that is unknown. */
-  readonly sinceMs: number;
-}
-
 /**
  * A type of secrets engine or auth method: one provider for the process. `E` is a mount's instance, made from
  * replicated state after unsealing and dropped at sealing; caches in it are told of every applied key.
@@ -257,17 +240,10 @@ export interface EngineType<E = unknown> {
   /** Names the objects and remedies in the report of a DR failback. Other records are listed as needing review. */
   readonly lostWrites?: LostWritesDeclaration;
   readonly externalSessions?: ExternalSessions<E>;
-  /**
-   * With this, incident response sends `revoke_former=true` to `rotate-role`, and checks that none of these passwords
-   * is left. Ignored in an external plugin.
-   */
-  readonly servedPasswords?: (view: ReadableView, staticRole: string) => Promise<ServedPasswords | undefined>;
-  /** Incident response looks for a leaked value in these. Ignored in an external plugin. */
-  readonly staticCredentials?: (view: ReadableView) => AsyncIterable<StaticCredentials>;
   /** The accounts in other systems whose credentials it holds or rotates. Ignored in an external plugin. */
   readonly externalAccounts?: ExternalAccounts<E>;
-  /** The roles with which it issues credentials, for the report of unused roles. Ignored in an external plugin. */
-  readonly credentialRoles?: readonly CredentialRoles[];
+  /** Its kinds of role, for usage reports, incidents and the removal of a mount. Ignored in an external plugin. */
+  readonly roles?: readonly RoleKind[];
   /** Of a type that keeps secrets by path: the core finds, copies and moves them by it. */
   readonly secrets?: SecretTree;
   /** Lets secrets sync copy its secrets to external stores. Ignored in an external plugin. */
@@ -304,11 +280,9 @@ export interface EngineType<E = unknown> {
   start?(engine: E, signal: AbortSignal): MaybePromise<void>;
   /** When the instance ends; 5 s are waited for it. By sealing, the store is closed before. */
   stop?(engine: E): MaybePromise<void>;
-  /** Paths of the roles whose accounts in another system have no lease. Ignored in an external plugin. */
-  retainedRoles?(view: ReadableView): Promise<readonly string[]>;
   /**
-   * Deletes those accounts when the mount is disabled, within 60 s. The mount can still be repaired if this throws,
-   * and the next attempt goes on from there. Ignored in an external plugin.
+   * Deletes the accounts that its roles own (`RoleKind.ownsAccount`) when the mount is disabled, within 60 s. The mount
+   * can still be repaired if this throws, and the next attempt goes on from there. Ignored in an external plugin.
    */
   deleteAccounts?(engine: E, signal: AbortSignal): Promise<void>;
   /** Before the mount's storage is deleted, within 60 s. */

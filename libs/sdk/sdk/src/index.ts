@@ -15,7 +15,7 @@ export type * from './external-sessions.ts';
 export * from './login.ts';
 export * from './login-bounds.ts';
 export * from './grant-names.ts';
-export type * from './credential-roles.ts';
+export type * from './role-kind.ts';
 export * from './login-grant.ts';
 export * from './lost-writes.ts';
 export type * from './mount-condition.ts';

@@ -139,9 +139,9 @@ const roleUse = ({ namespace, accessor }: MountEntry, facts: RoleFacts): Use<'ro
 
 /** What a successful request does to a role of its mount, if anything. */
 function roleFactsOf({ mount, path, captures }: Route, operation: Operation): RoleFacts | undefined {
-  const { credentialRoles = [], loginGrants } = mount.type;
-  if (!path || path.login || (credentialRoles.length === 0 && !loginGrants)) return undefined;
-  const kind = credentialRoles.find(({ usedBy }) => usedBy.test(path.pattern));
+  const { roles = [], loginGrants } = mount.type;
+  if (!path || path.login || (roles.length === 0 && !loginGrants)) return undefined;
+  const kind = roles.find(({ usedBy }) => usedBy.test(path.pattern));
   if (kind) {
     const name = captures.role ?? captures.role_name ?? captures.name;
     return name ? { event: 'used', name: kind.folder + foldName(name) } : { event: 'unnamed', name: '' };

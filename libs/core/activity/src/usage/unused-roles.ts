@@ -51,7 +51,7 @@ export class RoleEvents {
 
 /** Whether a mount has roles, or may have some that its plugin does not declare. */
 export const mayHaveRoles = ({ type, entry }: LiveMount): boolean =>
-  Boolean(type.credentialRoles ?? type.loginGrants ?? entry.external);
+  Boolean(type.roles ?? type.loginGrants ?? entry.external);
 
 /** Why the roles of a mount cannot be listed, if so. */
 export function whyUnlisted({ entry, unavailable, behind }: LiveMount): string | undefined {
@@ -61,7 +61,7 @@ export function whyUnlisted({ entry, unavailable, behind }: LiveMount): string |
 
 async function* rolesOf({ type, engine, context: { view } }: LiveMount): AsyncIterable<Role> {
   for await (const grant of type.loginGrants?.(engine, view) ?? []) if (grant.type === 'role') yield grant;
-  for (const { records, folder } of type.credentialRoles ?? [])
+  for (const { records, folder } of type.roles ?? [])
     for await (const keys of keyPages(view, records.prefix, KEYS_AT_ONCE))
       for (const name of keys.map((key) => key.slice(records.prefix.length))) yield { name, path: folder + name };
 }

@@ -1,4 +1,5 @@
 import type { LiveMount, Subrequest } from '@coffer/core-api';
+import { roleCredentialsOf } from '@coffer/core-engine-host';
 import { badRequest, collection } from '@coffer/sdk';
 import type { ServedPasswords, SessionFinding } from '@coffer/sdk';
 import { rotatePathOf } from './exposed-targets.ts';
@@ -28,9 +29,9 @@ export async function rotationFor({ mount, name, readMs, isCurrent }: LeakedRole
   return stored?.readMs === readMs ? stored : undefined;
 }
 
-/** See `EngineType.servedPasswords`. */
+/** See `RoleCredentials.servedPasswords`. */
 export async function servedPasswordsOf(mount: LiveMount, role: string): Promise<ServedPasswords | undefined> {
-  return mount.type.servedPasswords?.(mount.context.view, role);
+  return roleCredentialsOf(mount)?.servedPasswords?.(mount.context.view, role);
 }
 
 /** Rotates a static role, so that none of the passwords that it has served so far is valid. */
@@ -38,7 +39,7 @@ async function replacePasswords({ mount, name }: LeakedRole, subrequest: Subrequ
   const target = { namespace: mount.entry.namespace, path: mount.prefix + rotatePathOf(name) };
   const digests = async (): Promise<readonly string[]> => (await servedPasswordsOf(mount, name))?.digests ?? [];
   const leaked = new Set(await digests());
-  await subrequest(target, mount.type.servedPasswords ? { revoke_former: true } : {});
+  await subrequest(target, roleCredentialsOf(mount)?.servedPasswords ? { revoke_former: true } : {});
   const isLeaked = (digest: string): boolean => digest !== '' && leaked.has(digest);
   if ((await digests()).some(isLeaked)) throw badRequest('a password of the role is still valid after its rotation');
 }

@@ -69,7 +69,7 @@ export function createTokenEngine(deps: TokenEngineDeps): EngineType<null> {
     ],
     create: () => null,
     aliasName: foldName,
-    credentialRoles: [{ records: roles, folder: 'roles/', usedBy: /^create\/:/ }],
+    roles: [{ records: roles, folder: 'roles/', usedBy: /^create\/:/ }],
     // Only for noticing a change. Nobody logs in with a token role, so without a path none is listed.
     loginGrants: (_, view, path = '') =>
       storedGrants(view, path, { type: 'role', records: roles, folder: 'roles/' }, (role, name) => ({

@@ -1,5 +1,4 @@
-import { recordKeys } from '@coffer/sdk';
-import type { EngineType, MountContext, ReadableView, StaticCredentials } from '@coffer/sdk';
+import type { EngineType, MountContext } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
 import { externalAccounts } from './account-uses.ts';
 import { makingKey } from './access-key.ts';
@@ -11,12 +10,11 @@ import { importStaticRolePath } from './import.path.ts';
 import { leaseConfigPath } from './lease-config.path.ts';
 import { storeOwnUser } from './own-identity.ts';
 import { removingEmptied } from './remove-user.ts';
-import { roles } from './role.ts';
+import { roleKinds } from './role-kinds.ts';
 import { rolePath, rolesPath } from './roles.path.ts';
 import { rootPath } from './root.path.ts';
 import { removingFormerKey, rootRotation, rotateRootPath } from './rotate-root.path.ts';
 import { openingSession, sessionSecret } from './session.ts';
-import { staticRoles } from './static-role.ts';
 import { rotatingKey } from './static-rotation.ts';
 import { staticCredsPath, staticRolePath, staticRolesPath } from './static-roles.path.ts';
 import { lostWrites } from './lost-writes.ts';
@@ -30,10 +28,7 @@ export class AwsEngine implements EngineType<Aws> {
       'config/root holds the AWS credentials, roles/<name> defines what is issued, and creds/<name> issues it. ' +
       'static-roles/<name> rotates the access keys of an existing IAM user.',
   };
-  readonly credentialRoles = [
-    { records: roles, folder: 'roles/', usedBy: /^(creds|sts)\// },
-    { records: staticRoles, folder: 'static-roles/', usedBy: /^static-creds\// },
-  ];
+  readonly roles = roleKinds;
   readonly externalAccounts = externalAccounts;
   readonly lostWrites = lostWrites;
   readonly periodicWork = 'maintenance';
@@ -54,13 +49,6 @@ export class AwsEngine implements EngineType<Aws> {
   readonly secretTypes = [userSecret, sharedUser.secretType, sessionSecret];
   readonly intentTypes = [makingUser, openingSession, makingKey];
   readonly taskTypes = [removingEmptied, removingFormerKey, rotatingKey, rootRotation];
-
-  async *staticCredentials(view: ReadableView): AsyncGenerator<StaticCredentials> {
-    for await (const role of recordKeys(view, staticRoles.prefix)) {
-      const stored = await staticRoles.get(view, role);
-      if (stored) yield { role, path: `static-creds/${role}`, values: [stored.key.accessKey, stored.key.secretKey] };
-    }
-  }
 
   create(mount: MountContext): Aws {
     return new Aws(mount);

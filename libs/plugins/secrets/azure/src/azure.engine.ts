@@ -10,7 +10,7 @@ import {
   switchingSecret,
 } from '@coffer/schedule/azure';
 import { DEFAULT_CONNECTION } from '@coffer/sdk';
-import type { EngineType, IntentType, MountContext, ReadableView, TaskType } from '@coffer/sdk';
+import type { EngineType, IntentType, MountContext, TaskType } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
 import { externalAccounts } from './account-uses.ts';
 import { Azure } from './azure.ts';
@@ -18,7 +18,7 @@ import { configPath } from './config.path.ts';
 import { clientSecret, credsPath } from './creds.path.ts';
 import { importRolePath, importRootPath } from './import.path.ts';
 import { lostWrites } from './lost-writes.ts';
-import { deleteApplications, needsFormerConfig, persistingRoles } from './persisted-applications.ts';
+import { deleteApplications, needsFormerConfig, ownsAccount } from './persisted-applications.ts';
 import { pendingRemoval } from './removal.ts';
 import { roles } from './role.ts';
 import { rolePath, rolesPath } from './roles.path.ts';
@@ -30,7 +30,7 @@ export class AzureEngine implements EngineType<Azure> {
     synopsis: 'Generates Azure service principals, and client secrets of existing applications.',
     description: 'config holds the Azure credentials, roles/<name> defines what is issued, and creds/<name> issues it.',
   };
-  readonly credentialRoles = [{ records: roles, folder: 'roles/', usedBy: /^creds\// }];
+  readonly roles = [{ records: roles, folder: 'roles/', usedBy: /^creds\//, ownsAccount }];
   readonly externalAccounts = externalAccounts;
   readonly lostWrites = lostWrites;
   readonly paths: EngineType<Azure>['paths'] = [
@@ -54,10 +54,6 @@ export class AzureEngine implements EngineType<Azure> {
 
   start(azure: Azure): Promise<void> {
     return azure.absences.load();
-  }
-
-  retainedRoles(view: ReadableView): Promise<readonly string[]> {
-    return persistingRoles(view, 'roles/');
   }
 
   deleteAccounts(azure: Azure, signal: AbortSignal): Promise<void> {

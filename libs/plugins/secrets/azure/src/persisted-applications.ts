@@ -9,13 +9,16 @@ import type { Role } from './role.ts';
 
 const ownsApplication = ({ persistsApp, persistent }: Role): boolean => persistsApp && persistent !== undefined;
 
-export const persistingRoles = (view: ReadableView, folder = ''): Promise<string[]> =>
-  rolePaths(view, roles, folder, ownsApplication);
+/** See `RoleKind.ownsAccount`. */
+export async function ownsAccount(view: ReadableView, name: string): Promise<boolean> {
+  const role = await roles.get(view, name);
+  return role !== undefined && ownsApplication(role);
+}
 
 /** Deletes each such role after its application. @throws RequestError */
 export async function deleteApplications(azure: Azure, signal: AbortSignal): Promise<void> {
   const { mount } = azure;
-  for (const name of await persistingRoles(mount.view)) {
+  for (const name of await rolePaths(mount.view, roles, '', ownsApplication)) {
     const role = await roles.get(mount.view, name);
     if (!role?.persistent) continue;
     await removeFromTenant(azure, { ...role.persistent, isPermanentlyDeleted: role.isPermanentlyDeleted }, signal);

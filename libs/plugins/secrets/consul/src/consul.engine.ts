@@ -17,7 +17,7 @@ export class ConsulEngine implements EngineType<Consul> {
     description:
       'config/access defines the connection, roles/<name> defines permissions, and creds/<name> creates a token.',
   };
-  readonly credentialRoles = [{ records: roles, folder: 'roles/', usedBy: /^creds\// }];
+  readonly roles = [{ records: roles, folder: 'roles/', usedBy: /^creds\// }];
   readonly lostWrites = {
     records: { 'role/': lostAccessRecord('role', 'roles/'), 'former-config/': null },
     leaseDetails: ['accessor'],

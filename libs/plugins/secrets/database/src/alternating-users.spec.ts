@@ -1,3 +1,4 @@
+import { credentials } from './role-kinds.ts';
 import { ManualClock, until } from '@coffer/testing';
 import type { OpenEngine } from '@coffer/testing';
 import { EngineWorld } from './engine-world.fixture.ts';
@@ -103,7 +104,7 @@ describe('a rotation of alternating users', () => {
   it('leaves a password that revoke_former ends, as incidents and offboardings learn', async () => {
     await create();
     const digests = async (): Promise<readonly string[]> =>
-      (await engine.type.servedPasswords?.(engine.mount.view, 'shop'))?.digests ?? [];
+      (await credentials.servedPasswords(engine.mount.view, 'shop'))?.digests ?? [];
     const [leaked] = await digests();
     await rotate();
     expect(await digests()).toContain(leaked);
@@ -113,7 +114,7 @@ describe('a rotation of alternating users', () => {
 
   it('tells an offboarding since when its oldest valid password is served', async () => {
     await create();
-    const sinceMs = async () => (await engine.type.servedPasswords?.(engine.mount.view, 'shop'))?.sinceMs;
+    const sinceMs = async () => (await credentials.servedPasswords(engine.mount.view, 'shop'))?.sinceMs;
     const createdMs = await sinceMs();
     await engine.clock.advance(1000);
     const firstRotationMs = engine.clock.nowMs();

@@ -1,6 +1,4 @@
-import { passwordsOf, servedPasswordsOf } from '@coffer/schedule';
-import { recordKeys } from '@coffer/sdk';
-import type { EngineType, MountContext, ReadableView, ServedPasswords, StaticCredentials } from '@coffer/sdk';
+import type { EngineType, MountContext } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
 import { externalAccounts } from './account-uses.ts';
 import { checkPath } from './check.path.ts';
@@ -11,12 +9,11 @@ import { Database } from './database.ts';
 import { delayedTermination, terminateDelayed } from './delayed-sessions.ts';
 import { importPaths } from './import.path.ts';
 import { reloadPath, resetPath } from './reset.path.ts';
-import { roles } from './role.ts';
+import { roleKinds } from './role-kinds.ts';
 import { rolePath, rolesPath } from './roles.path.ts';
 import { rootPassword, rootRotation } from './root-rotation.ts';
 import { rotateRolePath, rotateRootPath } from './rotate.path.ts';
 import { staticCredsPath } from './static-creds.path.ts';
-import { staticRoles } from './static-role.ts';
 import { staticRolePath, staticRolesPath, takingOver } from './static-roles.path.ts';
 import { staticPassword, staticRotation } from './static-rotation.ts';
 import { syncSource } from './sync-source.ts';
@@ -35,10 +32,7 @@ export class DatabaseEngine implements EngineType<Database> {
       'config/<name> defines a connection, roles/<name> defines how users are created, and creds/<name> creates one. ' +
       'static-roles/<name> rotates the password of an existing user.',
   };
-  readonly credentialRoles = [
-    { records: roles, folder: 'roles/', usedBy: /^creds\// },
-    { records: staticRoles, folder: 'static-roles/', usedBy: /^static-creds\// },
-  ];
+  readonly roles = roleKinds;
   readonly externalAccounts = externalAccounts;
   readonly lostWrites = lostWrites;
   readonly externalSessions = externalSessions;
@@ -64,21 +58,6 @@ export class DatabaseEngine implements EngineType<Database> {
   readonly secretTypes = [userSecret, sharedUser.secretType];
   readonly intentTypes = [makingUser, takingOver, rootPassword, staticPassword];
   readonly taskTypes = [staticRotation, rootRotation, delayedTermination];
-
-  async servedPasswords(view: ReadableView, name: string): Promise<ServedPasswords | undefined> {
-    const role = await staticRoles.get(view, name);
-    // A role with a key pair may still store a password from before, which no rotation changes.
-    return role?.credential.type === 'rsa_private_key' ? undefined : servedPasswordsOf(role);
-  }
-
-  async *staticCredentials(view: ReadableView): AsyncGenerator<StaticCredentials> {
-    for await (const role of recordKeys(view, staticRoles.prefix)) {
-      const stored = await staticRoles.get(view, role);
-      if (!stored) continue;
-      const values = stored.credential.type === 'rsa_private_key' ? [stored.privateKey ?? ''] : passwordsOf(stored);
-      yield { role, path: `static-creds/${role}`, values };
-    }
-  }
 
   create(mount: MountContext): Database {
     return new Database(mount);

@@ -1,7 +1,6 @@
 import type { Connect } from '@coffer/cloud-client';
 import { httpClient } from '@coffer/http-client';
-import { rolePaths } from '@coffer/sdk';
-import type { EngineType, MountContext, ReadableView } from '@coffer/sdk';
+import type { EngineType, MountContext, RoleKind } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
 import { externalAccounts } from './account-uses.ts';
 import { deleteAllAccounts } from './account-changes.ts';
@@ -27,9 +26,19 @@ export class GcpEngine implements EngineType<Gcp> {
     description:
       'A roleset has a service account that the mount creates. Static and impersonated accounts use existing ones.',
   };
-  readonly credentialRoles = [
-    { records: accounts('roleset'), folder: 'roleset/', usedBy: /^(roleset\/:name\/(key|token)$|(key|token)\/)/ },
-    { records: accounts('static-account'), folder: 'static-account/', usedBy: /^static-account\/:name\/(key|token)$/ },
+  readonly roles: readonly RoleKind[] = [
+    {
+      records: accounts('roleset'),
+      folder: 'roleset/',
+      usedBy: /^(roleset\/:name\/(key|token)$|(key|token)\/)/,
+      ownsAccount: () => true,
+    },
+    {
+      records: accounts('static-account'),
+      folder: 'static-account/',
+      usedBy: /^static-account\/:name\/(key|token)$/,
+      ownsAccount: () => true,
+    },
     {
       records: accounts('impersonated-account'),
       folder: 'impersonated-account/',
@@ -65,10 +74,6 @@ export class GcpEngine implements EngineType<Gcp> {
 
   stop(gcp: Gcp): void {
     gcp.close();
-  }
-
-  async retainedRoles(view: ReadableView): Promise<readonly string[]> {
-    return (await Promise.all(RETAINED.map((kind) => rolePaths(view, accounts(kind), `${kind}/`)))).flat();
   }
 
   deleteAccounts(gcp: Gcp, signal: AbortSignal): Promise<void> {

@@ -17,7 +17,7 @@ export class KubernetesEngine implements EngineType<Cluster> {
     description:
       'config defines the API server, roles/<name> defines the service account, and creds/<name> generates a token. Service accounts, roles and bindings created for a token are deleted with its lease.',
   };
-  readonly credentialRoles = [{ records: roles, folder: 'roles/', usedBy: /^creds\// }];
+  readonly roles = [{ records: roles, folder: 'roles/', usedBy: /^creds\// }];
   readonly lostWrites = {
     records: { 'role/': lostAccessRecord('role', 'roles/'), 'leased-object/': null, 'former-config/': null },
     leaseDetails: ['objects'],

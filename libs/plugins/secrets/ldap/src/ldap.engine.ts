@@ -1,6 +1,4 @@
-import { passwordsOf, servedPasswordsOf } from '@coffer/schedule';
-import { recordKeys } from '@coffer/sdk';
-import type { EngineType, MountContext, ReadableView, ServedPasswords, StaticCredentials } from '@coffer/sdk';
+import type { EngineType, MountContext } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
 import { externalAccounts } from './account-uses.ts';
 import { takingOver } from './account-password.ts';
@@ -11,16 +9,15 @@ import { configPath } from './config.path.ts';
 import { credsPath } from './creds.path.ts';
 import { accountSecret, makingAccount, sharedAccount } from './dynamic-account.ts';
 import { Ldap } from './ldap.ts';
-import { roles } from './role.ts';
+import { roleKinds } from './role-kinds.ts';
 import { externalSessions } from './sessions.ts';
 import { librariesPath, libraryPath } from './libraries.path.ts';
 import { importPaths } from './import.path.ts';
 import { importedAccountSecret } from './imported-account.ts';
-import { checkOutSecret, checkingIn, libraries } from './library.ts';
+import { checkOutSecret, checkingIn } from './library.ts';
 import { rolePath, rolesPath } from './roles.path.ts';
 import { bindPassword, rootRotation, rotateRootPath } from './rotate-root.path.ts';
 import { rotateRolePath, staticCredPath } from './static-cred.path.ts';
-import { staticRoles } from './static-role.ts';
 import { staticRolePath, staticRolesPath } from './static-roles.path.ts';
 import { staticPassword, staticRotation } from './static-rotation.ts';
 import { lostWrites } from './lost-writes.ts';
@@ -33,11 +30,7 @@ export class LdapEngine implements EngineType<Ldap> {
     description:
       'config defines the LDAP server. role/ creates leased accounts, static-role/ rotates the passwords of existing accounts, and library/ checks accounts out to one client at a time.',
   };
-  readonly credentialRoles = [
-    { records: roles, folder: 'role/', usedBy: /^creds\// },
-    { records: staticRoles, folder: 'static-role/', usedBy: /^static-cred\// },
-    { records: libraries, folder: 'library/', usedBy: /\/check-out$/ },
-  ];
+  readonly roles = roleKinds;
   readonly externalAccounts = externalAccounts;
   readonly externalSessions = externalSessions;
   readonly lostWrites = lostWrites;
@@ -64,18 +57,6 @@ export class LdapEngine implements EngineType<Ldap> {
   readonly secretTypes = [accountSecret, importedAccountSecret, sharedAccount.secretType, checkOutSecret];
   readonly intentTypes = [makingAccount, takingOver, bindPassword, staticPassword, checkingIn];
   readonly taskTypes = [staticRotation, rootRotation];
-
-  async servedPasswords(view: ReadableView, name: string): Promise<ServedPasswords | undefined> {
-    // The paths of static roles ignore the case of a name.
-    return servedPasswordsOf(await staticRoles.get(view, name.toLowerCase()));
-  }
-
-  async *staticCredentials(view: ReadableView): AsyncGenerator<StaticCredentials> {
-    for await (const role of recordKeys(view, staticRoles.prefix)) {
-      const stored = await staticRoles.get(view, role);
-      if (stored) yield { role, path: `static-cred/${role}`, values: passwordsOf(stored) };
-    }
-  }
 
   create(mount: MountContext): Ldap {
     return new Ldap(mount);

@@ -16,7 +16,7 @@ export class NomadEngine implements EngineType<Nomad> {
     description:
       'config/access defines the connection, role/<name> defines permissions, and creds/<name> creates a token.',
   };
-  readonly credentialRoles = [{ records: roles, folder: 'role/', usedBy: /^creds\// }];
+  readonly roles = [{ records: roles, folder: 'role/', usedBy: /^creds\// }];
   readonly lostWrites = {
     records: { 'role/': lostAccessRecord('role', 'role/'), 'former-config/': null },
     leaseDetails: ['accessorId'],

@@ -50,7 +50,7 @@ export class PkiEngine implements EngineType<Pki> {
       'root/generate/internal creates a root CA, roles/<name> constrains certificates, and issue/<name> issues one ' +
       'with its key. revoke revokes a certificate; crl and ocsp publish revocations.',
   };
-  readonly credentialRoles = [
+  readonly roles = [
     {
       records: roles,
       folder: 'roles/',

@@ -18,7 +18,7 @@ export class RabbitmqEngine implements EngineType<Rabbitmq> {
     description:
       'config/connection defines the broker, roles/<name> defines permissions, and creds/<name> creates a user.',
   };
-  readonly credentialRoles = [{ records: roles, folder: 'roles/', usedBy: /^creds\// }];
+  readonly roles = [{ records: roles, folder: 'roles/', usedBy: /^creds\// }];
   readonly lostWrites = {
     records: { 'role/': lostAccessRecord('role', 'roles/'), 'named-user/': null, 'former-config/': null },
     leaseDetails: ['username'],

@@ -16,7 +16,7 @@ export class SpiffeEngine implements EngineType<MountContext> {
     description:
       "A mount represents one trust domain. Roles derive a SPIFFE ID from the caller's entity. Verifiers read the public keys at trust_bundle/web.",
   };
-  readonly credentialRoles = [{ records: roles, folder: 'role/', usedBy: /\/mintjwt$/ }];
+  readonly roles = [{ records: roles, folder: 'role/', usedBy: /\/mintjwt$/ }];
   readonly lostWrites = {
     records: { 'role/': lostAccessRecord('role', 'role/') },
     credentials: { 'role/': ({ name }: { readonly name: string }) => ({ text: `JWTs of the role ${name}` }) },

@@ -27,7 +27,7 @@ export class SshEngine implements EngineType<Ssh> {
     description:
       'config/ca creates the CA key that hosts trust, roles/<name> constrains access, and sign/<name> signs a user or host key. creds/<name> generates one-time passwords, which hosts check at verify.',
   };
-  readonly credentialRoles = [{ records: roles, folder: 'roles/', usedBy: /^(creds|issue|sign)\// }];
+  readonly roles = [{ records: roles, folder: 'roles/', usedBy: /^(creds|issue|sign)\// }];
   readonly lostWrites = {
     records: { 'role/': lostAccessRecord('role', 'roles/'), 'issuer/': lostKeyRecord('issuer') },
     credentials: { 'role/': ({ name }: { readonly name: string }) => ({ text: `credentials of the role ${name}` }) },

@@ -62,7 +62,7 @@ export function describeUsers(role: StaticUser): {
   return { username: primary.username, alternate_username: alternate.username, active_username: role.username };
 }
 
-/** See `EngineType.servedPasswords`. */
+/** See `RoleCredentials.servedPasswords`. */
 export function servedPasswordsOf(role: StaticUser | undefined): ServedPasswords | undefined {
   if (!role) return undefined;
   const { alternation, changedMs } = role;

@@ -1,6 +1,7 @@
 import type { Router, Subrequest } from '@coffer/core-api';
 import { mayRequest } from '@coffer/core-authorizer';
 import type { Requester } from '@coffer/core-authorizer';
+import { roleCredentialsOf } from '@coffer/core-engine-host';
 import { clientName } from '@coffer/kernel';
 import { attempt } from '../attempt.ts';
 import { rotatePathOf } from '../exposed-targets.ts';
@@ -206,6 +207,5 @@ export class CopyResponse {
 
 /** The last credentials of a deleted role stay valid. */
 async function hasRole({ mount, name }: RoleCopy): Promise<boolean> {
-  for await (const { role } of mount.type.staticCredentials?.(mount.context.view) ?? []) if (role === name) return true;
-  return false;
+  return (await roleCredentialsOf(mount)?.values(mount.context.view, name)) !== undefined;
 }

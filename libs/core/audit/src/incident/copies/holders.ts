@@ -30,7 +30,7 @@ export interface Holder {
   readonly id?: string | undefined;
   /** What is stored of it. */
   readonly record: unknown;
-  /** Its record also has the role's own credentials, present and former, which `staticCredentials` accounts for. */
+  /** Its record also has the role's own credentials, present and former, which `RoleKind.credentials` accounts for. */
   readonly isStaticRole?: boolean;
 }
 
@@ -205,7 +205,7 @@ function foldersOf(router: Router, { entry, prefix, type }: LiveMount): Readonly
     const folder = candidates.find(isServed);
     if (folder !== undefined) folders.set(storage, folder);
   }
-  for (const { records, folder } of type.credentialRoles ?? []) folders.set(records.prefix, folder);
+  for (const { records, folder } of type.roles ?? []) folders.set(records.prefix, folder);
   return folders;
 }
 

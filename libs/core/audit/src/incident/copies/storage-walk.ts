@@ -1,8 +1,10 @@
 import type { KnownParts, LiveMount } from '@coffer/core-api';
+import { staticCredentialsOf } from '@coffer/core-engine-host';
+import type { StaticCredentials } from '@coffer/core-engine-host';
 import { inParallel, loopShare } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
 import { RequestError, recordKeys } from '@coffer/sdk';
-import type { NamespaceRef, SecretTree, StaticCredentials } from '@coffer/sdk';
+import type { NamespaceRef, SecretTree } from '@coffer/sdk';
 import type { StoredSecret } from '../exposure-marks.ts';
 import { namespacesWithin } from '../stored-tokens.ts';
 import { cubbyholesIn, mountHolders, notesIn, revisionsIn, secretIdsIn, systemHolders, tokensIn } from './holders.ts';
@@ -79,7 +81,7 @@ export class StorageWalk {
 
   async #visitBuiltIn(mount: LiveMount): Promise<void> {
     if (mount.builtIn?.ownedByTokens && this.#visitor.includesUnused) await this.#visitHolders(cubbyholesIn(mount));
-    else if (mount.type.credentialRoles) await this.#visitHolders(mountHolders(this.#deps.router, mount));
+    else if (mount.type.roles) await this.#visitHolders(mountHolders(this.#deps.router, mount));
   }
 
   async #visitMount(mount: LiveMount): Promise<void> {
@@ -107,8 +109,7 @@ export class StorageWalk {
 
   async #visitStaticRoles(mount: LiveMount): Promise<void> {
     const { staticRole } = this.#visitor;
-    const roles = mount.type.staticCredentials?.(mount.context.view);
-    if (!staticRole || !roles) return;
-    for await (const credentials of this.#untilLate(roles)) staticRole(mount, credentials);
+    if (!staticRole) return;
+    for await (const credentials of this.#untilLate(staticCredentialsOf(mount))) staticRole(mount, credentials);
   }
 }
