@@ -1,5 +1,6 @@
 import { RequestError, defineIntent, definePath, defineSecretType, defineTask, field } from '@coffer/sdk';
 import type {
+  AuthMethodType,
   EngineType,
   LoginAuth,
   MountContext,
@@ -159,7 +160,7 @@ const aloneType: EngineType<null> = {
 };
 
 /** Users of this type are locked out, as those of `userpass`, whose name it has. */
-const authType: EngineType<null> = {
+const authType: AuthMethodType<null> = {
   help: { synopsis: 'Logs in who says yes.', description: '' },
   paths: [
     definePath('login/:name', {
@@ -271,7 +272,7 @@ const upgradeOnce = (): Promise<void> => (upgrading ??= upgrade());
 const TYPE_PROBES: Readonly<
   Record<
     Exclude<
-      keyof EngineType,
+      keyof AuthMethodType,
       | 'loginGrants'
       | 'migrations'
       | 'clientNameKey'

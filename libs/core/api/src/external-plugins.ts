@@ -1,6 +1,6 @@
 import type {
+  AuthMethodType,
   DatabasePlugins,
-  EngineType,
   JsonObject,
   NamespaceRef,
   PathDeclaration,
@@ -69,8 +69,8 @@ export interface ExternalHooks<E = unknown> {
   reload(engine: E): Promise<void>;
 }
 
-/** The type of any mount. */
-export interface MountType<E = unknown> extends EngineType<E> {
+/** The type of any mount. A secrets engine has none of the members that auth methods add. */
+export interface MountType<E = unknown> extends AuthMethodType<E> {
   readonly external?: ExternalHooks<E>;
 }
 

@@ -13,8 +13,8 @@ export interface NodeLockout {
 }
 
 /**
- * Locks a user out after failed logins, where the auth method takes part (`EngineType.loginAlias`): the others take no
- * passwords that could be guessed. The name is normalised first, so that all spellings of a user share one counter
+ * Locks a user out after failed logins, where the auth method takes part (`AuthMethodType.loginAlias`): the others take
+ * no passwords that could be guessed. The name is normalised first, so that all spellings of a user share one counter
  * (CVE-2025-6004). Counters live in the memory of the active node; locks are stored.
  */
 export interface Lockout {

@@ -1,7 +1,7 @@
 /* Finds entities by the names of their aliases, in every spelling that stands for the same client. */
 import type { Router } from '@coffer/core-api';
 import { foldAddress } from '@coffer/kernel';
-import type { EngineType } from '@coffer/sdk';
+import type { AuthMethodType } from '@coffer/sdk';
 import { entitiesByAlias } from './entities.ts';
 import type { ParsedReader } from './reader.ts';
 import type { StoredAlias, StoredEntity } from './records.ts';
@@ -13,7 +13,7 @@ export interface KnownAlias {
 }
 
 /** The issuer profile of agents has aliases too, but no auth method. */
-type AuthMethod = Pick<EngineType<unknown>, 'aliasName'> | undefined;
+type AuthMethod = Pick<AuthMethodType<unknown>, 'aliasName'> | undefined;
 
 /** Where aliases are looked up. */
 export interface AliasMount {

@@ -1,7 +1,7 @@
 import { Secret, silentLog, systemRandom } from '@coffer/kernel';
 import type { Clock, MaybePromise } from '@coffer/kernel';
 import { ROOT_NAMESPACE, RequestError } from '@coffer/sdk';
-import type { EngineType, PathDeclaration, Request, RequestContext, Response } from '@coffer/sdk';
+import type { AuthMethodType, PathDeclaration, Request, RequestContext, Response } from '@coffer/sdk';
 import type {
   Access,
   Acl,
@@ -90,7 +90,7 @@ export function world() {
   };
   const paths = worldPaths(run);
   const mountOf = (path: string, type: string, paths: readonly PathDeclaration<unknown>[]): LiveMount => {
-    const engine: EngineType = {
+    const engine: AuthMethodType = {
       help: { synopsis: type, description: type },
       paths,
       create: () => undefined,

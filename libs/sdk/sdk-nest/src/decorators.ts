@@ -13,7 +13,7 @@ const plugin = (kind: PluginInfo['kind']): ClassDecorator =>
  */
 export const SecretsEngine = (): ClassDecorator => plugin('secret');
 
-/** Marks a provider that implements `EngineType` as an auth method. */
+/** Marks a provider that implements `AuthMethodType` as an auth method. */
 export const AuthMethod = (): ClassDecorator => plugin('auth');
 
 /** Marks a provider that implements `AuditDeviceType`. */

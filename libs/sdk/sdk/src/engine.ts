@@ -1,8 +1,7 @@
 import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
 import type { DatabasePlugins } from './database-plugin.ts';
 import type { ExternalSessions } from './external-sessions.ts';
-import type { ImportedLogin, LoginRenewal, LoginToRenew, LoginWithUnknownGroups } from './login.ts';
-import type { LoginGrant } from './login-grant.ts';
+import type { LoginWithUnknownGroups } from './login.ts';
 import type { IntentType } from './work/intent.ts';
 import type { LostWritesDeclaration } from './lost-writes.ts';
 import type { ManagedKeys } from './managed-key.ts';
@@ -11,7 +10,6 @@ import type { MountEvents } from './mount-event.ts';
 import type { OffLoopWork } from './work/off-loop-work.ts';
 import type { AccountClaim, ExternalAccounts } from './outbound/external-account.ts';
 import type { PathDeclaration } from './paths/path.ts';
-import type { RequestContext } from './context.ts';
 import type { RoleKind } from './role-kind.ts';
 import type { SecretTree } from './secret-tree.ts';
 import type { SecretType } from './secret-type.ts';
@@ -219,8 +217,8 @@ export interface MountContext {
 }
 
 /**
- * A type of secrets engine or auth method: one provider for the process. `E` is a mount's instance, made from
- * replicated state after unsealing and dropped at sealing; caches in it are told of every applied key.
+ * A type of secrets engine, and the base of `AuthMethodType`: one provider for the process. `E` is a mount's instance,
+ * made from replicated state after unsealing and dropped at sealing; caches in it are told of every applied key.
  */
 export interface EngineType<E = unknown> {
   /** One line, then details. */
@@ -298,54 +296,6 @@ export interface EngineType<E = unknown> {
   periodic?(engine: E, signal: AbortSignal): MaybePromise<void>;
   /** Decides when `periodic` is paused; `scheduled` if left out. */
   readonly periodicWork?: Exclude<BackgroundWork, 'rotation'>;
-  /**
-   * Auth methods: whether and how a login may be renewed; undefined leaves the token as it is, without a word, and
-   * refuses a login that has none yet.
-   *
-   * @throws RequestError to refuse
-   */
-  renewLogin?(engine: E, auth: LoginToRenew, context: RequestContext): MaybePromise<LoginRenewal | undefined>;
-  /** `renewLogin` calls no other service, so it may run before leadership is confirmed. See `onlyStores`. */
-  readonly renewsLocally?: true;
-  /**
-   * Auth methods: completes `LoginAuth.internal` of a token that is imported from another server, for example by
-   * encrypting a password. Without this method, it is stored as it was sent.
-   *
-   * @throws RequestError to reject the token
-   */
-  importLogin?(engine: E, internal: ImportedLogin, view: ReadableView): MaybePromise<ImportedLogin>;
-  /**
-   * Auth methods: all users, roles and groups, from storage alone. Without it, as in an external plugin, the access
-   * review reports the mount's logins as unknown.
-   *
-   * @param path of a request within the mount: only the grant that it writes or deletes, if any
-   */
-  loginGrants?(engine: E, view: ReadableView, path?: string): AsyncIterable<LoginGrant>;
-  /** Auth methods whose aliases are not named as operators know a client: the alias metadata that has that name. */
-  readonly clientNameKey?: string;
-  /** Auth methods that take part in user lockout: the alias name that a login would have, without checking it. */
-  loginAlias?(
-    engine: E,
-    data: Readonly<Record<string, unknown>>,
-    relativePath: string,
-    view: ReadableView,
-  ): MaybePromise<string | undefined>;
-  /**
-   * Auth methods whose names have several spellings: the one that logins give as `alias.name`, for names that come from
-   * elsewhere. An entity is found by exactly that. Left out: an email address matches in any case, and each
-   * spelling of another name is a name of its own.
-   */
-  aliasName?(name: string): string;
-  /**
-   * Auth methods with roles: the role that a login with these fields would use, without doing it; undefined where there
-   * is none. For limits that are set for a role: asked before anybody is known, so about anything.
-   */
-  loginRole?(
-    engine: E,
-    data: Readonly<Record<string, unknown>>,
-    relativePath: string,
-    view: ReadableView,
-  ): MaybePromise<string | undefined>;
 }
 
 /** A mount that is there by itself, in every namespace, at the name of its type. Its settings stay as they are. */

@@ -1,5 +1,6 @@
 export { KeyedLock, Semaphore, confirmedMs, isRawJson, isUrl, parseUrl, trustedMs } from '@coffer/kernel';
 export * from './audit-device.ts';
+export type * from './auth-method.ts';
 export * from './outbound/call-deadline.ts';
 export * from './outbound/credential-guard.ts';
 export * from './context.ts';

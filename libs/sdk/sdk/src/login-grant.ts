@@ -62,7 +62,7 @@ const UNKNOWN = {
   config: 'the provider decides who can log in',
 };
 
-/** For `EngineType.loginGrants`: one grant for each record, or with `path`, for the one at that path. */
+/** For `AuthMethodType.loginGrants`: one grant for each record, or with `path`, for the one at that path. */
 export async function* storedGrants<T>(
   view: ReadableView,
   path: string | undefined,

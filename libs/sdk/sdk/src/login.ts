@@ -29,7 +29,7 @@ export interface LoginAuth {
    */
   readonly groupAliases?: readonly string[];
   /**
-   * The role, where `EngineType.loginRole` cannot tell it for every login: it may follow from the credentials. Its
+   * The role, where `AuthMethodType.loginRole` cannot tell it for every login: it may follow from the credentials. Its
    * quotas hold.
    */
   readonly role?: string;

@@ -356,11 +356,11 @@ export const loginPath = definePath('login/:name', {
 });
 `,
     [`src/${name}.engine.ts`]: `import { RequestError } from '@coffer/sdk';
-import type { EngineType, LoginAuth, LoginRenewal, MountContext, ReadableView, RequestContext } from '@coffer/sdk';
+import type { AuthMethodType, LoginAuth, LoginRenewal, MountContext, ReadableView, RequestContext } from '@coffer/sdk';
 ${builtIn("import { AuthMethod } from '@coffer/sdk-nest';\n")}import { loginPath, rolePath, roles, rolesPath } from './roles.path.ts';
 
 /** Logs in with the secret of a role. */
-${builtIn('@AuthMethod()\n')}export class ${className} implements EngineType<MountContext> {
+${builtIn('@AuthMethod()\n')}export class ${className} implements AuthMethodType<MountContext> {
   readonly help = {
     synopsis: 'Logs in with the secret of a role.',
     description: 'Roles are made under roles/; logins go to login/<name>.',

@@ -1,5 +1,5 @@
 import { definePath, foldName, lostAccessRecord, returns, storedGrants } from '@coffer/sdk';
-import type { EngineType, NamespaceRef, PathDeclaration } from '@coffer/sdk';
+import type { AuthMethodType, NamespaceRef, PathDeclaration } from '@coffer/sdk';
 import { createPaths } from './create.path.ts';
 import type { TokenEngineDeps } from './deps.ts';
 import { importPaths } from './import.path.ts';
@@ -48,7 +48,7 @@ function tidyPath(deps: TokenEngineDeps): PathDeclaration<null> {
 }
 
 /** The auth method `token`: there by itself at `auth/token/`, once. */
-export function createTokenEngine(deps: TokenEngineDeps): EngineType<null> {
+export function createTokenEngine(deps: TokenEngineDeps): AuthMethodType<null> {
   return {
     help: {
       synopsis: 'The token auth method.',

@@ -1,6 +1,6 @@
 import { RequestError, badRequest, boundsDigest, isAllowedFrom, requireSameBounds, storedGrants } from '@coffer/sdk';
 import type {
-  EngineType,
+  AuthMethodType,
   ImportedLogin,
   LoginRenewal,
   LoginToRenew,
@@ -63,7 +63,7 @@ function requireLoginAllowed(role: Role, login: LoginToRenew['internal']): void 
 
 /** Machines log in with a role id and a secret id. */
 @AuthMethod()
-export class AppRoleMethod implements EngineType<AppRole> {
+export class AppRoleMethod implements AuthMethodType<AppRole> {
   readonly help = {
     synopsis: 'Authenticates machines and services with a role ID and a secret ID.',
     description:
@@ -106,7 +106,7 @@ export class AppRoleMethod implements EngineType<AppRole> {
     return { ...internal, role_id: role && roleIdDigest(role) };
   }
 
-  readonly loginGrants: Required<EngineType<AppRole>>['loginGrants'] = (_, view, path) => {
+  readonly loginGrants: Required<AuthMethodType<AppRole>>['loginGrants'] = (_, view, path) => {
     const source = { type: 'role', records: roles, folder: 'role/' } as const;
     return storedGrants(view, path?.split('/', 2).join('/'), source, (role) => {
       const { name, roleId, parameters } = role;

@@ -1,6 +1,6 @@
 import { configAccount, lostAccessRecord, roleGrants } from '@coffer/sdk';
 import type {
-  EngineType,
+  AuthMethodType,
   LoginGrant,
   LoginRenewal,
   LoginToRenew,
@@ -29,7 +29,7 @@ import { DEFAULT_IDENTITY, identityConfig } from './identity-config.ts';
 
 /** Logs in users, roles and instances of AWS. */
 @AuthMethod()
-export class AwsMethod implements EngineType<AwsMount> {
+export class AwsMethod implements AuthMethodType<AwsMount> {
   readonly help = {
     synopsis: 'Authenticates AWS IAM principals and EC2 instances.',
     description:

@@ -12,7 +12,7 @@ import {
 } from '@coffer/schedule/azure';
 import { lostAccessRecord, roleGrants, trustGrants } from '@coffer/sdk';
 import type {
-  EngineType,
+  AuthMethodType,
   IntentType,
   LoginGrant,
   LoginRenewal,
@@ -35,7 +35,7 @@ import { rolePath, rolesPath } from './roles.path.ts';
 
 /** Logs in managed identities and service principals of Microsoft Entra ID. */
 @AuthMethod()
-export class AzureMethod implements EngineType<AzureMount> {
+export class AzureMethod implements AuthMethodType<AzureMount> {
   readonly help = {
     synopsis: 'Authenticates Azure managed identities and service principals.',
     description:

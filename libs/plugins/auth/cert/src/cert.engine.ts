@@ -1,5 +1,12 @@
 import { lostAccessRecord, storedGrants } from '@coffer/sdk';
-import type { EngineType, LoginRenewal, LoginToRenew, MountContext, ReadableView, RequestContext } from '@coffer/sdk';
+import type {
+  AuthMethodType,
+  LoginRenewal,
+  LoginToRenew,
+  MountContext,
+  ReadableView,
+  RequestContext,
+} from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { CertLogins } from './cert-logins.ts';
 import { certPath, certsPath } from './certs.path.ts';
@@ -15,7 +22,7 @@ import { lists } from './revocations.ts';
 
 /** Logs clients in by the certificates that they show for TLS. */
 @AuthMethod()
-export class CertMethod implements EngineType<CertLogins> {
+export class CertMethod implements AuthMethodType<CertLogins> {
   readonly help = {
     synopsis: 'Authenticates with a TLS client certificate.',
     description:
@@ -64,7 +71,7 @@ export class CertMethod implements EngineType<CertLogins> {
     return path === 'login' && typeof name === 'string' && (await entries.has(view, name)) ? name : undefined;
   }
 
-  readonly loginGrants: Required<EngineType<CertLogins>>['loginGrants'] = (_, view, path) => {
+  readonly loginGrants: Required<AuthMethodType<CertLogins>>['loginGrants'] = (_, view, path) => {
     const source = { type: 'role', records: entries, folder: 'certs/' } as const;
     const unknown = 'the holders of the certificates that this role trusts are unknown';
     return storedGrants(view, path, source, (entry, name) => ({

@@ -3,7 +3,7 @@ import type { Connect } from '@coffer/cloud-client';
 import { httpClient } from '@coffer/http-client';
 import { lostAccessRecord, roleGrants } from '@coffer/sdk';
 import type {
-  EngineType,
+  AuthMethodType,
   LoginGrant,
   LoginRenewal,
   LoginToRenew,
@@ -24,7 +24,7 @@ import { configOf } from './config.ts';
 
 /** Logs in service accounts and Compute Engine instances of Google Cloud. */
 @AuthMethod()
-export class GcpMethod implements EngineType<GcpMount> {
+export class GcpMethod implements AuthMethodType<GcpMount> {
   readonly help = {
     synopsis: 'Authenticates Google Cloud service accounts and Compute Engine instances.',
     description:

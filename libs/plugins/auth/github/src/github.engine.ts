@@ -1,6 +1,6 @@
 import { foldName, lostAccessRecord } from '@coffer/sdk';
 import type {
-  EngineType,
+  AuthMethodType,
   ImportedLogin,
   LoginAuth,
   LoginRenewal,
@@ -17,7 +17,7 @@ import { loginGrants, mapPaths, policiesOf } from './map.path.ts';
 
 /** Members of an organization log in with tokens of GitHub. */
 @AuthMethod()
-export class GithubMethod implements EngineType<Github> {
+export class GithubMethod implements AuthMethodType<Github> {
   readonly help = {
     synopsis: 'Authenticates members of a GitHub organization with a personal access token.',
     description: 'config names the organization. map/teams and map/users map its teams and members to policies.',

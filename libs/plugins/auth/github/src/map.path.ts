@@ -119,7 +119,7 @@ export async function policiesOf(
   return policyNames((await Promise.all([...byTeam, ...byName])).flatMap((found) => found ?? []));
 }
 
-/** See `EngineType.loginGrants`. */
+/** See `AuthMethodType.loginGrants`. */
 export async function* loginGrants(_: unknown, view: ReadableView, path?: string): AsyncIterable<LoginGrant> {
   const config = await configs.get(view);
   const parameters = config?.parameters ?? NO_TOKEN_PARAMETERS;

@@ -1,6 +1,6 @@
 import { lostAccessRecord, roleGrants, trustGrants } from '@coffer/sdk';
 import type {
-  EngineType,
+  AuthMethodType,
   ImportedLogin,
   LoginGrant,
   LoginRenewal,
@@ -24,7 +24,7 @@ import { bindingsOf, roles } from './role.ts';
 
 /** Logs in whoever shows a token of an issuer that the mount trusts, or logs in there with a browser. */
 @AuthMethod()
-export class JwtMethod implements EngineType<JwtMount> {
+export class JwtMethod implements AuthMethodType<JwtMount> {
   readonly help = {
     synopsis: 'Authenticates with a JWT, or through an OIDC provider in a browser.',
     description:

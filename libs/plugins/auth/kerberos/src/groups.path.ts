@@ -63,7 +63,7 @@ export const groupPath = definePath('groups/:name+', {
   },
 });
 
-/** See `EngineType.loginGrants`. */
+/** See `AuthMethodType.loginGrants`. */
 export async function* loginGrants(_: unknown, view: ReadableView, path?: string): AsyncIterable<LoginGrant> {
   const config = await peopleConfig.get(view);
   const parameters = config?.parameters ?? NO_TOKEN_PARAMETERS;

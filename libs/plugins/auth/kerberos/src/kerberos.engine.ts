@@ -1,5 +1,5 @@
 import { configAccount, foldName, lostAccessRecord } from '@coffer/sdk';
-import type { EngineType, MountContext } from '@coffer/sdk';
+import type { AuthMethodType, MountContext } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { configPath } from './config.path.ts';
 import { bindUse, peopleConfig } from './config.ts';
@@ -10,7 +10,7 @@ import { loginPath } from './login.path.ts';
 
 /** People log in with their tickets of Kerberos. Their groups are in a directory. */
 @AuthMethod()
-export class KerberosMethod implements EngineType<Kerberos> {
+export class KerberosMethod implements AuthMethodType<Kerberos> {
   readonly help = {
     synopsis: 'Authenticates with a Kerberos ticket (SPNEGO).',
     description:

@@ -1,5 +1,5 @@
 import { lostAccessRecord, roleGrants } from '@coffer/sdk';
-import type { EngineType, LoginAuth, LoginRenewal, MountContext, ReadableView, RequestContext } from '@coffer/sdk';
+import type { AuthMethodType, LoginAuth, LoginRenewal, MountContext, ReadableView, RequestContext } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { PodFiles } from '@coffer/kubernetes-api';
 import type { Environment } from '@coffer/kubernetes-api';
@@ -13,7 +13,7 @@ import { rolePath, rolesPath } from './roles.path.ts';
 
 /** Logs service accounts of a Kubernetes cluster in. */
 @AuthMethod()
-export class KubernetesMethod implements EngineType<Kubernetes> {
+export class KubernetesMethod implements AuthMethodType<Kubernetes> {
   readonly help = {
     synopsis: 'Authenticates with a Kubernetes service account token.',
     description:
@@ -46,6 +46,6 @@ export class KubernetesMethod implements EngineType<Kubernetes> {
     return typeof role === 'string' && (await roles.has(view, role)) ? role : undefined;
   }
 
-  readonly loginGrants: Required<EngineType<Kubernetes>>['loginGrants'] = (_, view, path) =>
+  readonly loginGrants: Required<AuthMethodType<Kubernetes>>['loginGrants'] = (_, view, path) =>
     roleGrants(view, path, roles);
 }

@@ -2,7 +2,7 @@ import { directoryServer } from '@coffer/ldap-client';
 import { isNoPassword, userName } from '@coffer/outside-login';
 import { RequestError, badRequest, foldName } from '@coffer/sdk';
 import type {
-  EngineType,
+  AuthMethodType,
   ImportedLogin,
   LoginAuth,
   LoginRenewal,
@@ -24,7 +24,7 @@ import { lostWrites } from './lost-writes.ts';
 
 /** People log in as an LDAP directory knows them. */
 @AuthMethod()
-export class LdapMethod implements EngineType<Ldap> {
+export class LdapMethod implements AuthMethodType<Ldap> {
   readonly help = {
     synopsis: 'Authenticates with a username and password against an LDAP server.',
     description:

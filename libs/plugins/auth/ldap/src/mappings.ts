@@ -101,7 +101,7 @@ export async function accessOf(
   return access;
 }
 
-/** See `EngineType.loginGrants`. */
+/** See `AuthMethodType.loginGrants`. */
 export async function* loginGrants(_: unknown, view: ReadableView, path?: string): AsyncIterable<LoginGrant> {
   const config = await configOf(view);
   const { parameters, search } = config;

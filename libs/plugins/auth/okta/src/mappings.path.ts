@@ -127,7 +127,7 @@ export async function mappedTo(view: ReadableView, name: string, found: readonly
   return { groups: all, policies: policyNames([...policies, ...(user?.policies ?? [])]) };
 }
 
-/** See `EngineType.loginGrants`. */
+/** See `AuthMethodType.loginGrants`. */
 export async function* loginGrants(_: unknown, view: ReadableView, path?: string): AsyncIterable<LoginGrant> {
   const config = await configs.get(view);
   const parameters = config?.parameters ?? NO_TOKEN_PARAMETERS;

@@ -1,7 +1,7 @@
 import { userName } from '@coffer/outside-login';
 import { badRequest, foldName, lostAccessRecord } from '@coffer/sdk';
 import type {
-  EngineType,
+  AuthMethodType,
   ImportedLogin,
   LoginAuth,
   LoginRenewal,
@@ -19,7 +19,7 @@ import { verifyPath } from './verify.path.ts';
 
 /** People log in as Okta knows them. */
 @AuthMethod()
-export class OktaMethod implements EngineType<Okta> {
+export class OktaMethod implements AuthMethodType<Okta> {
   readonly help = {
     synopsis: 'Authenticates with an Okta username and password.',
     description:

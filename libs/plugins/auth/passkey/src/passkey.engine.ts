@@ -1,5 +1,5 @@
 import { badRequest, foldName, lostAccessRecord, storedGrants } from '@coffer/sdk';
-import type { EngineType, LoginAuth, LoginRenewal, MountContext, RequestContext } from '@coffer/sdk';
+import type { AuthMethodType, LoginAuth, LoginRenewal, MountContext, RequestContext } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { configPath } from './config.path.ts';
 import { checkCeremony, configOf } from './config.ts';
@@ -14,7 +14,7 @@ import { userPaths } from './users.path.ts';
 
 /** People log in with passkeys (Web Authentication). */
 @AuthMethod()
-export class PasskeyMethod implements EngineType<PasskeyMount> {
+export class PasskeyMethod implements AuthMethodType<PasskeyMount> {
   readonly help = {
     synopsis: 'Authenticates users with passkeys (WebAuthn).',
     description:
@@ -61,7 +61,7 @@ export class PasskeyMethod implements EngineType<PasskeyMount> {
     return foldName(name);
   }
 
-  readonly loginGrants: Required<EngineType<PasskeyMount>>['loginGrants'] = (_, view, path) =>
+  readonly loginGrants: Required<AuthMethodType<PasskeyMount>>['loginGrants'] = (_, view, path) =>
     storedGrants(view, path, { type: 'user', records: users, folder: 'users/' }, ({ parameters }, name) => ({
       parameters,
       alias: { name },

@@ -66,7 +66,7 @@ export const loginPath = definePath('login/:urlusername*', {
   },
 });
 
-/** See `EngineType.loginGrants`. */
+/** See `AuthMethodType.loginGrants`. */
 export async function* loginGrants(_: unknown, view: ReadableView, path?: string): AsyncIterable<LoginGrant> {
   const config = await configs.get(view);
   const parameters = config?.parameters ?? NO_TOKEN_PARAMETERS;

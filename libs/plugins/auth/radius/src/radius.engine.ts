@@ -1,7 +1,7 @@
 import { userName } from '@coffer/outside-login';
 import { RequestError, badRequest, foldName, lostAccessRecord } from '@coffer/sdk';
 import type {
-  EngineType,
+  AuthMethodType,
   ImportedLogin,
   LoginRenewal,
   LoginToRenew,
@@ -18,7 +18,7 @@ import { userPath, usersPath } from './users.path.ts';
 
 /** People log in with names and passwords that a RADIUS server knows. */
 @AuthMethod()
-export class RadiusMethod implements EngineType<Radius> {
+export class RadiusMethod implements AuthMethodType<Radius> {
   readonly help = {
     synopsis: 'Authenticates with a username and password against a RADIUS server.',
     description:

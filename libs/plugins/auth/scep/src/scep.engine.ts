@@ -1,12 +1,12 @@
 import { lostAccessRecord, roleGrants } from '@coffer/sdk';
-import type { EngineType, JsonObject, MountContext } from '@coffer/sdk';
+import type { AuthMethodType, JsonObject, MountContext } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { loginPath } from './login.path.ts';
 import { rolePath, roles, rolesPath } from './roles.path.ts';
 
 /** Checks the challenges of SCEP requests. It has no user lockout: anybody could lock out all devices of a role. */
 @AuthMethod()
-export class ScepMethod implements EngineType<MountContext> {
+export class ScepMethod implements AuthMethodType<MountContext> {
   readonly help = {
     synopsis: 'Authenticates the SCEP clients of PKI mounts with a static challenge.',
     description: "role/<name> defines a challenge and its policies. Name this method in a PKI mount's config/scep.",
@@ -22,7 +22,7 @@ export class ScepMethod implements EngineType<MountContext> {
     return typeof name === 'string' && name !== '' && (await roles.has(view, name)) ? name : undefined;
   }
 
-  readonly loginGrants: Required<EngineType<MountContext>>['loginGrants'] = (_, view, path) =>
+  readonly loginGrants: Required<AuthMethodType<MountContext>>['loginGrants'] = (_, view, path) =>
     roleGrants(view, path, roles, ({ parameters }, name) => ({
       parameters: { ...parameters, type: 'batch' },
       alias: { name },

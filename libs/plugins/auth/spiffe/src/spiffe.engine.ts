@@ -1,7 +1,7 @@
 import { trustedSigner } from '@coffer/jwt-keys';
 import { badRequest, lostAccessRecord, roleGrants, trustGrants } from '@coffer/sdk';
 import type {
-  EngineType,
+  AuthMethodType,
   LoginAuth,
   LoginGrant,
   LoginRenewal,
@@ -20,7 +20,7 @@ import { SpiffeMount, trustOf } from './spiffe-mount.ts';
 
 /** Logs in workloads of a SPIFFE trust domain. */
 @AuthMethod()
-export class SpiffeMethod implements EngineType<SpiffeMount> {
+export class SpiffeMethod implements AuthMethodType<SpiffeMount> {
   readonly help = {
     synopsis: 'Authenticates workloads of a SPIFFE trust domain with their JWT-SVIDs.',
     description: 'config names the trust domain and its bundle, and role/<name> defines which workloads may log in.',

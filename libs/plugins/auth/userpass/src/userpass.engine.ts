@@ -1,6 +1,6 @@
 import { badRequest, lostAccessRecord, lostVersions, storedGrants } from '@coffer/sdk';
 import type {
-  EngineType,
+  AuthMethodType,
   ImportedLogin,
   LoginRenewal,
   LoginToRenew,
@@ -37,7 +37,7 @@ function requireCurrentPassword(user: User, { internal, accessor }: Pick<LoginTo
 
 /** Users with passwords, kept here. */
 @AuthMethod()
-export class UserpassMethod implements EngineType<null> {
+export class UserpassMethod implements AuthMethodType<null> {
   readonly help = {
     synopsis: 'Authenticates with a username and password.',
     description: 'Create users under users/. Clients authenticate at login/<name>. Usernames are case-insensitive.',
@@ -68,7 +68,7 @@ export class UserpassMethod implements EngineType<null> {
     return { ...internal, password: user && printOf(user) };
   }
 
-  readonly loginGrants: Required<EngineType<null>>['loginGrants'] = (_, view, path) => {
+  readonly loginGrants: Required<AuthMethodType<null>>['loginGrants'] = (_, view, path) => {
     const source = { type: 'user', records: users, folder: 'users/' } as const;
     return storedGrants(view, path?.split('/', 2).join('/'), source, ({ parameters }, name) => ({
       parameters,

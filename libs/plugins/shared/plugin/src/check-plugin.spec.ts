@@ -1,5 +1,5 @@
 import { definePath, field } from '@coffer/sdk';
-import type { EngineType, PathDeclaration, PathTraits, ServerTraits } from '@coffer/sdk';
+import type { AuthMethodType, PathDeclaration, PathTraits, ServerTraits } from '@coffer/sdk';
 import { checkPlugin } from './check-plugin.ts';
 import { specialPaths } from './special-paths.ts';
 
@@ -14,7 +14,7 @@ const path = (pattern: string, traits: PathTraits & { list?: typeof operation } 
     ...traits,
   });
 
-const check = (paths: PathDeclaration<unknown>[], more: Partial<EngineType> = {}, version = 'v1.0.0'): void =>
+const check = (paths: PathDeclaration<unknown>[], more: Partial<AuthMethodType> = {}, version = 'v1.0.0'): void =>
   checkPlugin({
     kind: 'secret',
     version,

@@ -1,5 +1,5 @@
 import { PathTable } from '@coffer/sdk';
-import type { EngineType, PathTraits } from '@coffer/sdk';
+import type { AuthMethodType, PathTraits } from '@coffer/sdk';
 import type { Plugin } from './plugin.ts';
 import { specialPaths } from './special-paths.ts';
 
@@ -59,7 +59,7 @@ const TRAITS: Readonly<
 };
 
 /** Members that no server would use, and why. */
-const MEMBERS: Readonly<Partial<Record<keyof EngineType, string>>> = {
+const MEMBERS: Readonly<Partial<Record<keyof AuthMethodType, string>>> = {
   cleanUp: 'a plugin is not told that its mount is being disabled',
   secrets: "the server cannot read a plugin's secrets",
   loginAlias: 'user lockout does not apply to plugins',

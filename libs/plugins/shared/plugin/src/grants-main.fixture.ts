@@ -1,6 +1,6 @@
 /** An auth method with roles and users, as a program. The client chooses its login’s metadata and internal data. */
 import { RequestError, applyTokenFields, collection, definePath, field, tokenFields } from '@coffer/sdk';
-import type { EngineType, TokenParameters } from '@coffer/sdk';
+import type { AuthMethodType, TokenParameters } from '@coffer/sdk';
 import { serve } from './serve.ts';
 
 const grants = collection<TokenParameters>('grant/');
@@ -43,7 +43,7 @@ const login = definePath('login', {
   },
 });
 
-const type: EngineType<null> = {
+const type: AuthMethodType<null> = {
   help: { synopsis: 'A sample.', description: 'It has roles and users.' },
   paths: [grantPath('roles'), grantPath('users'), login],
   create: () => null,

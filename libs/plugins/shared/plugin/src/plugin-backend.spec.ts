@@ -2,7 +2,7 @@ import { Secret, systemRandom } from '@coffer/kernel';
 import { ERROR_TYPES, handled, request } from '@coffer/plugin-protocol';
 import type { Received, Sent } from '@coffer/plugin-protocol';
 import { NEVER_ABORTED, RequestError, definePath, field } from '@coffer/sdk';
-import type { EngineType, Response } from '@coffer/sdk';
+import type { AuthMethodType, Response } from '@coffer/sdk';
 import { ManualClock } from '@coffer/testing';
 import { MemoryHost } from './memory-host.fixture.ts';
 import { PluginBackend } from './plugin-backend.ts';
@@ -14,9 +14,9 @@ type Reply = Received<typeof handled> & { readonly data: Readonly<Record<string,
 type More = Sent<typeof request> & { readonly signal?: AbortSignal };
 
 /** One process of the plugin with one mount. A second one on the same host is the plugin after a restart. */
-function mounted(changes: Partial<EngineType<Sample>> = {}, host = new MemoryHost(), options = {}) {
+function mounted(changes: Partial<AuthMethodType<Sample>> = {}, host = new MemoryHost(), options = {}) {
   const [clock, lines] = [new ManualClock(), [] as string[]];
-  const type = { ...sampleEngine, ...changes } as unknown as EngineType;
+  const type = { ...sampleEngine, ...changes } as unknown as AuthMethodType;
   const plugin = { kind: type.renewLogin ? 'auth' : 'secret', type } as const;
   const log = pluginLog((line) => lines.push(line), clock);
   const setup = { plugin, name: 'sample', uuid: 'u', options, host: host.call, clock, random: systemRandom, log };

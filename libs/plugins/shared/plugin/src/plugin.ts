@@ -1,11 +1,11 @@
 import type { Clock, Log, Random } from '@coffer/kernel';
 import type { Method, Received, Sent, request, response } from '@coffer/plugin-protocol';
-import type { EngineType } from '@coffer/sdk';
+import type { AuthMethodType } from '@coffer/sdk';
 
 /** What a plugin's file serves. */
 export interface Plugin<E = unknown> {
   readonly kind: 'secret' | 'auth';
-  readonly type: EngineType<E>;
+  readonly type: AuthMethodType<E>;
   /** A semantic version such as `v1.2.0`, under which the server registers the plugin. */
   readonly version?: string;
 }

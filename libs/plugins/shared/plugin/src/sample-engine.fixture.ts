@@ -1,7 +1,7 @@
 /** An engine that uses what the SDK offers, for the specs and for the comparison of Coffer with Vault. */
 import { ERRORS, RequestError, badRequest, collection, field, listPath } from '@coffer/sdk';
 import { applyTokenFields, defineIntent, definePath, defineSecretType, defineTask, tokenFields } from '@coffer/sdk';
-import type { EngineType, ErrorCode, MountContext, Response, TokenParameters } from '@coffer/sdk';
+import type { AuthMethodType, EngineType, ErrorCode, MountContext, Response, TokenParameters } from '@coffer/sdk';
 
 /** One mount. `outside` stands for another system. */
 export interface Sample {
@@ -185,7 +185,7 @@ export const sampleEngine: EngineType<Sample> = {
   periodic: ({ mount }) => mount.transact((view) => counts.put(view, 'periodic', 1)),
 };
 
-export const sampleMethod: EngineType<Sample> = {
+export const sampleMethod: AuthMethodType<Sample> = {
   help: sampleEngine.help,
   paths: [role, login],
   create,

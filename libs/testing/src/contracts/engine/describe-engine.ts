@@ -1,5 +1,5 @@
 import { parsePattern } from '@coffer/sdk';
-import type { EngineType, Operation, PathDeclaration } from '@coffer/sdk';
+import type { AuthMethodType, EngineType, Operation, PathDeclaration } from '@coffer/sdk';
 import { answersOrRefuses } from './answers-or-refuses.ts';
 import { openEngine } from './open-engine.ts';
 import type { EngineOptions, OpenEngine } from './open-engine.ts';
@@ -146,7 +146,7 @@ function describeDeclarations(type: EngineType): void {
 }
 
 /** What is asked of an auth method beside its paths: it is asked before anybody is known, so about anything. */
-function describeLogins(type: EngineType, open: () => Promise<OpenEngine>): void {
+function describeLogins(type: AuthMethodType, open: () => Promise<OpenEngine>): void {
   const logins = type.paths.filter((path) => path.login);
   if (logins.length === 0) return;
 

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { grantOfLogin, policyNames } from '@coffer/sdk';
-import type { EngineType, LoginAuth, LoginGrant, ReadableView } from '@coffer/sdk';
+import type { AuthMethodType, LoginAuth, LoginGrant, ReadableView } from '@coffer/sdk';
 
 const hasAll = (whole: Readonly<Record<string, unknown>> = {}, part: Readonly<Record<string, string>> = {}): boolean =>
   Object.entries(part).every(([key, value]) => whole[key] === value);
@@ -11,7 +11,7 @@ const hasAll = (whole: Readonly<Record<string, unknown>> = {}, part: Readonly<Re
  * @throws Error if the grants that match the login lack one of its policies, or cannot be read by their paths
  */
 export async function requireListedGrant(
-  type: EngineType,
+  type: AuthMethodType,
   engine: unknown,
   view: ReadableView,
   login: LoginAuth,

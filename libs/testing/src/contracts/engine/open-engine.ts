@@ -6,6 +6,7 @@ import { visitMount } from '@coffer/core-mounts';
 import { systemRandom } from '@coffer/kernel';
 import { PathTable, ROOT_NAMESPACE, RequestError, coerceFields } from '@coffer/sdk';
 import type {
+  AuthMethodType,
   Caller,
   EngineType,
   LeaseTerms,
@@ -74,7 +75,7 @@ export class OpenEngine {
   /** Warnings of the last request, about its fields and by its handler. */
   warnings: readonly string[] = [];
   /** The type that serves: of KV the one of the mount's version. */
-  type: EngineType;
+  type: AuthMethodType;
   readonly #node: EngineNode;
   #engine: unknown;
   #table: PathTable<unknown>;
@@ -314,7 +315,7 @@ export class OpenEngine {
   }
 
   /** Calls a function of the type with this mount's instance: `engine.withType((type, own) => type.stop?.(own))`. */
-  withType<T>(call: (type: EngineType, engine: unknown) => T): T {
+  withType<T>(call: (type: AuthMethodType, engine: unknown) => T): T {
     return call(this.type, this.#engine);
   }
 
