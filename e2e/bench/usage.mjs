@@ -5,8 +5,8 @@
  * the counting.
  */
 import assert from 'node:assert/strict';
-import { putManifest, readManifest, segmentKey } from '../../libs/core/activity/dist/usage/manifest.js';
-import { SegmentWriter, rowsOfSegment } from '../../libs/core/activity/dist/usage/segment.js';
+import { putManifest, readManifest, segmentKey } from '../../libs/features/usage/dist/manifest.js';
+import { SegmentWriter, rowsOfSegment } from '../../libs/features/usage/dist/segment.js';
 import { Cluster, must } from '../harness/cluster.mjs';
 
 const [SECRETS, READ_SECRETS, APPLICATIONS, DAYS] = [10_000, 9000, 3, 90];

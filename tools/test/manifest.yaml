@@ -39,6 +39,7 @@ subjects:
     - libs/core/wrapping
     - libs/features/kv-rotation
     - libs/features/access-review
+    - libs/features/usage
   agent: [libs/clients/agent, libs/base/child-process, libs/base/go-template, libs/formats/go-encodings]
   audit: [libs/core/audit, libs/plugins/audit, libs/base/log-rotation]
   auth: [libs/plugins/auth, libs/plugins/shared, libs/integrations, libs/core/identity, libs/core/mfa]

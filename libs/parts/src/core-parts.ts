@@ -1,4 +1,4 @@
-import { activity, usage } from '@coffer/core-activity';
+import { activity } from '@coffer/core-activity';
 import type { ConditionType } from '@coffer/core-api';
 import { audit, auditSearch, auditVerify, incidents } from '@coffer/core-audit';
 import { events } from '@coffer/core-events';
@@ -29,6 +29,7 @@ import {
 } from '@coffer/feature-access-review';
 import { secretRotations } from '@coffer/feature-kv-rotation';
 import { sync } from '@coffer/feature-sync';
+import { usage } from '@coffer/feature-usage';
 
 /**
  * All services of the core: the one list that an unsealed node is made from. Its order says nothing: each part names

@@ -1,0 +1,2 @@
+export * from './usage.part.ts';
+export type { UsageService } from './usage-service.ts';
