@@ -40,8 +40,10 @@ subjects:
     - libs/features/kv-rotation
     - libs/features/access-review
     - libs/features/usage
+    - libs/features/incidents
   agent: [libs/clients/agent, libs/base/child-process, libs/base/go-template, libs/formats/go-encodings]
-  audit: [libs/core/audit, libs/plugins/audit, libs/base/log-rotation]
+  audit:
+    [libs/core/audit, libs/plugins/audit, libs/base/log-rotation, libs/features/incidents, libs/features/log-search]
   auth: [libs/plugins/auth, libs/plugins/shared, libs/integrations, libs/core/identity, libs/core/mfa]
   bench: [libs/base/handshakes, libs/core/audit, libs/core/authorizer, libs/core/pipeline, libs/http]
   chaos: [libs/storage/raft, libs/storage/cluster, libs/core/receipts]

@@ -1,6 +1,6 @@
 import { activity } from '@coffer/core-activity';
 import type { ConditionType } from '@coffer/core-api';
-import { audit, auditSearch, auditVerify, incidents } from '@coffer/core-audit';
+import { audit } from '@coffer/core-audit';
 import { events } from '@coffer/core-events';
 import { clients, identity } from '@coffer/core-identity';
 import { leases } from '@coffer/core-leases';
@@ -27,7 +27,9 @@ import {
   policyUsage,
   policyUses,
 } from '@coffer/feature-access-review';
+import { incidents } from '@coffer/feature-incidents';
 import { secretRotations } from '@coffer/feature-kv-rotation';
+import { auditSearch, auditVerify } from '@coffer/feature-log-search';
 import { sync } from '@coffer/feature-sync';
 import { usage } from '@coffer/feature-usage';
 

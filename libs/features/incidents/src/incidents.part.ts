@@ -1,0 +1,14 @@
+import { definePart } from '@coffer/core-define-part';
+import { removePath } from './offboarding/remove.path.ts';
+import { IncidentService } from './incident-service.ts';
+import { incidentPaths } from './incidents.path.ts';
+
+/** Incident response: what a leaked token did, and its revocation. Offboarding builds on it. */
+export const incidents = definePart({
+  name: 'incidents',
+  needs: ['audit', 'clients', 'identity', 'leases', 'mounts', 'namespaces', 'router', 'tokens', 'wrapping'],
+  uses: ['approvers', 'events', 'secretRotations', 'sync'],
+  create: ({ log, ...deps }) => new IncidentService({ ...deps, log: log.named('incidents') }),
+  start: (service) => service.start(),
+  paths: [...incidentPaths, removePath],
+});

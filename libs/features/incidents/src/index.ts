@@ -1,0 +1,2 @@
+export * from './incidents.part.ts';
+export type { IncidentService } from './incident-service.ts';

@@ -1,0 +1,13 @@
+export * from './search/log-search.part.ts';
+export * from './verify/verify.part.ts';
+export type { LogVerifier } from './verify/log-verifier.ts';
+export type { LogSearch } from './search/log-search.ts';
+export type { Callers } from './search/callers.ts';
+export { SEARCH_PATH } from './search/entry-filter.ts';
+export type { Outcome } from './search/log-entry.ts';
+export type { NodePage, NodeStreamsDeps } from './search/node-streams.ts';
+export { NodeStreams, continues } from './search/node-streams.ts';
+export { NO_FILES, findDevice, loggedForms, searchableDevice } from './search/searchable-device.ts';
+export type { CredentialFields, LoggedToken, TracedRequest, Wrapped } from './search/traced-request.ts';
+export { readKeyOf } from './search/value-entries.ts';
+export { Verification, silentNode } from './verify/verification.ts';
