@@ -52,11 +52,11 @@ dev-port-opens-early:
 damaged-search-is-complete:
   kind: fix
   reverts: abeb54d41
-  file: libs/core/audit/src/search/log-search.ts
+  file: libs/features/log-search/src/search/log-search.ts
   find: damaged + missed + unread
   replace: unread
   test:
-    file: libs/core/audit/src/search/log-search.spec.ts
+    file: libs/features/log-search/src/search/log-search.spec.ts
     name: is incomplete after a damaged line, on the same page or an earlier one
 
 tenant-uses-ancestor-mfa:
@@ -455,7 +455,7 @@ synced-writes-not-missed:
 
 move-renames-synced-copies:
   kind: durability
-  file: libs/core/sync/src/plan.ts
+  file: libs/features/sync/src/plan.ts
   find: '...target, ...namedAfter,'
   replace: '...target,'
   test:
@@ -464,7 +464,7 @@ move-renames-synced-copies:
 
 move-takes-over-synced-copies:
   kind: access
-  file: libs/core/sync/src/follow-move.ts
+  file: libs/features/sync/src/follow-move.ts
   find: requireWrite(context, move.from, from.secretName);
   replace: ''
   test:
@@ -491,7 +491,7 @@ sync-destroys-foreign-versions:
 
 write-brings-a-revoked-value-back:
   kind: durability
-  file: libs/core/secrets/src/rotation/follow-write.ts
+  file: libs/features/kv-rotation/src/follow-write.ts
   find: invalid.includes(digest)
   replace: 'false'
   test:
@@ -500,7 +500,7 @@ write-brings-a-revoked-value-back:
 
 rotation-skips-the-approval:
   kind: access
-  file: libs/core/secrets/src/rotation/rotations.path.ts
+  file: libs/features/kv-rotation/src/rotations.path.ts
   find: return Promise.resolve([write]);
   replace: return [];
   test:
@@ -509,7 +509,7 @@ rotation-skips-the-approval:
 
 incident-leaves-a-former-value:
   kind: access
-  file: libs/core/audit/src/incident/secret-rotation.ts
+  file: libs/features/incidents/src/secret-rotation.ts
   find: needsRotation || needsRevocation
   replace: needsRotation
   test:
@@ -518,7 +518,7 @@ incident-leaves-a-former-value:
 
 incident-contained-beside-a-copy:
   kind: access
-  file: libs/core/audit/src/incident/incident-report.ts
+  file: libs/features/incidents/src/incident-report.ts
   find: type === 'secret' && status === 'exposed'
   replace: type !== '' && status === 'exposed'
   test:
@@ -662,7 +662,7 @@ merge-drops-restricting-metadata:
 
 unblocked-login-counts-as-removed:
   kind: access
-  file: libs/core/audit/src/offboarding/removal.ts
+  file: libs/features/incidents/src/offboarding/removal.ts
   find: "row?.status === 'removed'"
   replace: 'false'
   test:
@@ -671,7 +671,7 @@ unblocked-login-counts-as-removed:
 
 fingerprint-fits-another-entity:
   kind: access
-  file: libs/core/audit/src/offboarding/person.ts
+  file: libs/features/incidents/src/offboarding/person.ts
   find: '!entity?.isCreatedForAlias'
   replace: '!entity'
   test:
@@ -977,7 +977,7 @@ retried-rotation-switches-again:
 
 incident-sends-plain-rotation:
   kind: fix
-  file: libs/core/audit/src/incident/role-rotation.ts
+  file: libs/features/incidents/src/role-rotation.ts
   find: '{ revoke_former: true }'
   replace: '{}'
   test:
@@ -1049,7 +1049,7 @@ schema-owner-keeps-login:
 
 rotation-revokes-beside-a-copy:
   kind: durability
-  file: libs/core/secrets/src/rotation/revoker.ts
+  file: libs/features/kv-rotation/src/revoker.ts
   find: if (found.copies.length > 0) {
   replace: if (false) {
   test:
@@ -1058,7 +1058,7 @@ rotation-revokes-beside-a-copy:
 
 rotation-revokes-after-an-incomplete-search:
   kind: durability
-  file: libs/core/secrets/src/rotation/revoker.ts
+  file: libs/features/kv-rotation/src/revoker.ts
   find: if (found.gap !== undefined) throw
   replace: if (false) throw
   test:
@@ -1067,7 +1067,7 @@ rotation-revokes-after-an-incomplete-search:
 
 rotation-names-a-hidden-copy:
   kind: access
-  file: libs/core/secrets/src/rotation/status.ts
+  file: libs/features/kv-rotation/src/status.ts
   find: "!mayRequest(caller, { namespace, path, operation: 'read' })"
   replace: 'false'
   test:
@@ -1076,7 +1076,7 @@ rotation-names-a-hidden-copy:
 
 rotated-key-is-promoted:
   kind: durability
-  file: libs/core/secrets/src/rotation/rotated-keys.path.ts
+  file: libs/features/kv-rotation/src/rotated-keys.path.ts
   find: rotation && !rotation.isUnset
   replace: 'false'
   test:
@@ -1085,7 +1085,7 @@ rotated-key-is-promoted:
 
 rotated-secret-is-destroyed:
   kind: durability
-  file: libs/core/secrets/src/rotation/follow-write.ts
+  file: libs/features/kv-rotation/src/follow-write.ts
   find: '!current && !rotation.isUnset'
   replace: 'false'
   test:
@@ -1094,7 +1094,7 @@ rotated-secret-is-destroyed:
 
 incident-misses-a-role:
   kind: access
-  file: libs/core/audit/src/incident/copies/holders.ts
+  file: libs/features/incidents/src/copies/holders.ts
   find: type.roles ?? []
   replace: '[]'
   test:
@@ -1103,7 +1103,7 @@ incident-misses-a-role:
 
 incident-misses-a-pending-write:
   kind: access
-  file: libs/core/audit/src/incident/copies/holders.ts
+  file: libs/features/incidents/src/copies/holders.ts
   find: held && !held.path.startsWith('sys/incidents/')
   replace: 'false'
   test:
@@ -1112,7 +1112,7 @@ incident-misses-a-pending-write:
 
 search-tests-many-guesses:
   kind: access
-  file: libs/core/audit/src/incident/copies/guess-limits.ts
+  file: libs/features/incidents/src/copies/guess-limits.ts
   find: long.length > CREDENTIALS_PER_SEARCH
   replace: 'false'
   test:
@@ -1121,7 +1121,7 @@ search-tests-many-guesses:
 
 searches-have-no-hourly-limit:
   kind: access
-  file: libs/core/audit/src/incident/copies/hourly-budget.ts
+  file: libs/features/incidents/src/copies/hourly-budget.ts
   find: 'view.putJson(key, [...after]);'
   replace: ''
   test:
@@ -1130,7 +1130,7 @@ searches-have-no-hourly-limit:
 
 short-guess-is-confirmed:
   kind: access
-  file: libs/core/audit/src/incident/copies/guess-limits.ts
+  file: libs/features/incidents/src/copies/guess-limits.ts
   find: 'admitted: new Set(long)'
   replace: 'admitted: guesses'
   test:
@@ -1274,7 +1274,7 @@ leak-check-reads-whole-pipe:
 
 tallies-use-disk-reserve:
   kind: fix
-  file: libs/core/activity/src/usage/tally-records.ts
+  file: libs/features/usage/src/tally-records.ts
   find: '!barrier.spaceShortage?.(bytes)'
   replace: 'true'
   test:
@@ -1283,7 +1283,7 @@ tallies-use-disk-reserve:
 
 tallies-ignore-quota-share:
   kind: fix
-  file: libs/core/activity/src/usage/tally-records.ts
+  file: libs/features/usage/src/tally-records.ts
   find: Math.min(TALLY_BYTES_MAX, roomBytes / 2)
   replace: TALLY_BYTES_MAX
   test:
@@ -1301,7 +1301,7 @@ old-tallies-use-up-quota:
 
 evicted-rows-leave-no-gap:
   kind: fix
-  file: libs/core/activity/src/usage/compaction.ts
+  file: libs/features/usage/src/compaction.ts
   find: this.#losses.add(subject, row.lastMs);
   replace: ''
   test:
@@ -1337,7 +1337,7 @@ client-counts-use-disk-reserve:
 
 proposal-from-two-seconds:
   kind: fix
-  file: libs/core/policies/src/usage/observation.ts
+  file: libs/features/access-review/src/usage/observation.ts
   find: const DAYS_MIN = 30;
   replace: const DAYS_MIN = 0;
   test:
@@ -1346,7 +1346,7 @@ proposal-from-two-seconds:
 
 crash-blocks-proposals:
   kind: fix
-  file: libs/core/policies/src/usage/observation.ts
+  file: libs/features/access-review/src/usage/observation.ts
   find: observed.coveredMs >= neededMs
   replace: coverage.complete
   test:
@@ -1409,7 +1409,7 @@ rotation-keeps-the-user-after-a-failed-revocation:
 
 responder-vouches-for-own-guesses:
   kind: access
-  file: libs/core/audit/src/incident/copies/caller-sight.ts
+  file: libs/features/incidents/src/copies/caller-sight.ts
   find: createdBy?.client_id === entityId
   replace: 'false'
   test:
@@ -1418,7 +1418,7 @@ responder-vouches-for-own-guesses:
 
 writer-guesses-through-a-rotation-of-root:
   kind: access
-  file: libs/core/audit/src/incident/copies/guess-limits.ts
+  file: libs/features/incidents/src/copies/guess-limits.ts
   find: isFromEndpoint && isRoot
   replace: isRoot
   test:
@@ -1427,7 +1427,7 @@ writer-guesses-through-a-rotation-of-root:
 
 rotation-counts-no-short-guesses:
   kind: access
-  file: libs/core/audit/src/incident/copies/current-copies.ts
+  file: libs/features/incidents/src/copies/current-copies.ts
   find: limitOfRotated(query, values)
   replace: limitOfRotated(query, values.filter(isLong))
   test:
@@ -1553,7 +1553,7 @@ configuration-read-without-limit:
 
 proposal-ignores-full-disk:
   kind: fix
-  file: libs/core/activity/src/usage/coverage.ts
+  file: libs/features/usage/src/coverage.ts
   find: "gap.reason === 'overflow'"
   replace: "gap.reason === 'several'"
   test:
@@ -1562,7 +1562,7 @@ proposal-ignores-full-disk:
 
 rotation-misses-another-namespace:
   kind: durability
-  file: libs/core/audit/src/incident/copies/current-copies.ts
+  file: libs/features/incidents/src/copies/current-copies.ts
   find: 'isKey(value) || isWithin('
   replace: 'isWithin('
   test:
@@ -1571,7 +1571,7 @@ rotation-misses-another-namespace:
 
 tenant-guesses-through-a-rotation:
   kind: access
-  file: libs/core/audit/src/incident/copies/current-copies.ts
+  file: libs/features/incidents/src/copies/current-copies.ts
   find: 'return isInScope && ('
   replace: 'return ('
   test:
@@ -1580,7 +1580,7 @@ tenant-guesses-through-a-rotation:
 
 incident-misses-a-cubbyhole:
   kind: access
-  file: libs/core/audit/src/incident/copies/storage-walk.ts
+  file: libs/features/incidents/src/copies/storage-walk.ts
   find: 'mount.builtIn?.ownedByTokens'
   replace: 'false'
   test:
@@ -1589,7 +1589,7 @@ incident-misses-a-cubbyhole:
 
 responder-spells-a-secret:
   kind: access
-  file: libs/core/audit/src/incident/leaked-values.ts
+  file: libs/features/incidents/src/leaked-values.ts
   find: 'isReadable || isBuried'
   replace: 'true || isBuried'
   test:
@@ -1598,7 +1598,7 @@ responder-spells-a-secret:
 
 incident-contains-an-unseen-password:
   kind: access
-  file: libs/core/audit/src/incident/copies/read-values.ts
+  file: libs/features/incidents/src/copies/read-values.ts
   find: 'remembersPasswords || (await hasPasswords(all.values))'
   replace: 'false'
   test:
@@ -1607,7 +1607,7 @@ incident-contains-an-unseen-password:
 
 reader-holds-a-revocation-up:
   kind: access
-  file: libs/core/audit/src/incident/copies/current-copies.ts
+  file: libs/features/incidents/src/copies/current-copies.ts
   find: 'includesUnused: false'
   replace: 'includesUnused: true'
   test:
@@ -1616,7 +1616,7 @@ reader-holds-a-revocation-up:
 
 stored-guesses-are-unlimited:
   kind: access
-  file: libs/core/audit/src/incident/copies/guess-limits.ts
+  file: libs/features/incidents/src/copies/guess-limits.ts
   find: 'values.difference(guessable)'
   replace: 'values'
   test:
@@ -1652,7 +1652,7 @@ leaks-miss-short-base64:
 
 rotated-key-is-promoted-after-an-approval:
   kind: durability
-  file: libs/core/secrets/src/rotation/rotated-keys.path.ts
+  file: libs/features/kv-rotation/src/rotated-keys.path.ts
   find: 'coreContext, mayRequest }'
   replace: 'coreContext, permits as mayRequest }'
   test:
