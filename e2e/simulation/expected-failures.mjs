@@ -89,27 +89,6 @@ export const EXPECTED_FAILURES = [
     subjects: ['leftover'],
     steps: ['get-credentials user=ann role=app', 'restore', 'switch-over'],
   },
-  {
-    name: "a copy drops production's database users",
-    after: 'copy',
-    invariant: 'served',
-    subjects: ['lease'],
-    steps: ['get-credentials user=ann role=app', 'delete-user user=ann during=copy'],
-  },
-  {
-    name: 'a copy locks production out of its database',
-    after: 'copy',
-    invariant: 'served',
-    subjects: ['root-password'],
-    steps: ['rotate-root during=copy'],
-  },
-  {
-    name: "a copy ends the password of production's static role",
-    after: 'copy',
-    invariant: 'served',
-    subjects: ['static-role'],
-    steps: ['rotate-role role=single during=copy'],
-  },
 ];
 
 /** @param {import('./violation.mjs').Violation} violation @param {string} [after] @returns {ExpectedFailure | undefined} */

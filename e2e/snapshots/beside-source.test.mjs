@@ -20,7 +20,7 @@ const DATABASES = [
     mount: 'team/postgresql',
     plugin: 'postgresql-database-plugin',
     start: runPostgresqlWithPasswords,
-    setUp: "CREATE ROLE steward SUPERUSER LOGIN PASSWORD 'pw'; CREATE ROLE app LOGIN",
+    setUp: "CREATE ROLE steward SUPERUSER LOGIN PASSWORD 'pw'; CREATE ROLE app LOGIN; CREATE ROLE report LOGIN",
     url: (port) => `postgresql://{{username}}:{{password}}@127.0.0.1:${port}/postgres?sslmode=disable`,
     create: `CREATE ROLE "{{name}}" LOGIN PASSWORD '{{password}}'`,
     denied: '28P01',
@@ -46,6 +46,9 @@ const DATABASES = [
 let source, copy, file;
 /** What the source had issued when its snapshot was saved. */
 const issued = [];
+/** Those of them that the user `ann` has got, and a session of each. */
+const ofAnn = [];
+const sessions = [];
 
 const snapshotCommand = ({ cluster, nodes }, ...args) =>
   cluster.cli(nodes.at(-1), ['operator', 'raft', 'snapshot', ...args]);
@@ -79,9 +82,15 @@ async function issue(site, database, path, token) {
   return { database, path, leaseId, user: data.username, password: data.password };
 }
 
+const connect = ({ database, user, password }) =>
+  database.connect({ host: '127.0.0.1', port: database.server.port, user, password });
+
+const logInAnn = async (site) =>
+  (await site.must('POST', 'auth/userpass/login/ann', { password: 'password' })).auth.client_token;
+
 async function logsIn({ database, user, password }) {
   try {
-    const client = await database.connect({ host: '127.0.0.1', port: database.server.port, user, password });
+    const client = await connect({ database, user, password });
     await client.end();
     return true;
   } catch (error) {
@@ -117,6 +126,14 @@ before(async () => {
   await source.must('POST', 'sys/policies/acl/all', { policy: 'path "*" { capabilities = ["read", "update"] }' });
   const parent = (await source.must('POST', 'auth/token/create', { policies: ['all'], ttl: TTL_SECONDS })).auth;
   const child = (await source.must('POST', 'auth/token/create', { ttl: '1h' }, { token: parent.client_token })).auth;
+  await source.must('POST', 'sys/auth/userpass', { type: 'userpass' });
+  await source.must('POST', 'auth/userpass/users/ann', { password: 'password', token_policies: 'all' });
+  const ann = await logInAnn(source);
+  for (const database of DATABASES) ofAnn.push(await issue(source, database, 'creds/long', ann));
+  for (const credential of ofAnn) sessions.push(await connect(credential));
+  const report = { db_name: 'db', username: 'report', rotation_period: '1h' };
+  await source.must('POST', 'team/postgresql/static-roles/report', report);
+  const ofReport = await issue(source, DATABASES[0], 'static-creds/report');
   for (const database of DATABASES) {
     const role = { db_name: 'db', username: 'app', rotation_period: TTL_SECONDS };
     await source.must('POST', `${database.mount}/static-roles/app`, role);
@@ -134,11 +151,13 @@ before(async () => {
     if (leaseId) await source.must('POST', `${namespace}sys/leases/renew`, { lease_id: leaseId, increment: '1h' });
     else await source.must('POST', `${database.mount}/static-roles/app`, { username: 'app', rotation_period: '1h' });
   }
+  issued.unshift(...ofAnn, ofReport);
   await storedExpiry;
   await assertSourceUnharmed();
 });
 
 after(async () => {
+  await Promise.all(sessions.map((session) => session.end()));
   await Promise.all([source?.stop(), copy?.stop()]);
   for (const { server } of DATABASES) await server?.program.remove();
 });
@@ -166,24 +185,51 @@ it('is not replicated to a site that would not wait', async () => {
   await copy.refuses('POST', 'sys/replication/dr/primary/enable', {}, 400, /until it takes over/);
 });
 
-it('revokes a restored lease on request', async () => {
-  const credential = issued.pop();
-  await copy.must('POST', 'sys/leases/revoke', { lease_id: credential.leaseId, sync: false });
-  await eventually('the user is dropped', async () => !(await logsIn(credential)));
+it("rejects every request that would end the source's users or passwords", async () => {
+  const rejects = (method, path, body) => copy.refuses(method, path, body, 400, /release-hold.*takeover-pending/);
+  for (const { database, leaseId } of issued.filter(({ leaseId }) => leaseId)) {
+    const leases = `${database.mount.replace(/[^/]+$/, '')}sys/leases`;
+    await rejects('POST', `${leases}/revoke`, { lease_id: leaseId, sync: false });
+    await rejects('POST', `${leases}/revoke`, { lease_id: leaseId, sync: true });
+    await rejects('POST', `${leases}/revoke-prefix/${leaseId.split('/')[0]}`, {});
+  }
+  await rejects('POST', 'team/sys/leases/renew', { lease_id: ofAnn[0].leaseId, increment: 1 });
+  for (const { mount } of DATABASES) {
+    await rejects('POST', `${mount}/rotate-root/db`, {});
+    await rejects('POST', `${mount}/rotate-role/app`, { revoke_former: true });
+    await rejects('DELETE', mount.replace(/[^/]+$/, 'sys/mounts/$&'));
+  }
+  await rejects('POST', 'sys/remount', { from: 'mariadb', to: 'moved' });
+  await rejects('DELETE', 'sys/namespaces/team');
+  // Without the restored role, no other record of the copy has that user.
+  await copy.must('DELETE', 'team/postgresql/static-roles/report');
+  await rejects('POST', 'team/postgresql/static-roles/new', { db_name: 'db', username: 'report', rotation_period: 60 });
   await assertSourceUnharmed();
 });
 
-it('rotates a restored static role on request', async () => {
-  const [former] = issued.splice(0, 1);
-  await copy.must('POST', `${former.database.mount}/rotate-role/app`, {});
-  const rotated = await issue(copy, former.database, former.path);
-  assert.deepEqual([await logsIn(former), await logsIn(rotated)], [false, true]);
+it("ends a user's access, and leaves that user's credentials and sessions alone", async () => {
+  const token = await logInAnn(copy);
+  const own = await issue(copy, DATABASES[0], 'creds/long', token);
+  await copy.must('DELETE', 'auth/userpass/users/ann');
+  await copy.must('DELETE', 'sys/auth/userpass');
+  await eventually("the copy's own user is dropped", async () => !(await logsIn(own)));
   await assertSourceUnharmed();
+  for (const session of sessions) await session.query('SELECT 1');
+  // The source still has the password of its connections.
+  for (const database of DATABASES) assert.ok(await logsIn(await issue(source, database, 'creds/long')));
 });
 
-it('expires and rotates what it restored after release-hold', async () => {
+it('expires, revokes and rotates what it restored after release-hold', async () => {
+  await Promise.all(sessions.splice(0).map((session) => session.end()));
   assert.match((await snapshotCommand(copy, 'release-hold')).stdout, /Success/);
-  for (const credential of issued) await eventually(credential.path, async () => !(await logsIn(credential)));
+  for (const credential of issued.filter(({ user }) => user !== 'report'))
+    await eventually(credential.path, async () => !(await logsIn(credential)));
+  await copy.must('POST', 'team/postgresql/static-roles/new', {
+    db_name: 'db',
+    username: 'report',
+    rotation_period: 60,
+  });
+  assert.ok(await logsIn(await issue(copy, DATABASES[0], 'static-creds/new')));
   assert.ok(!(await conditionsOf(copy)).includes('takeover-pending critical'));
   await copy.must('POST', 'sys/replication/dr/primary/enable', {});
 });

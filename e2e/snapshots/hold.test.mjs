@@ -80,7 +80,7 @@ it("leaves production's database users alone through a failover and a restart, u
   assert.equal(await metric(drill, 'replication_dr_paused'), 1);
   await drill.refuses('GET', 'database/creds/short', undefined, 400, /in a restore quarantine/);
   await drill.refuses('POST', 'database/rotate-root/pg', {}, 400, /in a restore quarantine/);
-  await drill.refuses('PUT', 'sys/leases/revoke', { lease_id: id, sync: true }, 500, /in a restore quarantine/);
+  await drill.refuses('PUT', 'sys/leases/revoke', { lease_id: id, sync: true }, 400, /release-hold/);
   await drill.refuses('POST', `${DR}/primary/enable`, {}, 400, /in quarantine/);
   await drill.must('PUT', 'sys/policy/all', { policy: 'path "*" { capabilities = ["read", "update", "delete"] }' });
   const token = (await drill.must('POST', 'auth/token/create', { policies: ['all'] })).auth.client_token;

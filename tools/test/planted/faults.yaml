@@ -119,6 +119,69 @@ drill-sends-test-webhook:
     file: e2e/replication/site-rules.test.mjs
     name: a drill changes nothing outside until it is resumed
 
+copy-revokes-restored-lease:
+  kind: restore
+  file: libs/core/records/src/pauses/restored-work.ts
+  find: 'changesOtherSystems(type) && isRestored(sources, lease)'
+  replace: 'false'
+  test:
+    file: apps/server/src/pauses/restored-copy.spec.ts
+    name: 'ends a token, and lets its restored leases wait'
+
+copy-rotates-on-request:
+  kind: restore
+  file: libs/core/engine-host/src/outside-work.ts
+  find: '!intent.onlyCreates &&'
+  replace: 'false &&'
+  test:
+    file: apps/server/src/pauses/restored-copy.spec.ts
+    name: 'rejects a change that does not only create, and a lease on what exists'
+
+copy-leases-existing-account:
+  kind: restore
+  file: libs/core/leases/src/lease-service.ts
+  find: 'from.hasCreatedNothing &&'
+  replace: 'false &&'
+  test:
+    file: apps/server/src/pauses/restored-copy.spec.ts
+    name: 'rejects a change that does not only create, and a lease on what exists'
+
+copy-runs-new-deletion-task:
+  kind: restore
+  file: libs/core/mounts/src/duties/mount-tasks.ts
+  find: '?.runsInCopy) return true;'
+  replace: '?.kind) return true;'
+  test:
+    file: apps/server/src/pauses/restored-copy.spec.ts
+    name: 'runs a task that it has scheduled only if the engine declares it harmless'
+
+copy-taints-mount-with-restored-leases:
+  kind: restore
+  file: libs/core/mounts/src/mount-service.ts
+  find: 'await this.#rejectRemovalInCopy(entry, force);'
+  replace: ''
+  test:
+    file: apps/server/src/pauses/restored-copy.spec.ts
+    name: 'keeps mounts and namespaces with restored leases, and they still serve'
+
+copy-deletes-roleset:
+  kind: restore
+  file: libs/plugins/secrets/gcp/src/account-changes.ts
+  find: 'items.length > 0 && gcp.mount'
+  replace: 'false && gcp.mount'
+  test:
+    file: libs/plugins/secrets/gcp/src/removal.spec.ts
+    name: "in a copy, creates keys and rolesets, and changes no account of the original's"
+
+copy-deletes-azure-application:
+  kind: restore
+  file: libs/plugins/secrets/azure/src/replace-role.ts
+  find: 'onlyCreates: !before?.persistent'
+  replace: 'onlyCreates: true'
+  test:
+    file: libs/plugins/secrets/azure/src/azure.spec.ts
+    name: "in a copy, issues credentials, and changes no application of the original's"
+
 moved-mount-gains-managed-key:
   kind: fix
   reverts: 94bf593ab

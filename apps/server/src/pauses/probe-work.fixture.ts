@@ -121,7 +121,8 @@ export async function observeWork(reason: PauseReason): Promise<{ outcomes: Outc
       ran('load-balancing', (await world.call('sys/health', {}, 'read')).status === 200),
       await request('lease-request', 'sys/leases/revoke', { lease_id: 'probe/creds/long', sync: true }),
       await request('external-call', 'probe/creds'),
-      await request('external-call', 'probe/connect'),
+      // Nor does it close connections, which new leases need.
+      await request(reason === 'takeover-pending' ? 'validation' : 'external-call', 'probe/connect'),
       await request('credential-signing', 'probe/sign'),
       await request('key-use', 'probe/export'),
       await request('issuance', 'auth/token/create', { type: 'batch', policies: ['default'] }),

@@ -190,6 +190,8 @@ export interface LeaseManager {
       readonly request?: LeaseRequest | undefined;
       /** From when on it counts, where the engine was told already; now if left out. */
       readonly issuedMs?: number;
+      /** The request has called no other system, so it has not created the secret there. */
+      readonly hasCreatedNothing?: boolean;
     },
   ): MaybePromise<{
     readonly leaseId: string;
@@ -237,13 +239,16 @@ export interface LeaseManager {
   revocationWarning(namespace: NamespaceRef, id: string): Promise<string | undefined>;
   /**
    * @returns the first revocation warnings under the prefix, also those of earlier revocations
-   * @throws RequestError for leases of held mounts, unless `force` or `dropHeld` removes them without revoking
+   * @throws RequestError for leases of held mounts, unless `force` or `dropHeld` removes them without revoking; as
+   *   `rejectRestored`, unless `force` removes those
    */
   revokePrefix(
     namespace: NamespaceRef,
     prefix: string,
     options: { readonly sync: boolean; readonly force: boolean; readonly dropHeld?: boolean },
   ): Promise<readonly string[]>;
+  /** @throws RequestError `bad-request` if a takeover is pending, and a lease under the prefix is the original's */
+  rejectRestored(namespace: NamespaceRef, prefix: string): Promise<void>;
   /** Looks again for due leases, since a mount is no longer held. */
   resumeDue(): void;
   /** @param isBelowExpired tells whether the token ends because it or an ancestor has expired */

@@ -90,6 +90,8 @@ export interface MountEntry {
   readonly external?: ExternalPlugin;
   /** What an external plugin knows its mount by, where that was imported; `uuid` otherwise. */
   readonly backendUuid?: string;
+  /** Of an external plugin's mount: see `OwnedWork`. */
+  readonly createdOn?: string | undefined;
 }
 
 /** A mount that serves: its entry, type and instance. */
@@ -274,6 +276,8 @@ export interface Mounts {
    * @throws as `disable`; it may be repeated
    */
   clear(namespace: NamespaceRef): Promise<void>;
+  /** Call it before a namespace begins to end. @throws RequestError if `clear` would change an original's accounts */
+  checkClear(namespace: NamespaceRef): Promise<void>;
   /** Starts a move and returns its id; it goes on in the background. */
   move(from: MoveEnd, to: MoveEnd): Promise<string>;
   /** Whole paths of the mounts that are on their way from a namespace to another one. */

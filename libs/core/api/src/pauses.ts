@@ -51,7 +51,7 @@ export interface PauseSubject {
   readonly cluster?: string | undefined;
   /** Of the configuration of secrets sync. */
   readonly pausedBy?: 'restore' | 'promotion' | undefined;
-  /** Of work on another system: it may have come with a snapshot. See `isRestored`. */
+  /** Of work on another system: it may change what came with a snapshot. See `isRestored`. */
   readonly isRestored?: boolean | undefined;
   /** Of a task that is due: no secondary has confirmed a write just now. */
   readonly lacksSecondary?: boolean | undefined;

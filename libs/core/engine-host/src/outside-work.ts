@@ -53,11 +53,13 @@ export class OutsideWork {
     this.#settled = new Set();
   }
 
-  /** @throws what `work` throws; RequestError `gateway-timeout` at the request's deadline */
+  /** @throws what `work` throws; `takeoverRefusal`; RequestError `gateway-timeout` at the request's deadline */
   do<D extends object, T>(
     intent: DefinedIntent<never, D>,
     work: (begin: (data: D) => Promise<void>, signal: AbortSignal) => Promise<T>,
   ): Promise<T> {
+    const refusal = !intent.onlyCreates && this.#mount.context.system.takeoverRefusal?.();
+    if (refusal) return Promise.reject(refusal);
     const isSame = ({ kind }: Effect): boolean => kind === intent.kind;
     const place = [...this.#claimed].filter(isSame).length;
     const effect = this.#effects.filter(isSame)[place] ?? this.#start(intent, work);

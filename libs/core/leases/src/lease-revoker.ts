@@ -3,7 +3,15 @@ import type { Clock, Log, MaybePromise } from '@coffer/kernel';
 import { KeyedLock } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import { isAway } from '@coffer/core-engine-host';
-import { REPEAT_PLAN_END_KEY, awaitsTakeover, isRestored, keyPages, pauseOf } from '@coffer/core-records';
+import {
+  REPEAT_PLAN_END_KEY,
+  awaitsTakeover,
+  isRestored,
+  isStaged,
+  keyPages,
+  leaseSubject,
+  pauseOf,
+} from '@coffer/core-records';
 import { timed } from '@coffer/metrics';
 import type { LiveMount, Meter, PauseSources, PauseSubject, Quotas } from '@coffer/core-api';
 import { StorageError } from '@coffer/storage';
@@ -167,10 +175,12 @@ export class LeaseRevoker {
     return this.#deps.router().byAccessor(mountAccessor);
   }
 
-  /** The mount of a lease, if that is held. */
-  async heldBy({ namespaceId, id }: LeaseName): Promise<LiveMount | undefined> {
+  /** The subject of the pause that rejects requests for a lease, if there is one. */
+  async heldBy({ namespaceId, id }: LeaseName): Promise<PauseSubject | undefined> {
     const lease = await this.#deps.backend.getParsed(idKey(namespaceId, id), parseLease);
-    return lease && this.#holderOf(lease);
+    const mount = lease && (await this.#mountOf(lease));
+    const subject = mount && leaseSubject(this.#deps, lease, mount);
+    return pauseOf(this.#deps, 'lease-request', subject) && subject;
   }
 
   async isExpiryPaused(lease: StoredLease): Promise<boolean> {
@@ -182,16 +192,11 @@ export class LeaseRevoker {
     return pauseOf({ effects: this.#deps.effects }, 'lease-expiry', await this.#subjectOf(lease)) !== undefined;
   }
 
-  /** A revocation that somebody has asked for does not wait for a takeover. */
+  /** In any engine, the expiry of a restored lease waits for a takeover, since the original may have renewed it. */
   async #subjectOf(lease: StoredLease): Promise<PauseSubject> {
     const mount = await this.#mountOf(lease);
-    const hasOnlyExpired = lease.secret !== undefined && !lease.wasRevoked;
-    return { entry: mount?.entry, isRestored: hasOnlyExpired && isRestored(this.#deps, lease) };
-  }
-
-  async #holderOf(lease: StoredLease): Promise<LiveMount | undefined> {
-    const mount = await this.#mountOf(lease);
-    return pauseOf(this.#deps, 'lease-request', mount) && mount;
+    if (mount && lease.wasRevoked) return leaseSubject(this.#deps, lease, mount);
+    return { entry: mount?.entry, isRestored: lease.secret !== undefined && isRestored(this.#deps, lease) };
   }
 
   /** Removes a lease without revoking its secret. */
@@ -366,7 +371,7 @@ export class LeaseRevoker {
   }
 
   /** Whether a copy is repeating revocations after a restore. Nobody has asked it to end the original's credentials. */
-  async #isRepeatingOnCopy(): Promise<boolean> {
+  async isRepeatingOnCopy(): Promise<boolean> {
     return awaitsTakeover(this.#deps) && (await this.#deps.backend.get(REPEAT_PLAN_END_KEY)) !== undefined;
   }
 
@@ -385,11 +390,11 @@ export class LeaseRevoker {
     await Promise.all(names.map((name) => this.rescheduleBeforeEnd(name)));
     return this.#deps.transactor.run(async (tx) => {
       const nowMs = trustedMs(this.#deps.clock);
-      const cause = isExpiry || (await this.#isRepeatingOnCopy()) ? {} : ({ wasRevoked: true } as const);
+      const cause = isExpiry || (await this.isRepeatingOnCopy()) ? {} : ({ wasRevoked: true } as const);
       for (const name of names) {
         const lease = await tx.getParsed(idKey(name.namespaceId, name.id), parseLease);
         if (!lease) continue;
-        if (await this.#holderOf(lease)) {
+        if (isStaged((await this.#mountOf(lease))?.entry)) {
           putLease(tx, { ...lease, tokenEnded: true, dueMs: earlier(lease.dueMs, nowMs) }, lease);
           continue;
         }

@@ -6,10 +6,12 @@ import { policiesGrantingLease } from '@coffer/core-authorizer';
 import { decideLease, refuseUnlisted } from '@coffer/core-engine-host';
 import {
   awaitsTakeover,
+  changesOtherSystems,
   creatingCluster,
   idIn,
   keyPages,
   namespaceIdOf,
+  pauseMessage,
   pauseOf,
   rejectIfPaused,
 } from '@coffer/core-records';
@@ -21,8 +23,8 @@ import type {
   LeaseEntry,
   LeaseManager,
   LeasesByHolder,
-  LiveMount,
   Located,
+  PauseSubject,
   Principal,
   RevokedTokens,
   TokenEntry,
@@ -87,6 +89,10 @@ type Renewed = Awaited<ReturnType<LeaseManager['renew']>>;
 const ID_CHARACTERS = 24;
 /** Leases that one transaction makes due: some milliseconds of the loop, in which requests wait. */
 const REVOKED_AT_ONCE = 32;
+const RESTORED_DISCARDED =
+  'restored leases were discarded: their credentials stay valid until the original cluster revokes them';
+
+const asFolder = (prefix: string): string => (prefix === '' || prefix.endsWith('/') ? prefix : `${prefix}/`);
 
 /** Returns undefined unless the token is a batch token that can be revoked, or the JWT of an agent. */
 function storedBatchToken(token: TokenEntry): LeaseEntry['batchToken'] {
@@ -197,6 +203,9 @@ export class LeaseService implements LeaseManager {
     const mount = this.#deps.router().byAccessor(from.mountAccessor);
     if (!mount) throw new RequestError('internal', 'the mount of the lease no longer exists');
     refuseUnlisted(mount.type, 'secret', grant.type);
+    // The end of such a lease would change an account that the original cluster uses.
+    if (from.hasCreatedNothing && changesOtherSystems(mount.type) && awaitsTakeover(this.#deps))
+      rejectIfPaused(this.#deps, 'lease-request', 'lease existing accounts', { isRestored: true });
     const batchTokenExpiresMs = from.tokenType === 'batch' || from.isTemporaryAccess ? from.tokenExpiresMs : 0;
     const decided = decideLease(mount, grant, { issuedMs, nowMs: issuedMs, batchTokenExpiresMs });
     const { ttlSeconds = 0 } = decided;
@@ -299,7 +308,7 @@ export class LeaseService implements LeaseManager {
   }
 
   list(namespace: NamespaceRef, prefix: string): MaybePromise<readonly string[]> {
-    return this.#deps.backend.list(idKey(namespace.id, prefix === '' || prefix.endsWith('/') ? prefix : `${prefix}/`));
+    return this.#deps.backend.list(idKey(namespace.id, asFolder(prefix)));
   }
 
   renew(namespace: NamespaceRef, id: string, incrementSeconds: number, caller?: Principal): Promise<Renewed> {
@@ -393,7 +402,9 @@ export class LeaseService implements LeaseManager {
     const name = { namespaceId: namespace.id, id };
     const held = await this.#revoker.heldBy(name);
     if (held && (options.force || options.dropHeld)) return this.#revoker.discard(name);
-    rejectIfPaused(this.#deps, 'lease-request', 'revoke leases', held);
+    // A revocation that a restore repeats is queued, and waits for the takeover.
+    const isRepeated = held?.isRestored && !options.sync && (await this.#revoker.isRepeatingOnCopy());
+    if (!isRepeated) rejectIfPaused(this.#deps, 'lease-request', 'revoke leases', held);
     if (!options.sync) return this.#revoker.makeDue([name]);
     await this.#revoker.beginNow([name]);
     await this.#revoker.revokeNow(name, options.force ?? false);
@@ -435,6 +446,8 @@ export class LeaseService implements LeaseManager {
 
   async revokePrefix(namespace: NamespaceRef, prefix: string, options: RevokeOptions): Promise<readonly string[]> {
     const warnings: string[] = [];
+    if (!options.force) await this.rejectRestored(namespace, prefix);
+    else if (await this.#findRestored(namespace, prefix)) warnings.push(RESTORED_DISCARDED);
     const revoke = async (): Promise<void> => {
       for (const each of this.#spellingsOf(namespace, prefix)) {
         await this.#revokeBelow(namespace, each, options);
@@ -447,28 +460,51 @@ export class LeaseService implements LeaseManager {
     return warnings;
   }
 
+  async rejectRestored(namespace: NamespaceRef, prefix: string): Promise<void> {
+    const id = await this.#findRestored(namespace, prefix);
+    if (id === undefined) return;
+    const folder = withoutEndSlashes(folderOf(id));
+    const text =
+      `this cluster is a copy, and the original may depend on the restored leases of ${folder}, so it cannot revoke ` +
+      `them. "coffer lease revoke -force -prefix ${folder}" discards them here, and leaves their credentials valid`;
+    throw badRequest(pauseMessage('takeover-pending', text));
+  }
+
+  /** Returns the ID of a lease under the prefix whose revocation would have to wait for a takeover. */
+  async #findRestored(namespace: NamespaceRef, prefix: string): Promise<string | undefined> {
+    if (!awaitsTakeover(this.#deps)) return undefined;
+    const waits = async (id: string): Promise<boolean> => {
+      const held = await this.#revoker.heldBy({ namespaceId: namespace.id, id });
+      return pauseOf(this.#deps, 'lease-request', held) === 'takeover-pending';
+    };
+    for (const spelling of this.#spellingsOf(namespace, prefix)) {
+      if (await waits(spelling)) return spelling;
+      for await (const names of this.#namesBelow(namespace, asFolder(spelling)))
+        for (const { id } of names) if (await waits(id)) return id;
+    }
+    return undefined;
+  }
+
   revocationWarning(namespace: NamespaceRef, id: string): Promise<string | undefined> {
     return unconfirmedOf(this.#deps.backend, namespace, id);
   }
 
   async #revokeBelow(namespace: NamespaceRef, prefix: string, options: RevokeOptions): Promise<void> {
     if (!prefix.endsWith('/') && (await this.get(namespace, prefix))) await this.revoke(namespace, prefix, options);
-    const below = prefix === '' || prefix.endsWith('/') ? prefix : `${prefix}/`;
-    const kept = new Set<LiveMount>();
-    const pages = this.#unheld(this.#namesBelow(namespace, below), (name, mount) =>
-      options.force || options.dropHeld ? this.#revoker.discard(name) : void kept.add(mount),
+    let held: PauseSubject | undefined;
+    const pages = this.#unheld(this.#namesBelow(namespace, asFolder(prefix)), (name, subject) =>
+      options.force || options.dropHeld ? this.#revoker.discard(name) : void (held ??= subject),
     );
     if (options.sync) await inParallel(this.#begun(pages), (name) => this.#revoker.revokeNow(name, options.force));
     else for await (const names of pages) await this.#revoker.makeDue(names);
     // Last, so that the leases of other mounts under the prefix are revoked all the same.
-    const [held] = kept;
     rejectIfPaused(this.#deps, 'lease-request', 'revoke leases', held);
   }
 
   /** The pages without the leases of held mounts, which go to `onHeld`. */
   async *#unheld(
     pages: AsyncIterable<readonly LeaseName[]>,
-    onHeld: (name: LeaseName, mount: LiveMount) => MaybePromise<void>,
+    onHeld: (name: LeaseName, subject: PauseSubject) => MaybePromise<void>,
   ): AsyncGenerator<readonly LeaseName[]> {
     for await (const names of pages) {
       const holders = await Promise.all(names.map((name) => this.#revoker.heldBy(name)));

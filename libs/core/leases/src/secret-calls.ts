@@ -2,7 +2,7 @@ import type { Clock, Random } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { LeaseTerms, RequestContext, SecretType } from '@coffer/sdk';
 import { callEngine, leaseEnd, nothingOutside } from '@coffer/core-engine-host';
-import { MountView, rejectIfPaused } from '@coffer/core-records';
+import { MountView, leaseSubject, rejectIfPaused } from '@coffer/core-records';
 import type { CoreRequestContext, LeaseEntry, LiveMount, PauseSources, Router } from '@coffer/core-api';
 import type { LeaseMoment } from '@coffer/core-engine-host';
 import type { Transaction } from '@coffer/storage';
@@ -74,7 +74,7 @@ function contextOf(
 export async function revokeSecret(deps: SecretCallDeps, tx: Transaction, lease: StoredLease): Promise<string[]> {
   const found = find(deps, lease);
   const { mount, type } = found;
-  rejectIfPaused(deps, 'lease-request', 'revoke leases', mount);
+  rejectIfPaused(deps, 'lease-request', 'revoke leases', leaseSubject(deps, lease, mount));
   const moment = { issuedMs: lease.issuedMs, nowMs: deps.clock.nowMs() };
   const call = { hook: 'revoke', limitMs: DEADLINE_MS, until: [mount.context.signal] };
   const warnings: string[] = [];
@@ -95,12 +95,12 @@ export async function revokeSecret(deps: SecretCallDeps, tx: Transaction, lease:
 export async function renewSecret(
   deps: SecretCallDeps,
   tx: Transaction,
-  lease: LeaseEntry,
+  lease: StoredLease,
   moment: LeaseMoment & { readonly incrementSeconds: number },
 ): Promise<{ readonly terms: LeaseTerms; readonly mount: LiveMount; readonly warnings: readonly string[] }> {
   const found = find(deps, lease);
   if (found.mount.entry.tainted) throw new RequestError('bad-request', 'the mount of the lease is being disabled');
-  rejectIfPaused(deps, 'lease-request', 'renew leases', found.mount);
+  rejectIfPaused(deps, 'lease-request', 'renew leases', leaseSubject(deps, lease, found.mount));
   const { renew } = found.type;
   if (!renew) throw new RequestError('bad-request', 'lease is not renewable');
   const { mount } = found;

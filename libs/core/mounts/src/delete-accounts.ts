@@ -1,6 +1,6 @@
 import type { LiveMount, PauseSources } from '@coffer/core-api';
 import { callEngine, rolesWithAccounts } from '@coffer/core-engine-host';
-import { isStaged, pauseOf } from '@coffer/core-records';
+import { isStaged, pauseOf, takeoverError } from '@coffer/core-records';
 import type { Clock } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';
 
@@ -11,6 +11,14 @@ type Deps = PauseSources & { readonly clock: Clock };
 /** The accounts of a staged import still belong to its source. */
 export const deletesAccounts = ({ type, entry }: LiveMount): boolean =>
   type.deleteAccounts !== undefined && !isStaged(entry);
+
+/** @throws RequestError `bad-request` if a takeover is pending, and the mount has accounts to delete */
+export async function rejectAccountDeletion(deps: Deps, mount: LiveMount): Promise<void> {
+  const error = takeoverError(deps, `delete the cloud accounts of "${mount.prefix}"`);
+  if (!error || !deletesAccounts(mount)) return;
+  const roles = await rolesWithAccounts(mount);
+  if (roles.length > 0) throw error;
+}
 
 /** @throws RequestError */
 async function deleteOrReject(deps: Deps, mount: LiveMount): Promise<void> {

@@ -19,6 +19,8 @@ export interface MountMoverDeps {
   readonly externalPlugins?: ExternalPlugins;
   /** See `TenantQuotas.checkMove` and `ManagedKeyRegistry.checkMove`. */
   readonly checkMove: (entry: MountEntry, to: NamespaceRef) => MaybePromise<void>;
+  /** See `LeaseManager.rejectRestored`. */
+  readonly rejectRestoredLeases: (namespace: NamespaceRef, prefix: string) => Promise<void>;
   /** See `Identity.requireTokenKey`. */
   readonly requireTokenKey: (namespace: NamespaceRef, name: string) => Promise<void>;
   readonly list: (table: MountEntry['table'], namespace: NamespaceRef) => readonly MountEntry[];
@@ -68,6 +70,7 @@ export class MountMover {
       throw badRequest(`no matching mount at "${prefixOf({ table: from.table, path: cleanMountPath(from.path) })}"`);
     if (from.table !== to.table) throw badRequest('cannot move between secrets engines and auth methods');
     refuseOverlap(list(to.table, to.namespace), target);
+    await this.#deps.rejectRestoredLeases(source.namespace, prefixOf(source));
     await this.#deps.externalPlugins?.checkMove(source, to.namespace);
     const key = source.tuning.identityTokenKey;
     if (key && from.namespace.id !== to.namespace.id) await this.#deps.requireTokenKey(to.namespace, key);

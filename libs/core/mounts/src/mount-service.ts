@@ -3,7 +3,14 @@ import type { MaybePromise } from '@coffer/kernel';
 import { ROOT_NAMESPACE, badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import { callEngine } from '@coffer/core-engine-host';
-import { encodeJson, pauseOf, placeOf } from '@coffer/core-records';
+import {
+  awaitsTakeover,
+  changesOtherSystems,
+  creatingCluster,
+  encodeJson,
+  pauseOf,
+  placeOf,
+} from '@coffer/core-records';
 import { prefixOf } from '@coffer/core-router';
 import { EMPTY } from '@coffer/core-scheduler';
 import type {
@@ -22,7 +29,7 @@ import { deleteBelow } from './delete-below.ts';
 import { drained } from './drained.ts';
 import { dutiesPrefixOf } from './duties/duty-keys.ts';
 import { ImportHold, indexHold } from './import-hold.ts';
-import { deleteAccounts } from './delete-accounts.ts';
+import { deleteAccounts, rejectAccountDeletion } from './delete-accounts.ts';
 import { leasesLeft } from './leases-left.ts';
 import { MountMover } from './mount-mover.ts';
 import type { MoveRecord } from './mount-moves.ts';
@@ -51,6 +58,8 @@ export interface MountServiceDeps extends RunningMountsDeps {
   readonly systemTtl: { readonly defaultSeconds: number; readonly maxSeconds: number };
   /** Revokes all leases of a mount; before its storage is deleted. Rejects where one cannot be revoked. */
   readonly revokeLeases: (namespace: NamespaceRef, prefix: string) => Promise<readonly string[]>;
+  /** See `LeaseManager.rejectRestored`. */
+  readonly rejectRestoredLeases: (namespace: NamespaceRef, prefix: string) => Promise<void>;
   /** See `LeaseManager.resumeDue`. */
   readonly resumeLeases: () => void;
   readonly hasAuditDevice: (path: string) => boolean;
@@ -320,6 +329,7 @@ export class MountService implements Mounts {
         externalEntropyAccess: request.externalEntropyAccess ?? false,
         pluginVersion: version ?? '',
         ...external,
+        ...(version === undefined ? {} : { createdOn: creatingCluster(this.#deps) }),
         tuning,
         ...(request.accessor === undefined ? {} : { accessor: request.accessor }),
         ...(request.uuid === undefined ? {} : { uuid: request.uuid }),
@@ -379,6 +389,7 @@ export class MountService implements Mounts {
   async #disable(entry: MountEntry, force: boolean, warn?: (text: string) => void): Promise<void> {
     const { log, clock, transactor } = this.#deps;
     const prefix = prefixOf(entry);
+    await this.#rejectRemovalInCopy(entry, force);
     await this.#deps.checkRemoval?.(entry);
     const live = await this.#empty(entry);
     // A request may have committed between the first check and the taint.
@@ -397,7 +408,8 @@ export class MountService implements Mounts {
     if (live && !entry.isGoing) await deleteAccounts(this.#deps, live, force);
     await this.#change(entry.uuid, { isGoing: true });
     await this.#deps.removeAssociations?.(entry);
-    if (live?.type.cleanUp && live.unavailable === undefined && !pauseOf(this.#deps, 'lease-request', live)) {
+    const subject = { entry, isRestored: live && changesOtherSystems(live.type) };
+    if (live?.type.cleanUp && live.unavailable === undefined && !pauseOf(this.#deps, 'lease-request', subject)) {
       const call = { hook: 'cleanUp', limitMs: CLEAN_UP_MS_MAX };
       await callEngine(live, clock, call, (signal) => live.type.cleanUp?.(live.engine, signal));
     }
@@ -413,6 +425,13 @@ export class MountService implements Mounts {
       });
       this.#running.forget(entry.uuid);
     });
+  }
+
+  /** Without its mount, nothing could end a lease or an account after the takeover. @throws RequestError */
+  async #rejectRemovalInCopy(entry: MountEntry, leavesAccounts: boolean): Promise<void> {
+    await this.#deps.rejectRestoredLeases(entry.namespace, prefixOf(entry));
+    const live = this.#running.get(entry.uuid);
+    if (live && !leavesAccounts) await rejectAccountDeletion(this.#deps, live);
   }
 
   /** From here on the mount answers nobody, and nobody is within it; its leases can still be revoked. */
@@ -526,6 +545,12 @@ export class MountService implements Mounts {
       await write(transaction);
       for (const entry of entries) transaction.put(mountRecordKey(entry), encodeJson(entry));
     });
+  }
+
+  async checkClear(namespace: NamespaceRef): Promise<void> {
+    if (!awaitsTakeover(this.#deps)) return;
+    await this.awaken(namespace);
+    for (const entry of this.#running.entriesOf(namespace.id)) await this.#rejectRemovalInCopy(entry, false);
   }
 
   async clear(namespace: NamespaceRef): Promise<void> {

@@ -9,6 +9,7 @@ import {
   pauseError,
   pauseWarning,
   readDataFormat,
+  takeoverError,
   tenantOf,
   warningOf,
 } from '@coffer/core-records';
@@ -88,6 +89,7 @@ export const mounts = definePart({
           .audit()
           .list()
           .some((device) => device.path === path),
+      rejectRestoredLeases: (namespace, prefix) => leases().rejectRestored(namespace, prefix),
       resumeLeases: () => leases().resumeDue(),
     }),
   start: (service) => service.start(),
@@ -141,6 +143,7 @@ function systemView(
       entry().table === 'secret'
         ? pauseError(sources, 'external-call', 'connect to other servers', { entry: entry() })
         : undefined,
+    takeoverRefusal: () => takeoverError(sources, 'change existing accounts or credentials'),
     replicated: async () => effects?.confirm(),
     tenant: () => tenantOf(entry().namespace),
     openedAddresses: async () => {

@@ -13,6 +13,7 @@ export const namespaces = definePart({
       ...context,
       initialQuota: (tx, parent) => tenantQuotas().initialQuota(tx, parent),
       checkDeletion: async (namespace) => {
+        await context.mounts.checkClear(namespace);
         await sync().checkNamespaceDeletion(namespace);
         await secretRotations().requireNone(namespace);
       },

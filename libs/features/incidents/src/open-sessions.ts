@@ -46,6 +46,8 @@ export class OpenSessions {
   }
 
   terminate(mount: LiveMount, role: string): Promise<SessionFinding> {
+    const refusal = mount.type.externalSessions && mount.context.system.takeoverRefusal?.();
+    if (refusal) return Promise.resolve({ remaining: refusal.message });
     return findingOf(mount, async () => mount.type.externalSessions?.terminate(mount.engine, role, this.#signal) ?? {});
   }
 

@@ -1,6 +1,6 @@
 /* What an operator does to a rotation at once. None takes the approval of a write: that was given at its set-up. */
 import { coreContext } from '@coffer/core-authorizer';
-import { awaitsTakeover, pauseMessage, rejectIfPaused, END_COMMANDS } from '@coffer/core-records';
+import { rejectIfPaused } from '@coffer/core-records';
 import { badRequest, definePath, field, returns, schema } from '@coffer/sdk';
 import type { PathDeclaration, ResponseOf } from '@coffer/sdk';
 import { PATH_FIELD, requireRotation } from './requested-secret.ts';
@@ -21,12 +21,7 @@ const ACTION_TRAITS = {
 
 /** @throws RequestError `bad-request` on a copy of another cluster, which may be using the same keys */
 function rejectOnCopy({ deps }: RotationService): void {
-  rejectIfPaused(deps, 'external-call', 'change other systems');
-  if (!awaitsTakeover(deps)) return;
-  const text =
-    "this cluster has another cluster's snapshot, so it rotates and revokes nothing. If it replaces that cluster, " +
-    `run "${END_COMMANDS['takeover-pending']}"`;
-  throw badRequest(pauseMessage('takeover-pending', text));
+  rejectIfPaused(deps, 'external-call', 'change other systems', { isRestored: true });
 }
 
 const rotateResponse = returns.data({

@@ -3,6 +3,7 @@ import type {
   EventOrigin,
   LiveMount,
   OwnedObjects,
+  PauseReason,
   SecretsMove,
   SecretsSync,
   SyncedCopy,
@@ -84,7 +85,7 @@ export class SyncService implements SecretsSync {
       .take(async () => {
         const stored = await config.get(readerIn(barrier, ROOT_NAMESPACE.id));
         if (!stored || term !== this.#unsubscribe) return cancel();
-        const isPaused = stored.disabled || pauseOf(this.deps, 'sync', stored) !== undefined;
+        const isPaused = stored.disabled || this.#pauseOf(stored) !== undefined;
         this.#reconciler ??= new Reconciler(this.deps, this.connections, this.removals);
         if (isPaused) this.#reconciler.pause();
         else this.#reconciler.start();
@@ -97,9 +98,14 @@ export class SyncService implements SecretsSync {
       });
   }
 
+  /** Even a new association may name a copy that the original cluster has written since its snapshot. */
+  #pauseOf({ pausedBy }: Config): PauseReason | undefined {
+    return pauseOf(this.deps, 'sync', { pausedBy, isRestored: true });
+  }
+
   /** Why nothing is sent, if so. */
   pausedMessage(stored: Config): string | undefined {
-    const reason = pauseOf(this.deps, 'sync', stored);
+    const reason = this.#pauseOf(stored);
     if (!reason) return stored.disabled ? PAUSES.disabled : undefined;
     if (reason === 'sync-paused' && stored.pausedBy) return pauseMessage(reason, PAUSES[stored.pausedBy]);
     if (reason === 'primary-unconfirmed') return pauseMessage(reason, PAUSES.unverified);

@@ -117,7 +117,7 @@ export interface RequestContext {
    * up itself is another one. Calls are told apart by their intent and their order. The operation declares `runs:
    * 'active'`. For handlers alone: what renews or revokes is repeated until it succeeds.
    *
-   * @throws what `work` throws; what it had begun is undone
+   * @throws what `work` throws; what it had begun is undone. In a copy of a cluster, see `IntentType.onlyCreates`
    */
   outside<D extends object, T>(
     intent: DefinedIntent<never, D>,

@@ -67,6 +67,11 @@ export interface SystemView {
   /** Why the mount may not connect to other servers at present, if so. `connectOutside` enforces it. */
   readonly connectionRefusal?: () => Error | undefined;
   /**
+   * Why the mount may not change what exists in other systems, if this cluster is a copy that has not taken over.
+   * `RequestContext.outside` enforces it, so only a handler that acts without that asks. Absent in external plugins.
+   */
+  readonly takeoverRefusal?: () => Error | undefined;
+  /**
    * Waits until a disaster recovery secondary has all that was committed so far. Call it between storing a credential
    * and making the former one useless.
    *

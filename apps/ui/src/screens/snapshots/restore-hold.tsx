@@ -25,8 +25,8 @@ export function RestoreHold(): ReactElement | null {
     <section className="after-restore">
       <h2 className="warn">{data.held ? 'This cluster is in quarantine' : 'This cluster has not taken over'}</h2>
       <p className="read">
-        Since the restore, the expiry of restored leases and scheduled rotations wait, because another cluster may still
-        use these credentials.
+        Since the restore, it revokes no restored lease and rotates no credential, because another cluster may still use
+        them.
       </p>
       {may(HOLD, 'delete') && may(HOLD, 'sudo') ? (
         <div className="row admin-pager">

@@ -10,6 +10,7 @@ import {
   keyPages,
   parseFrozen,
   rejectIfPaused,
+  takeoverError,
 } from '@coffer/core-records';
 import { DueIndex, EMPTY, dueTime } from '@coffer/core-scheduler';
 import type { ExternalEffects, LiveMount, PauseSources } from '@coffer/core-api';
@@ -259,7 +260,11 @@ export class MountIntents implements Intents {
     const undo = async (id: string): Promise<void> => {
       try {
         const intent = await this.#get(id);
-        if (intent) await this.#undo(mount, intent, []);
+        if (!intent) return;
+        // The original cluster has the same intent, and may have settled it since.
+        const refusal = isRestored(this.#deps, intent) && takeoverError(this.#deps, 'roll back restored changes');
+        if (refusal) throw refusal;
+        await this.#undo(mount, intent, []);
       } catch (error) {
         if (error instanceof StorageError) throw error;
         const fault = faultOf(mount, 'undo', error);

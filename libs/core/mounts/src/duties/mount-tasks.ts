@@ -3,6 +3,7 @@ import type { MaybePromise } from '@coffer/kernel';
 import { BegunIntents, callEngine, faultOf, notingIntents } from '@coffer/core-engine-host';
 import {
   MountView,
+  changesOtherSystems,
   creatingCluster,
   encodeJson,
   isInEffect,
@@ -126,11 +127,11 @@ export class MountTasks implements Tasks {
     return times;
   }
 
-  /** See `PauseSubject.isRestored`. An engine without intents changes no other system. */
+  /** See `PauseSubject.isRestored`. */
   async isRestored(id: string, { type }: LiveMount): Promise<boolean> {
-    if (!type.intentTypes?.length) return false;
-    // Even a new schedule may rotate an account that the original cluster uses.
-    if (isRotation(type.taskTypes?.find(({ kind }) => kind === MountTasks.kindOf(id)))) return true;
+    if (!changesOtherSystems(type)) return false;
+    // Even a new task may rotate or delete an account that the original cluster uses.
+    if (!type.taskTypes?.find(({ kind }) => kind === MountTasks.kindOf(id))?.runsInCopy) return true;
     const task = (await this.#deps.barrier.getParsed(this.#records + id, parseTask)) as StoredTask | undefined;
     return task !== undefined && isRestored(this.#deps, task);
   }

@@ -124,6 +124,7 @@ async function lease(
     ...(token?.temporaryGroupId && { isTemporaryAccess: true }),
     token,
     request,
+    hasCreatedNothing: !run.effects.hasStarted,
     ...(run.leaseFromMs === undefined ? {} : { issuedMs: run.leaseFromMs }),
   });
   warnings.push(...registered.warnings);

@@ -6,7 +6,8 @@ export interface ProcessDeps extends Pick<PartContext, 'clock' | 'random' | 'log
   readonly settings: PluginSettings;
 }
 
-export interface HostDeps extends ProcessDeps, Pick<PartContext, 'isActive' | 'effects' | 'otherNodes'> {
+export interface HostDeps
+  extends ProcessDeps, Pick<PartContext, 'isActive' | 'effects' | 'ownClusterId' | 'otherNodes'> {
   readonly catalog: Catalog;
   readonly router: Router;
   readonly identity: () => Identity;

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { EngineOverdue, callEngine, workFor } from '@coffer/core-engine-host';
-import { pauseOf, rejectIfPaused } from '@coffer/core-records';
-import type { MountEntry } from '@coffer/core-api';
+import { isRestored, pauseOf, rejectIfPaused } from '@coffer/core-records';
+import type { MountEntry, PauseSubject } from '@coffer/core-api';
 import { KeyedLock, backoffMs, sandboxHint } from '@coffer/kernel';
 import { NEVER_ABORTED, RequestError, badRequest } from '@coffer/sdk';
 import type { MountContext, Request } from '@coffer/sdk';
@@ -59,6 +59,17 @@ export class PluginMount {
     return live.entry;
   }
 
+  /** Whether its storage may have come with a snapshot, and hold another cluster's credentials. */
+  get isRestored(): boolean {
+    return isRestored(this.#deps, this.entry);
+  }
+
+  /** An auth method starts in a copy, since operators need their logins. */
+  get #startSubject(): PauseSubject {
+    const { entry } = this;
+    return { entry, isRestored: entry.table === 'secret' && this.isRestored };
+  }
+
   get leads(): boolean {
     return !this.#lead.aborted;
   }
@@ -98,9 +109,9 @@ export class PluginMount {
     if (this.leads) void (pauseOf(this.#deps, 'maintenance', subject) ? this.close() : this.#replace());
   }
 
-  /** Nothing could keep a plugin from acting on other systems, so none runs in a drill or under an import's hold. */
+  /** Nothing could keep a plugin from acting on other systems, so it does not run with another server's data. */
   #checkMayRun(): void {
-    rejectIfPaused(this.#deps, 'plugin-start', 'start its plugin', this);
+    rejectIfPaused(this.#deps, 'plugin-start', 'start its plugin', this.#startSubject);
     const refusal = this.context.system.connectionRefusal?.();
     if (refusal) throw refusal;
   }
@@ -125,7 +136,7 @@ export class PluginMount {
   /** The new process starts first: where that fails, the old one goes on serving. */
   async reload(): Promise<void> {
     if (!this.leads) throw notActive();
-    if (pauseOf(this.#deps, 'plugin-start', this)) return;
+    if (pauseOf(this.#deps, 'plugin-start', this.#startSubject)) return;
     this.#checkMayRun();
     const before = await this.#current?.catch(() => undefined);
     before?.backend.session.retire();

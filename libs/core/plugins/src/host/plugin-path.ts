@@ -178,9 +178,11 @@ async function handle(
   const { relativePath: path } = context;
   const operation = await operationOf(mount, access, fields, context);
   const revises = access !== 'unauthenticated' && WRITES.has(operation) && mount.entry.table === 'auth';
+  // Only the plugin knows which of its writes rotates a restored credential.
+  const intent = { ...issuing, onlyCreates: !(revises && mount.isRestored) };
   const { reply, issued, revision } = await mount.use((backend) =>
     // The transaction around this handler may run again; `outside` then has the first result.
-    context.outside(issuing, async (begin, signal): Promise<Handled> => {
+    context.outside(intent, async (begin, signal): Promise<Handled> => {
       // Another version may have started since the request was authorized.
       if (accessAt(mount.entry.external, path) !== access)
         throw new RequestError('unavailable', `the plugin of ${mount.context.path()} has just changed; try again`);

@@ -3,6 +3,7 @@ import { prefixOf } from '@coffer/core-router';
 import { badRequest } from '@coffer/sdk';
 import type { RequestError } from '@coffer/sdk';
 import { pauseOf, warningOf } from './pause-table.ts';
+import { awaitsTakeover } from './restored-work.ts';
 
 /** The commands that end pauses, for messages and conditions. */
 export const END_COMMANDS = {
@@ -15,6 +16,7 @@ export const END_COMMANDS = {
 const REMEDIES: Readonly<Partial<Record<PauseReason, string>>> = {
   'restore-hold': `. If no other cluster uses these credentials, "${END_COMMANDS['restore-hold']}" ends the quarantine`,
   'dr-drill': `. If no other cluster is the primary, "${END_COMMANDS['dr-drill']}" ends the drill`,
+  'takeover-pending': `. If this cluster replaces the original, run "${END_COMMANDS['takeover-pending']}"`,
   'import-hold': `: use the source server, or run "${END_COMMANDS['import-hold']}"`,
 };
 
@@ -30,6 +32,7 @@ const RELEASED: Readonly<Record<string, string>> = {
 const NAMES: Readonly<Partial<Record<PauseReason, string>>> = {
   'dr-drill': 'disaster recovery drill',
   'restore-hold': 'restore quarantine',
+  'takeover-pending': 'wait for a takeover',
   'import-hold': 'staged import',
   'clock-hold': 'clock grace period',
 };
@@ -50,13 +53,20 @@ export function pauseError(
   subject?: PauseSubject,
 ): RequestError | undefined {
   const reason = pauseOf(sources, kind, subject);
-  if (!reason) return undefined;
-  const text =
-    reason === 'import-hold' && subject?.entry
-      ? `the imported mount ${prefixOf(subject.entry)} cannot ${action} before the cut-over`
-      : `${causeOf(reason)}, so ${RELEASED[action] ?? `it cannot ${action}`}`;
-  return badRequest(pauseMessage(reason, text));
+  return reason && badRequest(pauseMessage(reason, refusalText(reason, action, subject)));
 }
+
+function refusalText(reason: PauseReason, action: string, subject?: PauseSubject): string {
+  if (reason === 'import-hold' && subject?.entry)
+    return `the imported mount ${prefixOf(subject.entry)} cannot ${action} before the cut-over`;
+  if (reason === 'takeover-pending')
+    return `this cluster is a copy, and the original may depend on what was restored, so it cannot ${action}`;
+  return `${causeOf(reason)}, so ${RELEASED[action] ?? `it cannot ${action}`}`;
+}
+
+/** The error for a change to what exists in another system; undefined unless this cluster waits for a takeover. */
+export const takeoverError = (sources: PauseSources, action: string): RequestError | undefined =>
+  awaitsTakeover(sources) ? pauseError(sources, 'external-call', action, { isRestored: true }) : undefined;
 
 /** @throws RequestError `bad-request`: see `pauseError` */
 export function rejectIfPaused(sources: PauseSources, kind: WorkKind, action: string, subject?: PauseSubject): void {

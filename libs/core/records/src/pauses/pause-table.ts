@@ -20,14 +20,14 @@ export const PAUSE_TABLE: Readonly<Record<WorkKind, Row>> = {
   // A successor may have renewed the token, and its revocation here would be reported as a lost write.
   'token-expiry': { stops: ['primary-unconfirmed', 'clock-hold'] },
   'lease-expiry': { stops: [...NOT_SOLE_PRIMARY, 'import-hold', 'clock-hold', 'takeover-pending'] },
-  'lease-request': { stops: ['import-hold'] },
-  'external-call': { stops: [...COPY, 'import-hold'] },
-  'plugin-start': { stops: ['import-hold'] },
+  'lease-request': { stops: ['import-hold', 'takeover-pending'] },
+  'external-call': { stops: [...COPY, 'import-hold', 'takeover-pending'] },
+  'plugin-start': { stops: ['import-hold', 'takeover-pending'] },
   'credential-signing': { stops: COPY },
   'key-use': { warns: COPY },
   issuance: { warns: COPY },
   'load-balancing': { stops: COPY },
-  sync: { stops: [...NOT_SOLE_PRIMARY, 'import-hold', 'sync-paused'] },
+  sync: { stops: [...NOT_SOLE_PRIMARY, 'import-hold', 'sync-paused', 'takeover-pending'] },
   webhook: { stops: [...NOT_SOLE_PRIMARY, 'webhook-paused'] },
   snapshot: { stops: [...NOT_SOLE_PRIMARY, 'snapshot-paused'] },
 };

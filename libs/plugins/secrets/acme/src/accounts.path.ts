@@ -68,7 +68,7 @@ export const accountPath = definePath('accounts/:name', {
       const given = { directoryUrl, caBundle: caBundle ?? '', contact };
       // A handler that runs again gets the first run's result, which may be about another account.
       const once = async <T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> => {
-        const done = await outside(registering, async (_begin, signal) => ({
+        const done = await outside({ ...registering, onlyCreates: !before }, async (_begin, signal) => ({
           key: before?.key,
           result: await work(signal),
         }));

@@ -27,6 +27,7 @@ import { newName } from './user-name.ts';
 const POLICY_NAME_MAX = 128;
 
 export const makingUser = defineIntent('user', {
+  onlyCreates: true,
   resource: ({ username }) => username,
   async undo(aws: Aws, user: IamUser, signal: AbortSignal) {
     await removeUser(aws, user, signal, { hasLease: false });

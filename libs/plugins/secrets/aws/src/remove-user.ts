@@ -69,6 +69,7 @@ const emptiedUsers = collection<IamUser>('emptied-user/');
 /** Removes an emptied user for certain, once AWS knows it everywhere. */
 export const removingEmptied = defineTask('emptied-user', {
   work: 'maintenance',
+  runsInCopy: true,
   async run(aws: Aws, id: string, { signal }): Promise<void> {
     const user = await emptiedUsers.get(aws.mount.view, id);
     if (user) await removeUser(aws, user, signal, { hasLease: false });

@@ -40,7 +40,7 @@ export interface Session {
 }
 
 /** Sessions end by themselves. They are asked for by an intent so that a handler that runs again gets the same one. */
-export const openingSession = defineIntent('session', { undo: () => undefined });
+export const openingSession = defineIntent('session', { onlyCreates: true, undo: () => undefined });
 
 export const sessionSecret = defineSecretType('session', { revoke: () => undefined });
 

@@ -1,5 +1,6 @@
 import { httpClient } from '@coffer/http-client';
 import type { HttpClientOptions } from '@coffer/http-client';
+import { badRequest } from '@coffer/sdk';
 import { describeEngine, openEngine } from '@coffer/testing';
 import type { EngineOptions, OpenEngine } from '@coffer/testing';
 import { AzureDirectory, NEW_TENANT } from '@coffer/testing/clouds';
@@ -128,6 +129,21 @@ describe('azure', () => {
     await write({ [nameField]: entry?.[nameField]?.toUpperCase() });
     await write({ [nameField]: name, [idField]: '' });
     expect((await engine.read('roles/dynamic'))?.data?.[list]).toMatchObject([{ [nameField]: name }]);
+  });
+
+  it("in a copy, issues credentials, and changes no application of the original's", async () => {
+    let isCopy = false;
+    await engine.close();
+    await mount({ system: { takeoverRefusal: () => (isCopy ? badRequest('a copy') : undefined) } });
+    await engine.update('roles/kept', { ...DYNAMIC, persist_app: true });
+    isCopy = true;
+    const ofOriginal = azure.state();
+    await expect(engine.update('roles/kept', roleList())).rejects.toThrow('a copy');
+    await expect(engine.delete('roles/kept')).rejects.toThrow('a copy');
+    await expect(engine.update('rotate-root', {})).rejects.toThrow('a copy');
+    await engine.update('roles/dynamic', DYNAMIC);
+    await engine.revoke(await engine.read('creds/dynamic'));
+    expect(azure.state()).toEqual(ofOriginal);
   });
 
   it('follows a group that was renamed in Azure', async () => {

@@ -110,7 +110,7 @@ export const credsPath = definePath('creds/:role', {
     handler: async (azure: Azure, { role: name }, context) => {
       const role = await roleOf(context.view, name);
       const lifetime = secretLifetime(role, azure.mount.system.maxLeaseTtlSeconds());
-      const issued = await context.outside(pendingRemoval, async (begin, signal) => {
+      const issued = await context.outside({ ...pendingRemoval, onlyCreates: true }, async (begin, signal) => {
         const tenant = await azure.tenant(signal);
         refuseOwnApplication(role, tenant.clientId);
         return { ...(await issue(new Creation(tenant, name, role, begin), role, lifetime)), server: tenant.server };

@@ -49,7 +49,8 @@ export async function replaceRole(
   wanted: Role | undefined,
 ): Promise<void> {
   const before = await roles.get(context.view, name);
-  const remaining = await context.outside(pendingRemoval, async (begin, signal) => {
+  const intent = { ...pendingRemoval, onlyCreates: !before?.persistent };
+  const remaining = await context.outside(intent, async (begin, signal) => {
     // The handler runs again after this work, and only the warnings of its last run are returned.
     const warnings: string[] = [];
     const warn = (text: string): void => void warnings.push(text);

@@ -6,7 +6,7 @@ import { ConsulApi } from './consul-api.ts';
 import type { Consul } from './consul.ts';
 
 /** Consul gives out its first token once: a handler that runs again gets the same one. Nothing can take it back. */
-export const bootstrapping = defineIntent('bootstrap', { undo: () => undefined });
+export const bootstrapping = defineIntent('bootstrap', { onlyCreates: true, undo: () => undefined });
 
 const fields = {
   address: field.string('Host and port of Consul, such as 127.0.0.1:8500.', { default: '', spelling: 'url' }),

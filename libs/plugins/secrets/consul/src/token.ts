@@ -22,7 +22,7 @@ async function remove(consul: Consul, token: Token, signal: AbortSignal): Promis
   await consul.through(route, (api) => api.deleteToken(token.accessor, token, signal));
 }
 
-export const makingToken = defineIntent('token', { latestMs: LATEST_MS, undo: remove });
+export const makingToken = defineIntent('token', { onlyCreates: true, latestMs: LATEST_MS, undo: remove });
 
 export const tokenSecret = defineSecretType('token', {
   async renew(_: Consul, { role: name }: Token, { view, incrementSeconds }) {

@@ -61,6 +61,7 @@ async function terminate(
 }
 
 export const delayedTermination = defineTask('terminate-sessions', {
+  runsInCopy: true,
   async run(database: Database, key: string, { signal }): Promise<void> {
     const { mount } = database;
     const found = await delayed.get(mount.view, key);
@@ -94,6 +95,8 @@ export async function terminateDelayed(
   try {
     for (const name of await delayed.list(view, `${dbName}/`)) {
       const found = await delayed.get(view, `${dbName}/${name}`);
+      const refusal = database.mount.system.takeoverRefusal?.();
+      if (refusal) throw refusal;
       if (found) await terminate(database, connection, found, signal);
     }
   } catch (error) {

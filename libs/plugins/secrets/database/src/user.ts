@@ -97,6 +97,7 @@ async function wasNotMade(database: Database, user: BegunUser, signal: AbortSign
 }
 
 export const makingUser = defineIntent('user', {
+  onlyCreates: true,
   latestMs: LATEST_MS,
   resource: nameKey,
   async undo(database: Database, user: BegunUser, signal: AbortSignal): Promise<void> {

@@ -74,6 +74,13 @@ async function provision(attempt: Attempt, change: Change, wanted: Account): Pro
   return equip(attempt, change, { ...account, project, email, createdMs }, needsRoles);
 }
 
+/** Whether a write leaves the keys and roles of existing service accounts as they are. */
+function onlyCreates({ kind, before, rotates }: Change, wanted: Account): boolean {
+  if (rotates) return false;
+  if (kind === 'static-account' && Object.keys(wanted.bindings).length > 0) return false;
+  return !before || before.bindingsHash === wanted.bindingsHash;
+}
+
 export async function writeAccount(
   gcp: Gcp,
   context: RequestContext,
@@ -81,7 +88,8 @@ export async function writeAccount(
   wanted: Account,
 ): Promise<ResponseWith | undefined> {
   const { kind, name, before } = change;
-  const { basis, account, unlisted } = await context.outside(creating, async (begin, signal) => ({
+  const intent = { ...creating, onlyCreates: onlyCreates(change, wanted) };
+  const { basis, account, unlisted } = await context.outside(intent, async (begin, signal) => ({
     basis: before?.revision,
     ...(await provision({ gcp, begin, signal }, change, wanted)),
   }));
@@ -166,6 +174,8 @@ export async function retire(
 ): Promise<ResponseWith | undefined> {
   if (!before) return undefined;
   const { items, warnings } = await scheduleRetirement(gcp, view, { kind, before }, after);
+  const refusal = items.length > 0 && gcp.mount.system.takeoverRefusal?.();
+  if (refusal) throw refusal;
   return {
     // These warnings are in the body, which Vault's clients show too: access remains that the caller meant to remove.
     async afterCommit() {

@@ -68,6 +68,7 @@ export async function tryCleanup(gcp: Gcp, id: string, signal: AbortSignal): Pro
 
 export const cleaningUp = defineTask('cleanup', {
   work: 'maintenance',
+  runsInCopy: true,
   async run(gcp: Gcp, id, { signal }): Promise<void> {
     const error = await tryCleanup(gcp, id, signal);
     if (error) throw error;

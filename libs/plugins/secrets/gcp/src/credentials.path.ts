@@ -42,7 +42,7 @@ function keyPath(kind: Kind, pattern: `${Kind}/:name/key` | 'key/:name'): PathDe
     const account = await requireAccount(context.view, kind, name, 'service_account_key');
     await refuseOwnAccount(gcp, kind, account.email, context.request.signal);
     const config = await configOf(context.view);
-    const key = await context.outside(creating, (begin, signal) =>
+    const key = await context.outside({ ...creating, onlyCreates: true }, (begin, signal) =>
       createKey({ gcp, begin, signal }, account, { keyAlgorithm: key_algorithm, privateKeyType: key_type }),
     );
     // A handler that runs again gets the key of its first run.

@@ -1,3 +1,4 @@
+import { badRequest } from '@coffer/sdk';
 import { KEYS, MockedMount, ROLESET, VIEWER, bind } from './gcp.fixture.ts';
 
 const TWO_ROLES = bind('projects/shop', 'roles/viewer', 'roles/browser');
@@ -48,6 +49,31 @@ it('deletes the accounts, keys and roles of a disabled mount, and goes on after 
   expect(await engine.list('roleset')).toEqual(['second']);
   await deleteAccounts();
   expect(stateOf(google)).toEqual(untouched);
+  await engine.close();
+});
+
+it("in a copy, creates keys and rolesets, and changes no account of the original's", async () => {
+  let isCopy = false;
+  const google = new MockedMount().withKeysAndNoLag();
+  const engine = await google.mount({ system: { takeoverRefusal: () => (isCopy ? badRequest('a copy') : undefined) } });
+  const app = { service_account_email: google.app.email, token_scopes: 'a', bindings: VIEWER };
+  await engine.update('roleset/tokens', ROLESET);
+  await engine.update('roleset/keys', { ...KEYS, project: 'shop', bindings: VIEWER });
+  await engine.update('static-account/app', app);
+  isCopy = true;
+  const ofOriginal = stateOf(google);
+  for (const path of ['roleset/tokens/rotate', 'roleset/tokens/rotate-key', 'config/rotate-root'])
+    await expect(engine.update(path, {})).rejects.toThrow('a copy');
+  for (const path of ['roleset/tokens', 'static-account/app']) {
+    await expect(engine.update(path, { bindings: TWO_ROLES })).rejects.toThrow('a copy');
+    await expect(engine.delete(path)).rejects.toThrow('a copy');
+  }
+  await expect(engine.update('static-account/second', app)).rejects.toThrow('a copy');
+  await engine.update('roleset/tokens', { token_scopes: 'b' });
+  await engine.revoke(await engine.read('roleset/keys/key'));
+  expect(stateOf(google)).toEqual(ofOriginal);
+  await engine.update('roleset/new', ROLESET);
+  expect(await engine.list('roleset')).toEqual(['keys', 'new', 'tokens']);
   await engine.close();
 });
 

@@ -24,6 +24,7 @@ const keyOf = ({ path }: MadeObject): string => encodeURIComponent(path);
 const LATEST_MS = 60_000;
 
 export const makingAccess = defineIntent('access', {
+  onlyCreates: true,
   latestMs: LATEST_MS,
   // The first object owns the others.
   resource: ({ objects }) => objects[0]?.path ?? '',

@@ -167,7 +167,7 @@ export async function takeOver(
   const { mount } = ldap;
   const { outside, view } = context;
   const { username } = account;
-  const taken = await outside(takingOver, async (begin, signal) => {
+  const taken = await outside({ ...takingOver, onlyCreates: keepsPassword }, async (begin, signal) => {
     const password = await newPassword(mount, await configOf(mount.view));
     return ldap.ask(signal, async (directory, config) => {
       const dn = await availableEntry(ldap, directory, config, account);

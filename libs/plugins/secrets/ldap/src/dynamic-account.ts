@@ -133,6 +133,7 @@ const needsAccount = (change: LdifChange, username: string): boolean =>
 const LATEST_MS = 60_000;
 
 export const makingAccount = defineIntent('account', {
+  onlyCreates: true,
   latestMs: LATEST_MS,
   resource: ({ username = '' }) => username,
   async undo(ldap: Ldap, { id, username = '', ldif, server }: Begun, signal: AbortSignal): Promise<void> {

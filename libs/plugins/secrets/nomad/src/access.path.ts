@@ -7,7 +7,7 @@ import type { Nomad } from './nomad.ts';
 import { roles } from './role.path.ts';
 
 /** Nomad returns its first token once: a handler that runs again gets the same one. It cannot be undone. */
-export const bootstrapping = defineIntent('bootstrap', { undo: () => undefined });
+export const bootstrapping = defineIntent('bootstrap', { onlyCreates: true, undo: () => undefined });
 
 const EMPTY: Access = { address: '', token: '', tokenNameMax: 0, caCert: '', clientCert: '', clientKey: '' };
 

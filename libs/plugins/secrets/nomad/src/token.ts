@@ -18,6 +18,7 @@ const LATEST_MS = 10_000;
 
 /** Nomad chooses the IDs, so a token whose response was lost can only be found by its name. */
 export const creatingToken = defineIntent('token', {
+  onlyCreates: true,
   latestMs: LATEST_MS,
   async undo(nomad: Nomad, begun: Token | (LeaseServer & { readonly name: string }), signal: AbortSignal) {
     await nomad.through(await nomad.servers.newest(begun.server), async (api) => {

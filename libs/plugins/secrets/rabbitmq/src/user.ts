@@ -27,6 +27,7 @@ export interface BegunUser extends User {
 const LATEST_MS = 10_000;
 
 export const makingUser = defineIntent('user', {
+  onlyCreates: true,
   latestMs: LATEST_MS,
   async undo(rabbitmq: Rabbitmq, begun: BegunUser, signal: AbortSignal): Promise<void> {
     const { username, passwordHash: hash, server } = begun;

@@ -127,6 +127,8 @@ export function defineSharedSecret<E extends { readonly mount: MountContext }, I
       const { mount } = engine;
       const { caller, request, view, nowMs } = context;
       if (!isShared || !caller?.entityId) return make(context);
+      // The stored secret may be the original cluster's, which no lease of a copy may end.
+      if (mount.system.takeoverRefusal?.()) return make(context);
       const key = `${name}/${caller.entityId}`;
       const text = JSON.stringify(role);
       const isGood = (found: Shared | undefined): found is Shared => found?.role === text && nowMs < found.replacedMs;

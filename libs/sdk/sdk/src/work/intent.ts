@@ -9,6 +9,11 @@ import type { StorageView } from '../storage-view.ts';
 export interface IntentType<E> {
   readonly kind: string;
   /**
+   * The effect creates something new, such as a user, and changes nothing that exists. A restored copy of a cluster
+   * rejects all other effects until it takes over. It has no effect in an external plugin.
+   */
+  readonly onlyCreates?: boolean;
+  /**
    * How long after it was given up an effect may still come to be, in milliseconds: a server gets a wish late, or the
    * node that was lost goes on. It is undone for the second time then. Where it is given, this also holds for an effect
    * that failed by any other error than `bad-request`. 10 minutes if left out.
@@ -56,6 +61,7 @@ export interface DefinedIntent<E, D extends object> extends IntentType<E> {
  *
  * @example
  *     export const makingUser = defineIntent('user', {
+ *       onlyCreates: true,
  *       undo: (database: Database, { name }: User) => database.dropUser(name),
  *     });
  *     // in a handler
@@ -72,6 +78,7 @@ export function defineIntent<E, D extends object>(
   spec:
     | {
         readonly undo: (engine: E, data: D, signal: AbortSignal) => MaybePromise<void>;
+        readonly onlyCreates?: boolean;
         readonly latestMs?: number;
         readonly resource?: (data: D) => string;
       }
@@ -81,7 +88,7 @@ export function defineIntent<E, D extends object>(
   assert('undo' in spec !== 'resume' in spec, 'an intent is undone or resumed');
   return Object.freeze({
     // What comes back is what `record` took: the type that the store forgets.
-    ...(spec as unknown as Pick<IntentType<E>, 'undo' | 'resume' | 'latestMs' | 'resource'>),
+    ...(spec as unknown as Pick<IntentType<E>, 'undo' | 'resume' | 'onlyCreates' | 'latestMs' | 'resource'>),
     kind,
     async record({ intents }: MountContext, data: D): Promise<RecordedIntent> {
       const id = await intents.record(kind, data as Readonly<Record<string, unknown>>);

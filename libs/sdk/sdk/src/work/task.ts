@@ -29,6 +29,11 @@ export interface TaskType<E> {
   /** Decides when it is paused; `scheduled` if left out. It has no effect in an external plugin. */
   readonly work?: BackgroundWork;
   /**
+   * In a restored copy of a cluster, the tasks of an engine with intents wait for the takeover. With this, those that
+   * the copy has scheduled run: they must only clean up what it has created. It has no effect in an external plugin.
+   */
+  readonly runsInCopy?: true;
+  /**
    * For `operator check`: the paths of root credentials that it could rotate, but that have no active schedule; '' for
    * the mount's only one. Ignored in an external plugin.
    */

@@ -17,7 +17,7 @@ import { toldToClient } from './refusals.ts';
 const POLL_SECONDS = 5;
 
 /** A provider forgets by itself a code that nobody uses. */
-export const askingForCode = defineIntent('oidc-device-code', { undo: () => undefined });
+export const askingForCode = defineIntent('oidc-device-code', { onlyCreates: true, undo: () => undefined });
 
 interface Begin {
   readonly engine: JwtMount;

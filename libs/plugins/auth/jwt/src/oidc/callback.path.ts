@@ -17,7 +17,7 @@ import type { Vouched } from './provider.ts';
 import { loginFailed } from './refusals.ts';
 
 /** A code is good once, so a handler that runs again gets the former answer. There is nothing to undo. */
-export const exchangingCode = defineIntent('oidc-code', { undo: () => undefined });
+export const exchangingCode = defineIntent('oidc-code', { onlyCreates: true, undo: () => undefined });
 
 /** Stands for a token that the provider sent by a form, in the place of a code. */
 const NO_CODE = 'no_code';
