@@ -78,11 +78,7 @@ export const tidy = [
   {
     files: ['{apps/{cli,ui,operator,injector,csi-provider},libs/clients/*}/src/**/*.{ts,tsx}'],
     // These map the texts of other programs to codes.
-    ignores: [
-      ...tests,
-      'libs/clients/api-client/src/{response-codes,transmit}.ts',
-      'libs/clients/import/src/verify/reader.ts',
-    ],
+    ignores: [...tests, 'libs/clients/api-client/src/{response-codes,transmit}.ts'],
     rules: { 'tidy/error-text': 'error' },
   },
   {

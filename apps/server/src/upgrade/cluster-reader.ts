@@ -1,7 +1,10 @@
 import { withEndSlash } from '@coffer/kernel';
 import type { JsonObject } from '@coffer/sdk';
 
-/** Sends a request to a server. The path may begin with a namespace. A request that got no response has no status. */
+/**
+ * Sends a request to a server. The path may begin with a namespace. The status is 404 exactly if `readObject` of
+ * `@coffer/import` finds the object absent. A request that got no response from the server has no status.
+ */
 export type ReadCluster = (
   method: 'GET' | 'LIST',
   path: string,

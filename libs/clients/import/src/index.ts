@@ -1,4 +1,5 @@
 export { PatientClient } from './client/patient-client.ts';
+export { UNSAFE_NAME, readObject } from './client/read-object.ts';
 export { openImport } from './run/open-import.ts';
 export { ImportError } from './run/import-error.ts';
 export type { Import, ImportOptions, RunOptions } from './run/open-import.ts';

@@ -1,7 +1,7 @@
 import { ApiClient, ApiError, ConnectionError } from '@coffer/api-client';
 import type { Data } from '@coffer/api-types';
-import { COFFER_VERSION, compareVersions, jsonObjectIn, messageOf } from '@coffer/kernel';
-import type { ReadCluster, UpgradeReport } from '@coffer/server/upgrade-check';
+import { COFFER_VERSION, compareVersions } from '@coffer/kernel';
+import type { UpgradeReport } from '@coffer/server/upgrade-check';
 import { CommandError, failure } from '../../command-error.ts';
 import type { Command } from '../../command.ts';
 import { NEVER_HELD } from '../../held-requests.ts';
@@ -42,18 +42,6 @@ function nodeClient(probe: ApiClient, address = probe.settings.address): ApiClie
   return new ApiClient({ ...settings, address, namespace: undefined, retriesMax: 0, timeoutMs: NODE_TIMEOUT_MS });
 }
 
-/** A request that fails is reported as unknown, and the check goes on. */
-function requestsOf(probe: ApiClient): ReadCluster {
-  return async (method, path) => {
-    try {
-      const { status, body } = await probe.sendRaw({ method, path });
-      return { ...jsonObjectIn(body.toString('utf8')), status };
-    } catch (error) {
-      return { errors: [messageOf(error)] };
-    }
-  };
-}
-
 /** `operator upgrade check`. */
 export const upgradeCheck: Command = {
   name: 'operator upgrade check',
@@ -71,7 +59,8 @@ export const upgradeCheck: Command = {
   arguments: { min: 0, max: 0 },
   async run({ probe, print }): Promise<number> {
     const { checkUpgrade } = await import('@coffer/server/upgrade-check');
-    const report = await checkUpgrade(requestsOf(probe), probe.settings.namespace ?? '');
+    const { clusterRequests } = await import('./cluster-requests.ts');
+    const report = await checkUpgrade(clusterRequests(probe), probe.settings.namespace ?? '');
     const release = await readRelease(nodeClient(probe));
     const disks = await checkDiskReserve((address) => nodeClient(probe, address));
     const complete = report.complete && !release.isUnknown;

@@ -1,8 +1,7 @@
-import { ApiError } from '@coffer/api-client';
-import type { ApiClient, RawAnswer } from '@coffer/api-client';
-import { Semaphore, inParallel, jsonObjectIn, systemClock } from '@coffer/kernel';
+import type { ApiClient, ApiError } from '@coffer/api-client';
+import { Semaphore, inParallel, systemClock } from '@coffer/kernel';
 import { PatientClient } from '../client/patient-client.ts';
-import { hasDotSegment } from '../source/dot-segments.ts';
+import { UNSAFE_NAME, readObject } from '../client/read-object.ts';
 import { isData } from '../verify/objects.ts';
 import type { Data } from '../verify/objects.ts';
 
@@ -21,7 +20,7 @@ export interface ExportOptions {
 
 export interface ReadOptions {
   readonly query?: Readonly<Record<string, string>>;
-  /** The status by which this route says that it has no object, besides 404. */
+  /** The status by which this route says that it has no object, besides those of `readObject`. */
   readonly absentStatus?: number | undefined;
   /** The route always has an object, so its absence is a failure. */
   readonly isRequired?: boolean;
@@ -84,18 +83,22 @@ export class ExportReader {
   /** @param path a folder's ends with a slash @returns undefined if there is no such object */
   async read(path: string, options: ReadOptions = {}): Promise<Data | undefined | typeof UNKNOWN> {
     if (this.isIgnored(path) && !options.isNeverIgnored) return UNKNOWN;
-    // The client would resolve these, and read another path.
-    if (hasDotSegment(path) || path.includes('//'))
-      return this.fail(path, 'its name has an empty, "." or ".." segment');
     const { query = {}, absentStatus, isRequired } = options;
     const request = { method: 'GET', path, query, headers: NEVER_HELD } as const;
-    try {
-      const response = await this.#reads.run(undefined, () => this.#client.transfer(request));
-      return this.#dataOf(path, response, options);
-    } catch (error) {
-      if (!(error instanceof ApiError) || error.has('invalid-token', 'sealed')) throw error;
-      const isAbsent = error.isMissing || (error.isFromServer && error.status === absentStatus);
-      return isAbsent && !isRequired ? undefined : this.fail(path, reasonOf(error));
+    const absentStatuses = absentStatus === undefined ? [] : [absentStatus];
+    const read = await this.#reads.run(undefined, () => readObject(this.#client, request, absentStatuses));
+    switch (read.kind) {
+      case 'found':
+        return this.#dataOf(path, read.response, options);
+      case 'absent':
+        return isRequired ? this.fail(path, 'it does not exist') : undefined;
+      case 'failed':
+        if (read.error.has('invalid-token', 'sealed')) throw read.error;
+        return this.fail(path, reasonOf(read.error));
+      case 'not-json':
+        return this.fail(path, 'the response has no data');
+      case 'unsafe-name':
+        return this.fail(path, UNSAFE_NAME);
     }
   }
 
@@ -120,11 +123,9 @@ export class ExportReader {
     return { names, isComplete };
   }
 
-  #dataOf(path: string, { status, body }: RawAnswer, options: ReadOptions): Data | undefined | typeof UNKNOWN {
-    if (status === 204 && !options.isRequired) return undefined;
-    const response = jsonObjectIn(body.toString('utf8'));
-    if (response?.wrap_info) return this.fail(path, 'it needs approval, or its response is wrapped');
-    if (!isData(response?.data)) return this.fail(path, 'the response has no data');
+  #dataOf(path: string, response: Data, options: ReadOptions): Data | typeof UNKNOWN {
+    if (response.wrap_info) return this.fail(path, 'it needs approval, or its response is wrapped');
+    if (!isData(response.data)) return this.fail(path, 'the response has no data');
     if (options.failsOnWarning && Array.isArray(response.warnings) && response.warnings.length > 0)
       return this.fail(path, 'the token may not see all of it');
     return response.data;

@@ -148,7 +148,7 @@ export const KINDS: Readonly<Record<string, KindRules>> = {
   'gcp/roleset/': { omit: ['service_account_email'] },
   'pki/issuer/': ISSUER,
   'pki/key/': { idField: 'key_id', named: { folder: 'key/', field: 'key_name' }, omit: ['private_key'] },
-  'ssh/config/ca': { absentStatus: 400, omit: ['issuer_id'] },
+  'ssh/config/ca': { omit: ['issuer_id'] },
   'ssh/config/issuers': { absentStatus: 400 },
   'ssh/issuer/': ISSUER,
   'transit/keys/': { omit: ['latest_version', 'keys', 'backup_info', 'restore_info'] },

@@ -16,14 +16,15 @@ describe('compareServers', () => {
     jest.restoreAllMocks();
   });
 
-  /** @param responses data by path; a number is a status, and 0 drops the connection */
-  async function serve(responses: Readonly<Record<string, object | number>>): Promise<ApiClient> {
+  /** @param responses data by path; a number is a status, 0 drops the connection, and a text is an error */
+  async function serve(responses: Readonly<Record<string, object | number | string>>): Promise<ApiClient> {
     const all: typeof responses = { 'auth/token/lookup-self': {}, 'sys/seal-status': {}, ...responses };
     const server = createServer(({ url = '', socket }, response) => {
       asked.push(url);
       const data = all[url.slice('/v1/'.length)] ?? 404;
       if (data === 0) socket.destroy();
       else if (typeof data === 'number') response.writeHead(data).end('{"errors":["canary"]}');
+      else if (typeof data === 'string') response.writeHead(400).end(JSON.stringify({ errors: [data] }));
       else response.end(JSON.stringify({ data }));
     });
     // On a busy machine, it would close a connection just as the client uses it again.
@@ -51,6 +52,16 @@ describe('compareServers', () => {
     ]);
     expect(comparison.parts).toContainEqual({ name: 'a/', equal: 0, different: 0, failed: 4, ignored: 0 });
     expect(JSON.stringify([asked, comparison])).not.toMatch(/v1\/db|canary/);
+  });
+
+  it.each([
+    ["keys haven't been configured yet", []],
+    ['plugin not found in the catalog', ['a/config/ca']],
+    ['the storage table does not exist', ['a/config/ca']],
+  ])('takes the error %j for a missing object only if it means that', async (error, unreadable) => {
+    const responses = { 'sys/mounts': { 'a/': { type: 'ssh' } }, 'a/config/ca': error };
+    const { failures } = await compareServers(await serve(responses), await serve(responses));
+    expect(failures.map(({ object }) => object)).toEqual(unreadable);
   });
 
   it('reads nothing in a mount that has another type in Coffer', async () => {

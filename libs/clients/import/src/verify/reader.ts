@@ -2,9 +2,9 @@ import { ApiError, ConnectionError } from '@coffer/api-client';
 import type { ApiClient, ApiRequest } from '@coffer/api-client';
 import { jsonObjectIn } from '@coffer/kernel';
 import { ReadClient } from '../client/read-client.ts';
+import { UNSAFE_NAME, readObject } from '../client/read-object.ts';
 import { NO_METHOD_STATUSES } from '../client/step-up-methods.ts';
 import type { ReadOptional } from '../client/step-up-methods.ts';
-import { hasDotSegment } from '../source/dot-segments.ts';
 import { SourceError } from '../source/source-error.ts';
 import { isData } from './objects.ts';
 import type { Data } from './objects.ts';
@@ -14,15 +14,8 @@ export class Unreadable extends Error {
   override readonly name = 'Unreadable';
 }
 
-/** How servers say that an object does not exist, other than with 404. */
-const ABSENT = new RegExp(
-  [
-    'invalid accessor|bad token|invalid lease|failed to find accessor entry',
-    "not (been )?configured|haven't been configured|no default issuer|configuration not found|does not exist|not found",
-    'no (configuration|config)',
-  ].join('|'),
-  'i',
-);
+/** Some routes of `sys/` have no envelope. */
+const dataOf = (response: Data): Data => (isData(response.data) ? response.data : response);
 
 /**
  * Reads one of the two servers. It sends GET, LIST, and the POST requests that look up an object.
@@ -78,10 +71,12 @@ export class Reader {
   async require(path: string): Promise<Data> {
     try {
       const { body } = await this.#client.transfer({ method: 'GET', path });
-      return this.#dataOf(body);
+      const response = jsonObjectIn(body.toString('utf8'));
+      if (!response) throw new ConnectionError(this.#notJson());
+      return dataOf(response);
     } catch (error) {
       if (error instanceof ApiError && error.status < 400) throw this.#fatal(new ConnectionError(this.#redirects()));
-      throw this.#fatal(error instanceof Unreadable ? new ConnectionError(error.message) : error);
+      throw this.#fatal(error);
     }
   }
 
@@ -90,31 +85,36 @@ export class Reader {
     return isOfSource ? new SourceError('unreadable', error.message, { cause: error }) : error;
   }
 
-  async #send(request: ApiRequest, absent: readonly number[] = [404]): Promise<Data | undefined> {
-    // The client would resolve these, and read another path.
-    if (hasDotSegment(request.path) || request.path.includes('//'))
-      throw new Unreadable('the name has an empty, "." or ".." segment');
-    try {
-      const { status, body } = await this.#client.transfer(request);
-      return status === 204 ? undefined : this.#dataOf(body);
-    } catch (error) {
-      if (!(error instanceof ApiError)) throw this.#fatal(error);
-      if (error.status < 400) throw new Unreadable(this.#redirects());
-      if (error.status === 404 && !error.isMissing)
-        throw new Unreadable(`a proxy sent the 404 response of ${this.#name}`);
-      if (absent.includes(error.status) || (!request.query?.list && ABSENT.test(error.errors.join()))) return undefined;
-      const hint = error.status === 403 ? ' (permission denied)' : '';
-      throw new Unreadable(`${this.#name} responded with status ${String(error.status)}${hint}`);
+  async #send(request: ApiRequest, absentStatuses?: readonly number[]): Promise<Data | undefined> {
+    const read = await readObject(this.#client, request, absentStatuses).catch((error: unknown) => {
+      throw this.#fatal(error);
+    });
+    switch (read.kind) {
+      case 'found':
+        return dataOf(read.response);
+      case 'absent':
+        return undefined;
+      case 'failed':
+        throw new Unreadable(this.#reasonOf(read.error));
+      case 'not-json':
+        throw new Unreadable(this.#notJson());
+      case 'unsafe-name':
+        throw new Unreadable(UNSAFE_NAME);
     }
+  }
+
+  #reasonOf({ status }: ApiError): string {
+    if (status < 400) return this.#redirects();
+    if (status === 404) return `a proxy sent the 404 response of ${this.#name}`;
+    const hint = status === 403 ? ' (permission denied)' : '';
+    return `${this.#name} responded with status ${String(status)}${hint}`;
   }
 
   #redirects(): string {
     return `${this.#name} redirects requests: give the address of its active node`;
   }
 
-  #dataOf(body: Buffer): Data {
-    const response = jsonObjectIn(body.toString('utf8'));
-    if (!response) throw new Unreadable(`the response of ${this.#name} is not JSON`);
-    return isData(response.data) ? response.data : response;
+  #notJson(): string {
+    return `the response of ${this.#name} is not JSON`;
   }
 }
