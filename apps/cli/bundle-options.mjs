@@ -95,24 +95,6 @@ const awsSchemas = {
   },
 };
 
-/**
- * Nest's console logger, which the server replaces, creates a date format when it loads. That reads ICU's list of locales, and takes 20 ms.
- * It is created when used instead.
- */
-const nestDateFormats = {
-  name: 'nest-date-formats',
-  setup(bundle) {
-    const eagerFormat = /(?<=^const dateTimeFormatter = )new Intl\.DateTimeFormat\([^;]*\)(?=;$)/m;
-    bundle.onLoad(
-      { filter: /node_modules\/@nestjs\/common\/.*\/format-log-timestamp\.util\.js$/ },
-      async ({ path }) => {
-        const source = await readFile(path, 'utf8');
-        return { contents: source.replace(eagerFormat, '{ format: (time) => $&.format(time) }') };
-      },
-    );
-  },
-};
-
 /** Half of the SQL Server client's code is for Microsoft Entra logins, which the database engine rejects (`fedauth`). */
 const tediousWithoutEntra = {
   name: 'tedious-without-entra',
@@ -245,7 +227,6 @@ export const bundleOptions = {
     levelDb,
     metadataFirst,
     awsSchemas,
-    nestDateFormats,
     tediousWithoutEntra,
     oursByNeed,
     nodeByNeed,
