@@ -377,7 +377,7 @@ describe('the agent', () => {
     [
       'a file',
       'auto_auth { METHOD }\ntemplate { source = "/none.tpl" destination = "x" }',
-      /none\.tpl: cannot be read: ENOENT/,
+      /none\.tpl: cannot be read: no such file or directory/,
     ],
     ['a method', 'auto_auth { method "magic" {} }', /:2:13: method "magic": expected one of approle,/],
     ['a stanza', 'auto_auth { METHOD\n sink "file" {} }', /:\d+:\d+: sink: expected config/],

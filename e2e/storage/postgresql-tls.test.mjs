@@ -121,6 +121,9 @@ describe('PostgreSQL by TLS', () => {
 
   it('names the file that is missing, and where the mistake is', async () => {
     const output = await ends(urlWith({ caFile: '/nowhere/ca.pem' }));
-    assert.match(output, /refused\.hcl:1:1: connection_url: sslrootcert: "\/nowhere\/ca\.pem" cannot be read: ENOENT/);
+    assert.match(
+      output,
+      /refused\.hcl:1:1: connection_url: sslrootcert: "\/nowhere\/ca\.pem" cannot be read: no such file or directory/,
+    );
   });
 });

@@ -1,10 +1,9 @@
-import { DurationError, parseDuration, parseTruth, readPemFile } from '@coffer/kernel';
+import { DurationError, parseDuration, parseTruth, readFailureOf, readPemFile } from '@coffer/kernel';
 import type { ClientSettings } from '@coffer/api-client';
 import { existsSync } from 'node:fs';
 import { fixedProxy, proxyFromEnvironment } from '@coffer/outbound';
 import { durationText } from './flags.ts';
 import type { FlagSpec, FlagValues } from './flags.ts';
-import { reason } from './key-values.ts';
 
 /** Flags of every command that talks to the server. */
 export const HTTP_FLAGS: readonly FlagSpec[] = [
@@ -187,7 +186,7 @@ function checkTlsFiles(tls: {
     try {
       readPemFile(path);
     } catch (error) {
-      throw refuse(`${path === tls.caCertFile ? 'Error loading CA File: ' : ''}open ${path}: ${reason(error)}`);
+      throw refuse(`${path === tls.caCertFile ? 'Error loading CA File: ' : ''}open ${path}: ${readFailureOf(error)}`);
     }
   }
   if (tls.caPath !== undefined && !existsSync(tls.caPath))

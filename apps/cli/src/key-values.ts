@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { exactNumber, parseExactJson } from '@coffer/api-client';
-import { UnreadableInputError, decodeText, decodeValue, jsonLosses, lossWarning, readLimited } from '@coffer/kernel';
+import { decodeText, decodeValue, jsonLosses, lossWarning, readFailureOf, readLimited } from '@coffer/kernel';
 import { NESTED_TOO_DEEPLY, isNestedTooDeeply } from '@coffer/kernel/nesting';
 import { UsageError } from './flags.ts';
 import type { Printer } from './output/printer.ts';
@@ -96,8 +96,8 @@ export function valueOf(text: string, input: ReadInput): string {
       // What names no file may be a password.
       throw new UsageError(
         isFile(text)
-          ? `error reading file: open ${text.slice(1)}: ${reason(error)}`
-          : `error reading file: ${reason(error)}. A value that starts with @ names a file; write \\@ for a literal @`,
+          ? `error reading file: open ${text.slice(1)}: ${readFailureOf(error)}`
+          : `error reading file: ${readFailureOf(error)}. A value that starts with @ names a file; write \\@ for a literal @`,
       );
     }
   }
@@ -129,23 +129,10 @@ export function readText(path: string, decode: (bytes: Buffer) => string): strin
   try {
     return decode(readLimited(path));
   } catch (error) {
-    throw new UsageError(`error reading file: open ${path}: ${reason(error)}`);
+    throw new UsageError(`error reading file: open ${path}: ${readFailureOf(error)}`);
   }
 }
 
 /** The code of a system error (`ENOENT`), wherever it was made; '' for other failures. */
 export const codeOf = (error: unknown): string =>
   typeof error === 'object' && error !== null && 'code' in error ? String(error.code) : '';
-
-/** Why a file could not be read, as Go says it. */
-export function reason(error: unknown): string {
-  if (error instanceof UnreadableInputError) return error.reason;
-  const code = codeOf(error);
-  return code === 'ENOENT'
-    ? 'no such file or directory'
-    : code === 'EACCES'
-      ? 'permission denied'
-      : code === 'EISDIR'
-        ? 'is a directory'
-        : code || 'unknown error';
-}

@@ -1,6 +1,5 @@
-import { UnreadableInputError, decodeText, parseBase64, readLimited } from '@coffer/kernel';
+import { UnreadableInputError, decodeText, parseBase64, readFailureOf, readLimited } from '@coffer/kernel';
 import { CommandError } from './command-error.ts';
-import { reason } from './key-values.ts';
 
 /**
  * Public PGP keys from files, in base64, as the API takes them. A file may be binary, armoured, or base64 already.
@@ -24,7 +23,7 @@ function readKey(path: string): string {
   try {
     bytes = readLimited(file);
   } catch (error) {
-    throw new CommandError(`error reading the PGP key ${file}: ${reason(error)}`, 1);
+    throw new CommandError(`error reading the PGP key ${file}: ${readFailureOf(error)}`, 1);
   }
   return keyInBase64(bytes, file);
 }

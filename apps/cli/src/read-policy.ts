@@ -1,7 +1,6 @@
-import { readLimited } from '@coffer/kernel';
+import { readFailureOf, readLimited } from '@coffer/kernel';
 import { CommandError } from './command-error.ts';
 import { UsageError } from './flags.ts';
-import { reason } from './key-values.ts';
 import type { ReadInput } from './standard-input.ts';
 
 /** The text of a policy file, or of standard input where the path is `-`. @throws CommandError */
@@ -11,7 +10,9 @@ export async function readPolicy(path: string, readInput: ReadInput): Promise<st
     return path === '-' ? readInput((bytes) => decodeHcl(bytes, 'standard input')) : decodeHcl(readLimited(path), path);
   } catch (error) {
     const cause =
-      error instanceof ConfigError || error instanceof UsageError ? error.message : `open ${path}: ${reason(error)}`;
+      error instanceof ConfigError || error instanceof UsageError
+        ? error.message
+        : `open ${path}: ${readFailureOf(error)}`;
     throw new CommandError(`Error opening policy file: ${cause}`);
   }
 }

@@ -2,9 +2,9 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { readTextFile, writeIfSpecial } from '@coffer/kernel';
+import { readFailureOf, readTextFile, writeIfSpecial } from '@coffer/kernel';
 import { SetupError } from './http-flags.ts';
-import { codeOf, reason } from './key-values.ts';
+import { codeOf } from './key-values.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -67,7 +67,7 @@ export async function helperProgram(env: Environment): Promise<string | undefine
     if (error instanceof ConfigError)
       throw new SetupError(`failed to get token helper: error loading config file: ${error.message}`);
     if (error instanceof SetupError) throw error;
-    throw new SetupError(`failed to get token helper: open ${path}: ${reason(error)}`);
+    throw new SetupError(`failed to get token helper: open ${path}: ${readFailureOf(error)}`);
   }
 }
 
@@ -79,7 +79,7 @@ export function fileHelper(path: string): TokenHelper {
         return readTextFile(path).trim() || undefined;
       } catch (error) {
         if (codeOf(error) === 'ENOENT') return undefined;
-        throw new SetupError(`failed to get token from token helper: open ${path}: ${reason(error)}`);
+        throw new SetupError(`failed to get token from token helper: open ${path}: ${readFailureOf(error)}`);
       }
     },
     store(token) {
@@ -90,7 +90,7 @@ export function fileHelper(path: string): TokenHelper {
         renameSync(temporary, path);
       } catch (error) {
         rmSync(temporary, { force: true });
-        throw new StoreError(`${path}: ${reason(error)}`);
+        throw new StoreError(`${path}: ${readFailureOf(error)}`);
       }
     },
   };

@@ -1,11 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { hclText } from '@coffer/config';
-import { withoutSlashes } from '@coffer/kernel';
+import { readFailureOf, withoutSlashes } from '@coffer/kernel';
 import type { CommandContext } from '../command.ts';
 import { CommandError, unlessNotFound, withErrorPrefix } from '../command-error.ts';
 import { cleanPath, orMissing } from '../commands/generic.ts';
 import { kvApiPath, locateKv } from '../commands/kv/kv-mount.ts';
-import { reason } from '../key-values.ts';
 import { tokenFile } from '../token-helper.ts';
 
 /** Exit code where the file cannot be written, as in Vault. */
@@ -28,7 +27,7 @@ export async function generateConfig(context: CommandContext): Promise<number> {
   try {
     writeFileSync(file, text);
   } catch (error) {
-    throw new CommandError(`Could not create configuration file "${file}": ${reason(error)}`, NOT_WRITTEN);
+    throw new CommandError(`Could not create configuration file "${file}": ${readFailureOf(error)}`, NOT_WRITTEN);
   }
   print.line(`Successfully generated "${file}" configuration file!`);
   print.error(

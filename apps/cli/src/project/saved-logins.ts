@@ -3,8 +3,8 @@ import { hash } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
+import { readFailureOf } from '@coffer/kernel';
 import type { Environment } from '../http-flags.ts';
-import { reason } from '../key-values.ts';
 import { StoreError, externalHelper, fileHelper, helperProgram } from '../token-helper.ts';
 import type { TokenHelper } from '../token-helper.ts';
 import type { Project, ProjectLogin } from './project-file.ts';
@@ -25,7 +25,7 @@ function entry(directory: string, key: string): TokenHelper {
       try {
         mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
       } catch (error) {
-        throw new StoreError(`${dirname(path)}: ${reason(error)}`);
+        throw new StoreError(`${dirname(path)}: ${readFailureOf(error)}`);
       }
       file.store(text);
     },

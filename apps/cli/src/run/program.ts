@@ -7,10 +7,10 @@ import {
   waitForExit,
 } from '@coffer/child-process';
 import type { Recipients, Started, StopTree } from '@coffer/child-process';
-import { isWindows } from '@coffer/kernel';
+import { isWindows, readFailureOf } from '@coffer/kernel';
 import { CommandError } from '../command-error.ts';
 import type { CommandContext } from '../command.ts';
-import { codeOf, reason } from '../key-values.ts';
+import { codeOf } from '../key-values.ts';
 import type { Variables } from './read-variables.ts';
 
 /** From SIGTERM to SIGKILL. */
@@ -65,7 +65,8 @@ export class Program {
     } catch (error) {
       const prefix = `Error starting ${JSON.stringify(name)}`;
       if (codeOf(error) === 'ENOENT') throw new CommandError(`${prefix}: command not found`, NOT_FOUND);
-      const cause = codeOf(error) === 'E2BIG' ? "the variables together exceed the system's limit" : reason(error);
+      const cause =
+        codeOf(error) === 'E2BIG' ? "the variables together exceed the system's limit" : readFailureOf(error);
       throw new CommandError(`${prefix}: ${cause}`, CANNOT_EXECUTE);
     } finally {
       await this.#stopSurvivors?.(GRACE_MS, 'SIGTERM', await this.#sigtermRecipients);

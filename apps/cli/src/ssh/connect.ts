@@ -5,13 +5,13 @@ import { homedir, tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { ApiError, ConnectionError } from '@coffer/api-client';
 import type { ApiResponse } from '@coffer/api-client';
-import { decodeText } from '@coffer/kernel';
+import { decodeText, readFailureOf } from '@coffer/kernel';
 import type { CommandContext } from '../command.ts';
 import { CommandError, withErrorPrefix } from '../command-error.ts';
 import { cleanPath } from '../commands/generic.ts';
 import { UsageError } from '../flags.ts';
 import { fromEnvironment } from '../http-flags.ts';
-import { readText, reason } from '../key-values.ts';
+import { readText } from '../key-values.ts';
 import { runAttached } from './run-attached.ts';
 import { sshTarget } from './target.ts';
 import type { SshTarget } from './target.ts';
@@ -35,7 +35,7 @@ async function addressOf(host: string): Promise<string> {
   try {
     return (await lookup(host, { order: 'ipv4first' })).address;
   } catch (error) {
-    throw new UsageError(`Error resolving the ssh hostname: "${host}" has no address (${reason(error)})`);
+    throw new UsageError(`Error resolving the ssh hostname: "${host}" has no address (${readFailureOf(error)})`);
   }
 }
 
@@ -60,7 +60,7 @@ async function run(
     if (code !== 0) print.error(`failed to run ssh command: exit status ${String(code)}`);
     return code;
   } catch (error) {
-    throw new CommandError(`failed to run ssh command: ${program}: ${reason(error)}`);
+    throw new CommandError(`failed to run ssh command: ${program}: ${readFailureOf(error)}`);
   }
 }
 

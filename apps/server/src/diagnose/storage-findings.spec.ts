@@ -24,7 +24,7 @@ it.each([
   ['"postgresql" { connection_url = "postgres://u:canary@db/x?sslmode=disable" }', /^warn .*PostgreSQL has no TLS/],
   [
     '"postgresql" { connection_url = "postgres://u:canary@db/x?sslmode=verify-full&sslrootcert=/nowhere/ca.pem" }',
-    /^fail .*c\.hcl:1:1: connection_url: sslrootcert: "\/nowhere\/ca\.pem" cannot be read: ENOENT/,
+    /^fail .*c\.hcl:1:1: connection_url: sslrootcert: "\/nowhere\/ca\.pem" cannot be read: no such file or directory/,
   ],
   ['"etcd" { address = "http://10.0.0.1:2379" }', /^warn the connection to etcd has no TLS/],
 ])('finds what is wrong with storage %j', (storage, expected) => {

@@ -53,7 +53,9 @@ it.each(['sslrootcert', 'sslcert', 'sslkey', 'sslcrl'])('names a missing file of
   const file = join(folder, 'a.pem');
   const connectionUrl = `postgres://user:canary@db/coffer?sslmode=verify-full&${name}=${file}`;
   const said = complaint(() => remoteSettings({ ...postgresql, connectionUrl }, undefined, {}));
-  expect(said).toContain(`coffer.hcl:3:7: connection_url: ${name}: "${file}" cannot be read: ENOENT`);
+  expect(said).toContain(
+    `coffer.hcl:3:7: connection_url: ${name}: "${file}" cannot be read: no such file or directory`,
+  );
   expect(said).not.toContain('canary');
   writeFileSync(file, 'x');
   expect(() => remoteSettings({ ...postgresql, connectionUrl }, undefined, {})).not.toThrow();
@@ -75,7 +77,7 @@ it('reads the certificates of etcd at the start, and anew when they are asked fo
   const tlsCaFile = join(folder, 'ca.pem');
   const config = { ...etcd, addresses: ['https://127.0.0.1:1'], tlsCaFile };
   expect(complaint(() => remoteSettings(config, undefined, {}))).toContain(
-    `coffer.hcl:3:7: tls_ca_file: "${tlsCaFile}" cannot be read: ENOENT`,
+    `coffer.hcl:3:7: tls_ca_file: "${tlsCaFile}" cannot be read: no such file or directory`,
   );
   writeFileSync(tlsCaFile, 'one');
   const { data } = remoteSettings(config, undefined, {});

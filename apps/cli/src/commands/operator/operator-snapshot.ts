@@ -5,12 +5,11 @@ import { dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { ApiError, ConnectionError, codesOf } from '@coffer/api-client';
 import type { ApiClient, ApiResponse } from '@coffer/api-client';
-import { jsonObjectIn, specialFileAt, syncPath, visibleLine } from '@coffer/kernel';
+import { jsonObjectIn, readFailureOf, specialFileAt, syncPath, visibleLine } from '@coffer/kernel';
 import type * as files from '@coffer/server/snapshot-files';
 import type { Command, CommandContext } from '../../command.ts';
 import { CommandError, withErrorPrefix } from '../../command-error.ts';
 import { UsageError } from '../../flags.ts';
-import { reason } from '../../key-values.ts';
 import { table, titledTable } from '../../output/table.ts';
 import { resumeRestored } from './resume-restored.ts';
 
@@ -44,7 +43,7 @@ export function openable(path: string, mode: number, failure: string): void {
   try {
     accessSync(path, mode);
   } catch (error) {
-    throw new CommandError(`${failure}: open ${path}: ${reason(error)}`);
+    throw new CommandError(`${failure}: open ${path}: ${readFailureOf(error)}`);
   }
 }
 

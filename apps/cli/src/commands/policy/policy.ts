@@ -1,9 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import type { RawAnswer } from '@coffer/api-client';
-import { foldName, readLimited } from '@coffer/kernel';
+import { foldName, readFailureOf, readLimited } from '@coffer/kernel';
 import type { Command } from '../../command.ts';
 import { CommandError, withErrorPrefix } from '../../command-error.ts';
-import { reason } from '../../key-values.ts';
 import { orMissing } from '../generic.ts';
 import { policyExplain } from './policy-explain.ts';
 import { policyHistoryCommands } from './policy-history.ts';
@@ -115,7 +114,7 @@ const fmt: Command = {
     try {
       bytes = readLimited(path);
     } catch (error) {
-      throw new CommandError(`Error reading source file: open ${path}: ${reason(error)}`, 1);
+      throw new CommandError(`Error reading source file: open ${path}: ${readFailureOf(error)}`, 1);
     }
     const [{ formatPolicy }, { ConfigError, decodeHcl }] = await Promise.all([
       import('../../policy-format.ts'),

@@ -1,12 +1,11 @@
 import { ApiError } from '@coffer/api-client';
 import type { ApiClient } from '@coffer/api-client';
 import { prettyJson, sortedMaps } from '@coffer/go-encodings';
-import { readTextFile } from '@coffer/kernel';
+import { readFailureOf, readTextFile } from '@coffer/kernel';
 import type { CommandContext } from '../../command.ts';
 import { CommandError, failure, withErrorPrefix } from '../../command-error.ts';
 import { cleanPath } from '../../commands/generic.ts';
 import { UsageError } from '../../flags.ts';
-import { reason } from '../../key-values.ts';
 import { titledTable } from '../../output/table.ts';
 import { codeOfStatus } from './finding.ts';
 import type { Finding, Status } from './finding.ts';
@@ -113,7 +112,7 @@ function readChanges(path: string): Data {
     if (typeof value === 'object' && value !== null && Object.values(value).every((one) => typeof one === 'object'))
       return value as Data;
   } catch (error) {
-    throw refuse(error instanceof SyntaxError ? error.message : reason(error));
+    throw refuse(error instanceof SyntaxError ? error.message : readFailureOf(error));
   }
   throw refuse('expected a JSON object with an object for each check');
 }

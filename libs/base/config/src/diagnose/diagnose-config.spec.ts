@@ -65,8 +65,8 @@ describe('a certificate', () => {
 
   it.each([
     ['server.pem', 'other.key', 'fail: $F/other.key is not the key of $F/server.pem'],
-    ['none.pem', 'server.key', 'fail: $F/none.pem cannot be read: ENOENT (no such file or directory)'],
-    ['server.pem', 'none.key', 'fail: $F/none.key cannot be read: ENOENT (no such file or directory)'],
+    ['none.pem', 'server.key', 'fail: $F/none.pem cannot be read: no such file or directory'],
+    ['server.pem', 'none.key', 'fail: $F/none.key cannot be read: no such file or directory'],
     ['garbage.pem', 'server.key', 'fail: $F/garbage.pem contains no valid certificate'],
     ['server.key', 'server.key', 'fail: $F/server.key contains no valid certificate'],
     ['server.pem', 'garbage.pem', 'fail: $F/garbage.pem contains no valid private key'],
@@ -153,7 +153,7 @@ describe('storage', () => {
       ),
     ).toEqual([
       'warn: http://a:8200 is contacted without TLS',
-      'fail: $F/none cannot be read: ENOENT (no such file or directory)',
+      'fail: $F/none cannot be read: no such file or directory',
       'fail: https://c:8200: only one of leader_client_cert and leader_client_key is set',
       'fail: https://d:99999 is not a valid address',
     ]);

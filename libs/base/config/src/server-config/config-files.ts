@@ -2,8 +2,7 @@ import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { ConfigError, parseHclOrJson } from '@coffer/hcl';
 import type { HclObject } from '@coffer/hcl';
-import { UnreadableInputError, readLimited } from '@coffer/kernel';
-import { codeOf } from '../error-code.ts';
+import { readFailureOf, readLimited } from '@coffer/kernel';
 import { decodeHcl } from '../hcl/decode-hcl.ts';
 
 /** A file and what it says. */
@@ -18,7 +17,7 @@ export function filesOf(path: string): readonly string[] {
   try {
     isFolder = statSync(path).isDirectory();
   } catch (error) {
-    throw new ConfigError(path, undefined, `cannot be read: ${codeOf(error)}`);
+    throw new ConfigError(path, undefined, `cannot be read: ${readFailureOf(error)}`);
   }
   if (!isFolder) return [path];
   try {
@@ -28,7 +27,7 @@ export function filesOf(path: string): readonly string[] {
       .map((name) => join(path, name))
       .filter((name) => !statSync(name).isDirectory());
   } catch (error) {
-    throw new ConfigError(path, undefined, `cannot be read: ${codeOf(error)}`);
+    throw new ConfigError(path, undefined, `cannot be read: ${readFailureOf(error)}`);
   }
 }
 
@@ -38,8 +37,7 @@ export function parseFile(name: string): ParsedFile {
   try {
     bytes = readLimited(name);
   } catch (error) {
-    const reason = error instanceof UnreadableInputError ? error.reason : codeOf(error);
-    throw new ConfigError(name, undefined, `cannot be read: ${reason}`);
+    throw new ConfigError(name, undefined, `cannot be read: ${readFailureOf(error)}`);
   }
   return { name, body: parseHclOrJson(decodeHcl(bytes, name), name) };
 }

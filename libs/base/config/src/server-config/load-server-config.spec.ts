@@ -345,7 +345,9 @@ describe('files and folders', () => {
   });
 
   it('refuses what cannot be read, and folders without a file', () => {
-    expect(complaint(() => loadServerConfig([join(folder, 'none')]))).toBe(`${folder}/none: cannot be read: ENOENT`);
+    expect(complaint(() => loadServerConfig([join(folder, 'none')]))).toBe(
+      `${folder}/none: cannot be read: no such file or directory`,
+    );
     expect(complaint(() => loadServerConfig([folder]))).toContain('expected at least one configuration file');
     const binary = write('b.hcl', new Uint8Array([0x61, 0xff, 0xfe]));
     expect(complaint(() => loadServerConfig([binary]))).toContain(`${binary}: it is not valid UTF-8`);

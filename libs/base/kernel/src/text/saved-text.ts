@@ -28,11 +28,10 @@ const FILE_ERRORS: Readonly<Record<string, string>> = {
   EISDIR: 'is a directory',
 };
 
-/** Why reading a file failed, for a message: the reason of an `UnreadableInputError`, or a code such as `ENOENT`. */
+/** Why reading a file failed, for a message. The common causes have Vault's words, and others their code. */
 export function readFailureOf(error: unknown): string {
   if (error instanceof UnreadableInputError) return error.reason;
   const code = (error as NodeJS.ErrnoException | undefined)?.code;
   if (code === undefined) return 'unknown error';
-  const meaning = FILE_ERRORS[code];
-  return (meaning === undefined ? code : `${code} (${meaning})`) + sandboxHint(error);
+  return (FILE_ERRORS[code] ?? code) + sandboxHint(error);
 }

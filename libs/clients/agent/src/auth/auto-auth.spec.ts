@@ -194,7 +194,9 @@ describe('auto-auth', () => {
 
   it('gives up at once where it is told to, and says why', async () => {
     rmSync(join(folder, 'role'));
-    await expect(auth({ exitOnError: true }).run(end.signal)).rejects.toThrow(/role cannot be read: ENOENT/);
+    await expect(auth({ exitOnError: true }).run(end.signal)).rejects.toThrow(
+      /role cannot be read: no such file or directory/,
+    );
     expect(server.seen).toEqual([]);
   });
 

@@ -172,7 +172,7 @@ describe('seal "gcpckms"', () => {
     [{ region: 'a/b' }, 'region | '],
     [{ key_ring: '' }, 'VAULT_GCPCKMS_SEAL_KEY_RING'],
     [{ crypto_key: '' }, 'VAULT_GCPCKMS_SEAL_CRYPTO_KEY'],
-    [{ credentials: '/nowhere' }, 'the file /nowhere cannot be read: ENOENT'],
+    [{ credentials: '/nowhere' }, 'the file /nowhere cannot be read: no such file or directory'],
     [{ credentials: '{"canary"' }, 'credentials | credentials: expected a Google credentials file'],
     [{ credentials: '{"type":"api_key"}' }, 'found "api_key"'],
     [{ credentials: '{"type":"authorized_user"}' }, 'expected client_id, client_secret, refresh_token'],

@@ -208,8 +208,8 @@ it.each([
   [`kv leaks -path=secret/../sys ${clean}`, '-path must be'],
   [`kv leaks -path=totp/code/a ${clean}`, 'is not in a KV mount'],
   [`kv leaks -path=secret -ignore=KEY ${clean}`, '-ignore must be'],
-  [`kv leaks -allow-incomplete -path=secret ${home}/absent`, 'ENOENT'],
-  [`kv leaks -path=secret ${home}`, 'EISDIR'],
+  [`kv leaks -allow-incomplete -path=secret ${home}/absent`, 'no such file or directory'],
+  [`kv leaks -path=secret ${home}`, 'is a directory'],
 ])('rejects bad input %#', async (line, message) => {
   expect(await coffer(line)).toMatchObject({ code: 1, err: expect.stringContaining(message) });
 });
