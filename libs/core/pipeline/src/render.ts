@@ -3,7 +3,7 @@ import type { MaybePromise } from '@coffer/kernel';
 import { describeDemand } from './describe-demand.ts';
 import { ErrorWithEtag } from './outcome.ts';
 import type { Answered, Outcome, Rendered } from './outcome.ts';
-import { ERRORS, errorsInAList, wantsDetails } from '@coffer/sdk';
+import { errorsInAList, wantsDetails } from '@coffer/sdk';
 import type { Detail, ErrorCode, RawResponse, Request, RequestError, Response, TokenAuth } from '@coffer/sdk';
 import { jsonLine } from './json-response.ts';
 
@@ -92,11 +92,10 @@ const warningDetailsOf = ({ response, details = [] }: Answered): readonly Detail
 ];
 
 /** Never the code itself: errors that must look alike, such as a lockout and a wrong password, differ in it. */
-function detailsOf({ code, message, detail }: RequestError): readonly Detail[] {
+function detailsOf({ code, detail }: RequestError): readonly Detail[] {
   if (detail) return [detail];
   const type = DETAIL_TYPES[code];
-  if (type !== undefined) return [{ type }];
-  return code === 'invalid-credentials' && message === ERRORS[code].text ? [{ type: 'wrong-password' }] : [];
+  return type === undefined ? [] : [{ type }];
 }
 
 /** An answer in the protocol's own form. */

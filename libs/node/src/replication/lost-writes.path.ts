@@ -73,7 +73,7 @@ async function showReport(replication: NodeReplication): Promise<ResponseOf<type
   const { objects, progress } = await assess(replication.deps, report.objects, () => primaryNowMs(replication));
   await storeProgress(replication, progress);
   const unhandled = objects.filter(({ status }) => !isHandled(status));
-  const reasons = [...whyOutdated(replication, report), ...report.incompleteReasons];
+  const reasons = [...whyOutdated(replication, report), ...report.incompleteReasons, ...(report.earlierReasons ?? [])];
   const incomplete =
     'this report is incomplete: secrets, keys, leases and revocations may have been lost that it does not list. ' +
     `The former state is in the snapshot at snapshot_path, on the node "${report.nodeId}"`;

@@ -26,7 +26,6 @@ import { digestOf, readReport } from './stored-report.ts';
 import type { Report, StoredObject } from './stored-report.ts';
 
 const ID_BYTES = 8;
-const EARLIER = 'an earlier report';
 
 /** The state that is about to replace this site's. */
 export interface NewState {
@@ -89,8 +88,8 @@ async function carryOver(
   const { objects } = await assess(deps, earlier.objects);
   const handled = new Set(objects.filter(({ status }) => isHandled(status)).map(({ id }) => id));
   for (const object of earlier.objects) if (!handled.has(object.id)) list.add(object);
-  const source = `${EARLIER} (${earlier.snapshotPath} on the node "${earlier.nodeId}")`;
-  return earlier.incompleteReasons.map((reason) => (reason.startsWith(EARLIER) ? reason : `${source}: ${reason}`));
+  const source = `an earlier report (${earlier.snapshotPath} on the node "${earlier.nodeId}")`;
+  return [...earlier.incompleteReasons.map((reason) => `${source}: ${reason}`), ...(earlier.earlierReasons ?? [])];
 }
 
 async function compare(
@@ -139,7 +138,8 @@ async function compare(
       promotedMs,
     });
   };
-  const reasons = new Set([...gapsOf(fork, differences), ...(await carryOver(await readReport(barrier), deps, list))]);
+  const reasons = new Set(gapsOf(fork, differences));
+  const earlierReasons = await carryOver(await readReport(barrier), deps, list);
   const describe: RecordDescriber['describe'] = (key, difference) =>
     describer.describe(key, difference).catch((error: unknown): readonly LostObject[] => {
       // One damaged record must not prevent the failback. The error's message could quote its plaintext.
@@ -164,6 +164,7 @@ async function compare(
     leasesToRevoke: created.slice(0, OBJECTS_MAX),
     revocationsToRepeat: ended.slice(0, OBJECTS_MAX),
     incompleteReasons: [...reasons],
+    earlierReasons,
     objects: withoutImpliedEndings(list.objects),
   };
 }
@@ -179,9 +180,13 @@ export async function buildReport(deps: RollbackDeps, state: NewState, fork: For
   } catch (error) {
     // Another attempt would fail too, and the site would never replicate again.
     if (!(error instanceof BarrierError && error.code === 'corrupt')) throw error;
-    const { objects = [], incompleteReasons: earlier = [] } = (await readReport(deps.barrier)) ?? {};
+    const {
+      objects = [],
+      incompleteReasons: earlier = [],
+      earlierReasons = [],
+    } = (await readReport(deps.barrier)) ?? {};
     const incompleteReasons = [`nothing was compared: ${error.message}`, ...earlier];
     const lists = { mounts: [], leasesToRevoke: [], revocationsToRepeat: [] };
-    return { ...saved, ...lists, forkWal: fork.wal ?? 0, objects, incompleteReasons };
+    return { ...saved, ...lists, forkWal: fork.wal ?? 0, objects, incompleteReasons, earlierReasons };
   }
 }

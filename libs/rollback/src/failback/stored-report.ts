@@ -50,6 +50,8 @@ export interface Report extends Omit<LostWrites, 'pages'> {
   /** This site's certificate at the time. It gets another one whenever it is linked. */
   readonly certificate?: string | undefined;
   readonly incompleteReasons: readonly string[];
+  /** Why the earlier reports that this one continues are incomplete. Each names its report. Optional in stored ones. */
+  readonly earlierReasons?: readonly string[];
   readonly objects: readonly StoredObject[];
 }
 

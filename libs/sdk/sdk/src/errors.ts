@@ -56,6 +56,9 @@ const bounded = (text: string): string => (text.length > TEXT_LENGTH_MAX ? `${te
 
 export type ErrorCode = keyof typeof ERRORS;
 
+/** These say what the default text of a code says, so an error with another text does not get them. */
+const DEFAULT_DETAILS: Partial<Record<ErrorCode, Detail>> = { 'invalid-credentials': { type: 'wrong-password' } };
+
 /**
  * A failure that the client is told. `clientText` crosses the wire; `cause` is for the operator's log alone.
  */
@@ -76,7 +79,7 @@ export class RequestError extends Error {
 
   constructor(
     code: ErrorCode,
-    clientText: string | readonly string[] = ERRORS[code].text,
+    ownText?: string | readonly string[],
     options: {
       readonly cause?: unknown;
       readonly data?: RequestError['data'];
@@ -85,6 +88,7 @@ export class RequestError extends Error {
       readonly detail?: Detail | undefined;
     } = {},
   ) {
+    const clientText = ownText ?? ERRORS[code].text;
     const texts = (typeof clientText === 'string' ? (clientText === '' ? [] : [clientText]) : clientText).map(bounded);
     super(texts.join('; ') || code, options.cause === undefined ? undefined : { cause: options.cause });
     this.code = code;
@@ -93,7 +97,8 @@ export class RequestError extends Error {
     if (options.data !== undefined) this.data = options.data;
     if (options.retryAfterSeconds !== undefined) this.retryAfterSeconds = options.retryAfterSeconds;
     if (options.raw !== undefined) this.raw = options.raw;
-    if (options.detail !== undefined) this.detail = options.detail;
+    const detail = options.detail ?? (ownText === undefined ? DEFAULT_DETAILS[code] : undefined);
+    if (detail !== undefined) this.detail = detail;
   }
 }
 
