@@ -1,3 +1,4 @@
+import { ApiError } from '@coffer/api-client';
 import { COFFER_VERSION, PREVIOUS_VERSION } from '@coffer/kernel';
 import { MIN_FORMAT } from '@coffer/server/upgrade-check';
 import type { CommandContext } from '../../command.ts';
@@ -25,20 +26,21 @@ const LOW_ON_SPACE = {
   'sys/metrics': { Gauges: [{ Name: 'vault.raft_storage.disk.reserve_bytes', Value: 50 << 20 }] },
 };
 
+/** @param body undefined for the page of a proxy */
+const notFound = (body: { errors: [] } | undefined): ApiError =>
+  new ApiError({ method: 'GET', url: '', status: 404 }, [], body);
+
 async function check(responses: Record<string, object>, format: 'table' | 'json' = 'table') {
   let out = '';
   const write = (text: string) => void (out += text);
-  const sendRaw = ({ path }: { path: string }) => {
-    const data = responses[path];
+  const transfer = ({ path }: { path: string }) => {
+    const data = responses[path] ?? notFound({ errors: [] });
     if (data instanceof Error) return Promise.reject(data);
-    return Promise.resolve({
-      status: data ? 200 : 404,
-      body: Buffer.from(JSON.stringify(data ? { data } : { errors: [] })),
-    });
+    return Promise.resolve({ status: 200, body: Buffer.from(JSON.stringify({ data })) });
   };
   const send = ({ path }: { path: string }) => Promise.resolve(responses[path] ?? { storage_type: 'inmem' });
   const print = new Printer(format, undefined, { out: write, exact: write, err: write }, undefined);
-  const code = await upgradeCheck.run({ print, probe: { send, sendRaw, settings: {} } } as unknown as CommandContext);
+  const code = await upgradeCheck.run({ print, probe: { send, transfer, settings: {} } } as unknown as CommandContext);
   return { code, out };
 }
 
@@ -57,6 +59,7 @@ describe('operator upgrade check', () => {
     ],
     [2, LOW_ON_SPACE, /Node a is below/],
     [1, { ...EMPTY, 'sys/mounts': new Error('connection reset') }, /incomplete.*sys\/mounts +connection reset/s],
+    [1, { ...EMPTY, 'sys/conditions': notFound(undefined) }, /incomplete.*sys\/conditions +status 404, from a proxy/s],
   ])('exits with %i (%#)', async (code, responses, text) => {
     expect(await check(responses)).toEqual({ code, out: expect.stringMatching(text) as string });
   });
