@@ -108,7 +108,7 @@ export class IncidentService implements CopyFinder {
     const { namespace, signal, deadlineMs } = context.request;
     const subject = await this.#resolved(query.subject, context);
     const revoker = new TokenRevoker(this.deps, context.token);
-    const deps = { ...this.deps, streams: this.#streams, marks: this.marksFor(context), revoker };
+    const deps = { ...this.#depsFor(context), revoker };
     const readSubject = async (): Promise<Investigation['subject']> => ({
       ...subject,
       ...(await storedSubject(deps, subject, namespace)),
@@ -123,7 +123,7 @@ export class IncidentService implements CopyFinder {
       // The search took time: the caller may have lost its rights.
       await reauthorize(context);
       const sessions = new OpenSessions(signal);
-      const findings = await new IncidentResponse({ ...deps, context, sessions }, investigation, actions).run();
+      const findings = await new IncidentResponse({ ...deps, sessions }, investigation, actions).run();
       const isOwn = investigation.family.tokens.some(({ stored }) => revoker.isCaller(stored));
       const notes = [...(isOwn ? [OWN_TOKEN] : []), ...revoker.warnings, ...sessions.notes];
       const doubts = [...this.doubts(), ...this.#unfencedSites(), ...sessions.doubts];
@@ -141,7 +141,7 @@ export class IncidentService implements CopyFinder {
   #handleValue(query: IncidentQuery, context: CoreRequestContext, actions?: Actions): Promise<IncidentReport> {
     const { subject, sinceMs, untilMs } = query;
     const { namespace, signal } = context.request;
-    const deps = { ...this.deps, streams: this.#streams, marks: this.marksFor(context), context };
+    const deps = this.#depsFor(context);
     return this.#inTurn(context.request, async () => {
       const scope = { device: await findDevice(deps.audit, query.device), namespace, sinceMs, untilMs, signal };
       const doubts = (): readonly string[] => [...this.doubts(), ...this.#unfencedSites()];
@@ -162,7 +162,7 @@ export class IncidentService implements CopyFinder {
     actions?: Actions,
   ): Promise<Trace> {
     const { signal, deadlineMs } = context.request;
-    const deps = { ...this.deps, streams: this.#streams, marks: this.marksFor(context), context };
+    const deps = this.#depsFor(context);
     const scope = { ...within, device: await searchableDevice(deps.audit, undefined), untilMs: undefined, signal };
     return this.#inTurn(context.request, async () => {
       const mounts = await scopeMounts(deps, within.namespace);
@@ -179,6 +179,11 @@ export class IncidentService implements CopyFinder {
     signal: AbortSignal,
   ): Promise<ReadonlyMap<string, FoundCopies>> {
     return CurrentCopies.find(this.deps, queries, signal);
+  }
+
+  /** What an investigation works with on behalf of one request. */
+  #depsFor(context: CoreRequestContext) {
+    return { ...this.deps, streams: this.#streams, marks: this.marksFor(context), context };
   }
 
   /** Replaces a name by the ID of its entity. Any other text without a slash may be the ID of a deleted entity. */
