@@ -2,7 +2,6 @@ import type { Finding, MountEntry } from '@coffer/core-api';
 import { pendingRotations } from '@coffer/core-mounts';
 import { ReadOnlyMountView, storagePrefixOf } from '@coffer/core-records';
 import { prefixOf } from '@coffer/core-router';
-import { loopShare } from '@coffer/kernel';
 import type { EngineType, ReadableView } from '@coffer/sdk';
 import type { NodeCondition } from './conditions/node-subject.ts';
 import { ROTATION_GRACE_MS, productionCheck } from './conditions/production-check.ts';
@@ -23,15 +22,13 @@ export const inEachMount =
   async ({ life, parts: { clock } }, within) => {
     const services = life.unsealed();
     const findings: Finding[] = [];
-    for (const namespace of [within, ...(await Array.fromAsync(services.namespaces.below(within)))])
-      for await (const { entry } of services.mounts.stored(namespace)) {
-        await loopShare();
-        const type = await services.mounts.typeOf(entry);
-        if (!type) continue;
-        const view = new ReadOnlyMountView(services.barrier, storagePrefixOf(entry));
-        for (const finding of await inspect({ entry, type, view }, services, clock.nowMs()))
-          findings.push({ ...finding, namespace: entry.namespace, path: prefixOf(entry) + (finding.path ?? '') });
-      }
+    for await (const entry of services.namespaces.mountsWithin(within)) {
+      const type = await services.mounts.typeOf(entry);
+      if (!type) continue;
+      const view = new ReadOnlyMountView(services.barrier, storagePrefixOf(entry));
+      for (const finding of await inspect({ entry, type, view }, services, clock.nowMs()))
+        findings.push({ ...finding, namespace: entry.namespace, path: prefixOf(entry) + (finding.path ?? '') });
+    }
     return findings;
   };
 

@@ -1,6 +1,7 @@
 import type { MaybePromise } from '@coffer/kernel';
 import type { NamespaceRef } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
+import type { MountEntry } from './mount-table.ts';
 import type { QuotaNamespace, TenantQuota } from './tenant-quotas.ts';
 
 /** Where a request goes: a namespace, and the path within. */
@@ -30,6 +31,13 @@ export interface NamespaceTree extends Namespaces {
   lineage(reader: Pick<Transaction, 'getParsed'>, id: string): Promise<readonly QuotaNamespace[]>;
   /** All descendants, each before its own. */
   below(parent: NamespaceRef): AsyncIterable<QuotaNamespace>;
+  /** A namespace, and then all its descendants. It shares the event loop. */
+  within(namespace: NamespaceRef): AsyncIterable<NamespaceRef>;
+  /**
+   * All mounts of those namespaces, as they are stored. It loads none: `Mounts.awaken` does, and the router knows only
+   * the mounts of loaded namespaces.
+   */
+  mountsWithin(namespace: NamespaceRef): AsyncIterable<MountEntry>;
   /** @throws RequestError `no-route` if the namespace is deleted; what `change` throws */
   changeQuota(
     tx: Transaction,

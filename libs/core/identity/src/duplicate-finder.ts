@@ -11,7 +11,7 @@ import { parseIds } from './records.ts';
 interface Deps {
   readonly backend: ParsingBackend;
   readonly router: () => Router;
-  readonly namespaces: () => Pick<NamespaceTree, 'below'>;
+  readonly namespaces: () => Pick<NamespaceTree, 'within'>;
 }
 
 /** The next ones are found when these have been merged. */
@@ -73,8 +73,7 @@ export class DuplicateFinder {
 
   async #scan(sharedKeys: Set<string>): Promise<void> {
     const { backend, namespaces } = this.#deps;
-    const descendants = await Array.fromAsync(namespaces().below(ROOT_NAMESPACE));
-    for (const namespace of [ROOT_NAMESPACE, ...descendants])
+    for await (const namespace of namespaces().within(ROOT_NAMESPACE))
       for await (const keys of entityAliases.nameKeys(backend, namespace.id)) {
         await loopShare();
         for (const key of keys.filter(isAddressKey)) if ((await this.#ownerIds(key)).length > 1) sharedKeys.add(key);

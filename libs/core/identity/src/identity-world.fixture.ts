@@ -1,8 +1,8 @@
 import { Readable } from 'node:stream';
+import type { LiveMount, OffLoop, Router } from '@coffer/core-api';
 import { silentLog, systemRandom } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
-import type { PathDeclaration, Request } from '@coffer/sdk';
-import type { LiveMount, OffLoop, Router } from '@coffer/core-api';
+import type { NamespaceRef, PathDeclaration, Request } from '@coffer/sdk';
 import { ManualClock, TestStore, askPaths, outcomeOf } from '@coffer/testing';
 import { createIdentityEngine } from './identity-engine.ts';
 import { IdentityService } from './identity-service.ts';
@@ -63,6 +63,7 @@ export function world(log = silentLog) {
       lineage: () => Promise.resolve([]),
       refuseEnding: () => undefined,
       below: () => Readable.from([]),
+      within: (top: NamespaceRef) => Readable.from([top]),
     }),
     tokens: () => ({
       all: () => Readable.from([]),

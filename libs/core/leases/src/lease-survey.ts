@@ -1,6 +1,5 @@
 import type { NamespaceRef } from '@coffer/sdk';
 import { countKeys, keyPages } from '@coffer/core-records';
-import { isNowhere } from '@coffer/core-router';
 import { EMPTY } from '@coffer/core-scheduler';
 import type { LeaseEntry, LeaseManager, NamespaceTree } from '@coffer/core-api';
 import type { ParsingBackend, Transactor } from '@coffer/storage';
@@ -13,7 +12,7 @@ const WRITTEN_AT_ONCE = 64;
 export interface LeaseSurveyDeps {
   readonly backend: ParsingBackend;
   readonly transactor: Transactor;
-  readonly namespaces: () => Pick<NamespaceTree, 'below' | 'byId' | 'childNames' | 'isThere' | 'resolve'>;
+  readonly namespaces: () => Pick<NamespaceTree, 'byId' | 'isThere' | 'resolve' | 'within'>;
 }
 
 export interface DueLease {
@@ -32,22 +31,16 @@ export class LeaseSurvey {
 
   /** Leases that could not be revoked in many attempts. @param isDeep also those of namespaces below */
   async irrevocable(limit: number, namespace: NamespaceRef, isDeep: boolean): Promise<readonly LeaseEntry[]> {
-    const prefix = irrevocableOf(namespace.id);
-    const keys = await this.#deps.backend.keys({
-      from: prefix,
-      to: endOf(prefix),
-      ...(Number.isFinite(limit) ? { limit } : {}),
-    });
+    const { backend, namespaces } = this.#deps;
     const leases: LeaseEntry[] = [];
-    for (const key of keys) {
-      const lease = await this.#deps.backend.getParsed(idKey(namespace.id, key.slice(prefix.length)), parseLease);
-      if (lease) leases.push(lease);
-    }
-    const namespaces = this.#deps.namespaces();
-    for (const name of isDeep ? await namespaces.childNames(namespace) : []) {
-      const { namespace: child } = await namespaces.resolve(namespace.path + name, '');
-      if (leases.length < limit && !isNowhere(child))
-        leases.push(...(await this.irrevocable(limit - leases.length, child, true)));
+    for await (const { id } of isDeep ? namespaces().within(namespace) : [namespace]) {
+      const prefix = irrevocableOf(id);
+      const page = Number.isFinite(limit) ? { limit: limit - leases.length } : {};
+      for (const key of await backend.keys({ from: prefix, to: endOf(prefix), ...page })) {
+        const lease = await backend.getParsed(idKey(id, key.slice(prefix.length)), parseLease);
+        if (lease) leases.push(lease);
+      }
+      if (leases.length >= limit) break;
     }
     return leases;
   }

@@ -1,8 +1,8 @@
+import type { LiveMount, Router, TokenRenewal } from '@coffer/core-api';
+import { nowhere } from '@coffer/core-router';
 import { silentLog, systemRandom } from '@coffer/kernel';
 import { ROOT_NAMESPACE, RequestError } from '@coffer/sdk';
 import type { EngineType, NamespaceRef } from '@coffer/sdk';
-import { nowhere } from '@coffer/core-router';
-import type { LiveMount, Router, TokenRenewal } from '@coffer/core-api';
 import { ManualClock, TestStore } from '@coffer/testing';
 import { LeaseService } from './lease-service.ts';
 
@@ -71,10 +71,9 @@ export function leaseWorld(store = new TestStore(), irrevocableSecondsMax?: numb
     transactor,
     router: () => router,
     namespaces: () => ({
-      below: () => ReadableStream.from([SHOP]),
+      within: (top) => ReadableStream.from(new Set([top, SHOP])),
       byId: (id) => [ROOT_NAMESPACE, SHOP].find((namespace) => namespace.id === id),
       isThere: () => true,
-      childNames: ({ path }) => (path === '' ? [SHOP.path] : []),
       resolve: (path) => ({ namespace: path === SHOP.path ? SHOP : nowhere(path), path: '' }),
     }),
     awaken: () => undefined,

@@ -39,8 +39,7 @@ export class RevocationIndex {
   async *roles(): AsyncGenerator<RoleLeases> {
     const { backend, namespaces } = this.#deps;
     if (!this.#isSeeded) {
-      this.#candidates.set(ROOT_NAMESPACE.id, Symbol());
-      for await (const { id } of namespaces().below(ROOT_NAMESPACE)) this.#candidates.set(id, Symbol());
+      for await (const { id } of namespaces().within(ROOT_NAMESPACE)) this.#candidates.set(id, Symbol());
       this.#isSeeded = true;
     }
     for (const [id, change] of this.#candidates) {

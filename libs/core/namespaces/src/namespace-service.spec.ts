@@ -1,7 +1,7 @@
-import { silentLog, systemRandom } from '@coffer/kernel';
+import type { MountEntry, Mounts } from '@coffer/core-api';
 import { placeOf } from '@coffer/core-records';
 import { isNowhere } from '@coffer/core-router';
-import type { Mounts } from '@coffer/core-api';
+import { silentLog, systemRandom } from '@coffer/kernel';
 import { ROOT_NAMESPACE, badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import { ManualClock, TestStore, loopIterationsDuring } from '@coffer/testing';
@@ -15,7 +15,8 @@ function world() {
   const trouble: { clear?: Error; leaving?: readonly string[] } = {};
   const cleared: string[] = [];
   const gone: string[] = [];
-  const mounts: Pick<Mounts, 'clear' | 'found' | 'leaving'> = {
+  const mounts: Pick<Mounts, 'clear' | 'found' | 'leaving' | 'stored'> = {
+    stored: ({ id }) => ReadableStream.from([{ entry: { uuid: `of ${id}` } as MountEntry, bytes: 1 }]),
     leaving: () => Promise.resolve(trouble.leaving ?? []),
     found: (_parent, _namespace, write) => transactor.run(write),
     clear: async ({ id, path }) => {
@@ -134,6 +135,17 @@ describe('names of namespaces', () => {
     for (let level = 0; level < levels; level++) above.push(await put(name, above.at(-1)));
     await expect(put(name, above.at(-1))).rejects.toThrow('expected at most 32 levels and 4096 URL-encoded bytes');
     expect(await namespaces.end(above.at(-2) ?? ROOT_NAMESPACE, name, 0)).toBe('in-progress');
+  });
+
+  it('are walked from one of them down, with their mounts', async () => {
+    const { put, namespaces } = world();
+    const team = await put('team');
+    const inner = await put('inner', team);
+    await put('team2');
+    const paths = await Array.fromAsync(namespaces.within(ROOT_NAMESPACE), ({ path }) => path);
+    expect(paths).toEqual(['', 'team/', 'team/inner/', 'team2/']);
+    const uuids = await Array.fromAsync(namespaces.mountsWithin(team), ({ uuid }) => uuid);
+    expect(uuids).toEqual([`of ${team.id}`, `of ${inner.id}`]);
   });
 
   it('may be long to say, and in any script', async () => {

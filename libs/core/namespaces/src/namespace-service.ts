@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
-import { equalInConstantTime, mapInSlices, whenReady, withoutEndSlashes } from '@coffer/kernel';
-import type { MaybePromise, Random } from '@coffer/kernel';
+import type { BuiltInMount, Located, MountEntry, Mounts, NamespaceTree, Router, TenantQuotas } from '@coffer/core-api';
 import { NAMESPACE_ID_LENGTH } from '@coffer/core-records';
 import { isNowhere, isWithin, namespacePathOf, nowhere } from '@coffer/core-router';
 import { EMPTY } from '@coffer/core-scheduler';
-import type { BuiltInMount, Located, Mounts, NamespaceTree, Router, TenantQuotas } from '@coffer/core-api';
+import { equalInConstantTime, loopShare, mapInSlices, whenReady, withoutEndSlashes } from '@coffer/kernel';
+import type { MaybePromise, Random } from '@coffer/kernel';
 import { ROOT_NAMESPACE, RequestError, badRequest } from '@coffer/sdk';
 import type { NamespaceRef, Page } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
@@ -33,7 +33,7 @@ export interface NamespaceServiceDeps extends NamespaceEnderDeps {
   readonly checkDeletion?: (namespace: NamespaceRef) => Promise<void>;
   readonly router: Pick<Router, 'mount'>;
   readonly builtIn: readonly Pick<BuiltInMount, 'path'>[];
-  readonly mounts: Pick<Mounts, 'clear' | 'found' | 'leaving'>;
+  readonly mounts: Pick<Mounts, 'clear' | 'found' | 'leaving' | 'stored'>;
 }
 
 type Reader = Pick<Transaction, 'getParsed' | 'list'>;
@@ -220,6 +220,22 @@ export class NamespaceService implements NamespaceTree {
       yield child;
       yield* this.below(child);
     }
+  }
+
+  async *within(top: NamespaceRef): AsyncGenerator<NamespaceRef> {
+    yield top;
+    for await (const namespace of this.below(top)) {
+      await loopShare();
+      yield namespace;
+    }
+  }
+
+  async *mountsWithin(top: NamespaceRef): AsyncGenerator<MountEntry> {
+    for await (const namespace of this.within(top))
+      for await (const { entry } of this.#deps.mounts.stored(namespace)) {
+        await loopShare();
+        yield entry;
+      }
   }
 
   /**

@@ -12,8 +12,7 @@ function nodeWithMountOf(version: string): PluginService {
       list: (prefix: string) => (prefix.endsWith('/secret/') ? ['old'] : []),
       getParsed: () => ENTRY,
     },
-    namespaces: () => ({ below: () => [] }),
-    mounts: () => ({ stored: () => [{ entry: mount }] }),
+    namespaces: () => ({ mountsWithin: () => [mount] }),
   };
   return { deps } as unknown as PluginService;
 }

@@ -29,10 +29,8 @@ export async function mountsOf(
     kind === DATABASE_KIND
       ? !external && Boolean(deps.plugins.info(table, type)?.databases?.length)
       : external !== undefined && table === kind && type === name;
-  const descendants = await Array.fromAsync(deps.namespaces().below(ROOT_NAMESPACE));
   const found: MountEntry[] = [];
-  for (const namespace of [ROOT_NAMESPACE, ...descendants])
-    for await (const { entry } of deps.mounts().stored(namespace)) if (usesPlugin(entry)) found.push(entry);
+  for await (const entry of deps.namespaces().mountsWithin(ROOT_NAMESPACE)) if (usesPlugin(entry)) found.push(entry);
   return found;
 }
 

@@ -19,7 +19,7 @@ export interface IndexBackfillDeps {
   readonly transactor: Transactor;
   readonly clock: Clock;
   readonly log: Log;
-  readonly namespaces: () => Pick<NamespaceTree, 'below'>;
+  readonly namespaces: () => Pick<NamespaceTree, 'within'>;
 }
 
 export interface BackfilledIndex {
@@ -77,8 +77,7 @@ export class IndexBackfill {
   async #run(signal: AbortSignal): Promise<void> {
     const { backend, namespaces, transactor } = this.#deps;
     if ((await this.isComplete()) || !(await formatAllows(backend, this.#index.feature))) return;
-    await this.#backfillNamespace(ROOT_NAMESPACE, signal);
-    for await (const namespace of namespaces().below(ROOT_NAMESPACE)) await this.#backfillNamespace(namespace, signal);
+    for await (const namespace of namespaces().within(ROOT_NAMESPACE)) await this.#backfillNamespace(namespace, signal);
     await transactor.run((tx) => {
       signal.throwIfAborted();
       tx.put(this.#index.completeRecord, encodeJson(true));

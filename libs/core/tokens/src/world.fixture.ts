@@ -185,9 +185,7 @@ export function worldOn<S extends ParsingBackend>(store: S, clock: ManualClock) 
     identity: () => identity,
     namespaces: () => ({
       byId: () => ROOT_NAMESPACE,
-      async *below() {
-        yield* await Promise.resolve([]);
-      },
+      within: (top) => ReadableStream.from([top]),
     }),
     secondFactor: () => secondFactor,
     router: () => router,

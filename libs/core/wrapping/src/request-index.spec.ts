@@ -1,3 +1,4 @@
+import type { NamespaceRef } from '@coffer/sdk';
 import { InmemBackend } from '@coffer/storage';
 import type { Backend } from '@coffer/storage';
 import { jest } from '@jest/globals';
@@ -8,7 +9,7 @@ function world() {
   const scan = jest.spyOn(backend, 'keys').mockResolvedValue([]);
   const unsubscribe = jest.fn();
   const subscribe = jest.spyOn(backend, 'subscribe').mockReturnValue(unsubscribe);
-  const namespaces = () => ({ childNames: () => [], resolve: () => Promise.reject(new Error('no child')) });
+  const namespaces = () => ({ within: (top: NamespaceRef) => ReadableStream.from([top]) });
   return { index: new RequestIndex({ backend, namespaces }, 'held/'), scan, subscribe, unsubscribe };
 }
 

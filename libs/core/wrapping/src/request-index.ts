@@ -1,6 +1,5 @@
 import type { NamespaceTree } from '@coffer/core-api';
 import { changedFolders, isRecordOf, keyPages, placeOf } from '@coffer/core-records';
-import { isNowhere } from '@coffer/core-router';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import type { Backend } from '@coffer/storage';
@@ -20,7 +19,7 @@ interface Index {
 
 export interface RequestIndexDeps {
   readonly backend: Pick<Backend, 'keys' | 'subscribe'>;
-  readonly namespaces: () => Pick<NamespaceTree, 'childNames' | 'resolve'>;
+  readonly namespaces: () => Pick<NamespaceTree, 'within'>;
 }
 
 /**
@@ -83,11 +82,6 @@ export class RequestIndex {
   }
 
   async #scanTree(namespace: NamespaceRef, keys: Set<string>): Promise<void> {
-    const { namespaces } = this.#deps;
-    await this.#scan(namespace.id, keys);
-    for (const name of await namespaces().childNames(namespace)) {
-      const { namespace: child } = await namespaces().resolve(`${namespace.path}${name}/`, '');
-      if (!isNowhere(child)) await this.#scanTree(child, keys);
-    }
+    for await (const { id } of this.#deps.namespaces().within(namespace)) await this.#scan(id, keys);
   }
 }

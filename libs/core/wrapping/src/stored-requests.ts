@@ -13,7 +13,7 @@ interface StoredRequestsDeps {
   /** Read beside the request's transaction, which would conflict with every response that is wrapped meanwhile. */
   readonly backend: Pick<ParsingBackend, 'keys' | 'getParsed' | 'subscribe'>;
   readonly tokens: Pick<TokenStore, 'bySaltedId'>;
-  readonly namespaces: () => Pick<NamespaceTree, 'byId' | 'childNames' | 'resolve' | 'refuseClosed'>;
+  readonly namespaces: () => Pick<NamespaceTree, 'byId' | 'refuseClosed' | 'within'>;
 }
 
 /** Lists the requests of a namespace and its open descendants: a policy can require its own groups' approval there. */

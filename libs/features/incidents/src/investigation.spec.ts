@@ -79,8 +79,7 @@ function investigation(namespace = ROOT_NAMESPACE, clock: Clock = systemClock): 
       },
       namespaces: {
         byId: (id) => [ROOT_NAMESPACE, TEAM].find((known) => known.id === id),
-        childNames: () => [],
-        resolve: () => ({ namespace, path: '' }),
+        within: (top) => ReadableStream.from([top]),
       },
     },
     { type: 'accessor', value: new Secret('leaked'), entityIds: [], tokens: [], leases: [] },

@@ -1,14 +1,13 @@
-import type { LiveMount, Mounts, PluginSource, Route, Router } from '@coffer/core-api';
+import type { LiveMount, Mounts, NamespaceTree, PluginSource, Route, Router } from '@coffer/core-api';
 import { isWithin, prefixOf } from '@coffer/core-router';
 import type { CredentialFields } from '@coffer/feature-log-search';
 import type { NamespaceRef, PathDeclaration } from '@coffer/sdk';
 import type { PathAccess } from './path-accesses.ts';
-import { namespacesWithin } from './stored-tokens.ts';
-import type { StoredTokensDeps } from './stored-tokens.ts';
 
-export interface ScopeMountsDeps extends Pick<StoredTokensDeps, 'namespaces'> {
+export interface ScopeMountsDeps {
+  readonly namespaces: Pick<NamespaceTree, 'mountsWithin'>;
   readonly router: Router;
-  readonly mounts: Pick<Mounts, 'awaken' | 'stored'>;
+  readonly mounts: Pick<Mounts, 'awaken'>;
   readonly plugins: Pick<PluginSource, 'engine'>;
 }
 
@@ -36,14 +35,13 @@ export async function scopeMounts(deps: ScopeMountsDeps, within: NamespaceRef): 
   const homes = new Map<string, NamespaceRef>();
   const certificateLogins: string[] = [];
   const types = new Set<readonly PathDeclaration<unknown>[]>(router.all(within).map(({ type }) => type.paths));
-  for await (const namespace of namespacesWithin(deps.namespaces, within))
-    for await (const { entry } of mounts.stored(namespace)) {
-      homes.set(entry.accessor, namespace);
-      const type = entry.external ? undefined : await plugins.engine(entry.table, entry.type);
-      if (type) types.add(type.paths);
-      if (type?.paths.some(({ login, clientCertificates }) => login && clientCertificates))
-        certificateLogins.push(namespace.path + prefixOf(entry));
-    }
+  for await (const entry of deps.namespaces.mountsWithin(within)) {
+    homes.set(entry.accessor, entry.namespace);
+    const type = entry.external ? undefined : await plugins.engine(entry.table, entry.type);
+    if (type) types.add(type.paths);
+    if (type?.paths.some(({ login, clientCertificates }) => login && clientCertificates))
+      certificateLogins.push(entry.namespace.path + prefixOf(entry));
+  }
   const issued = [...types].flat().flatMap(({ issues }) => (typeof issues === 'object' ? [issues] : []));
   const routeIn = ({ entry, prefix }: LiveMount, path: string): Route | undefined =>
     router.route(entry.namespace, prefix + path);

@@ -25,7 +25,7 @@ export interface StoredTokensDeps {
     TokenLineage,
     'descendants' | 'formerCreators'
   >;
-  readonly namespaces: Pick<NamespaceTree, 'childNames' | 'resolve'>;
+  readonly namespaces: Pick<NamespaceTree, 'within'>;
 }
 
 /** @param idFields see `IssuedCredential.loginField` */
@@ -59,18 +59,6 @@ export function storedOf(token: TokenEntry, idFields: readonly string[] = []): S
   };
 }
 
-/** A namespace and those below it. */
-export async function* namespacesWithin(
-  namespaces: StoredTokensDeps['namespaces'],
-  within: NamespaceRef,
-): AsyncGenerator<NamespaceRef> {
-  yield within;
-  for (const name of await namespaces.childNames(within)) {
-    const { namespace } = await namespaces.resolve(within.path + name, '');
-    if (namespace.id !== '') yield* namespacesWithin(namespaces, namespace);
-  }
-}
-
 /** The valid service tokens of a namespace and of those below it, and ended tokens that have descendants. */
 export async function* storedTokens(
   { tokens, namespaces }: StoredTokensDeps,
@@ -79,7 +67,7 @@ export async function* storedTokens(
 ): AsyncGenerator<StoredToken> {
   for await (const token of tokens.formerCreators())
     if (isWithin(token.namespace, within)) yield { ...token, isValid: false };
-  for await (const namespace of namespacesWithin(namespaces, within))
+  for await (const namespace of namespaces.within(within))
     for await (const token of tokens.revocable.all(namespace)) {
       await loopShare();
       yield storedOf(token, idFields);

@@ -59,7 +59,7 @@ export async function* ownedBy(
   ids?: readonly string[],
 ): AsyncIterable<OwnedObject> {
   if (!(await config.get(readerIn(deps.barrier, ROOT_NAMESPACE.id))) && !ids) return;
-  for (const namespace of [within, ...(await Array.fromAsync(deps.namespaces.below(within)))]) {
+  for await (const namespace of deps.namespaces.within(within)) {
     const view = readerIn(deps.barrier, namespace.id);
     for (const name of (await Array.fromAsync(idPages(view, destinations.prefix))).flat()) {
       const destination = await destinations.get(view, name);

@@ -36,8 +36,7 @@ export async function changeEach(
 /** Processes an entry of `REFRESHES`. The next leader starts an interrupted one again. */
 export async function refresh(deps: SyncDeps, name: string, dueMs: number): Promise<void> {
   if (name === ALL_DESTINATIONS) {
-    await refreshNamespace(deps, ROOT_NAMESPACE.id);
-    for await (const { id } of deps.namespaces.below(ROOT_NAMESPACE)) await refreshNamespace(deps, id);
+    for await (const { id } of deps.namespaces.within(ROOT_NAMESPACE)) await refreshNamespace(deps, id);
   } else {
     const slash = name.indexOf('/');
     const place = { namespaceId: name.slice(0, slash), destination: name.slice(slash + 1) };

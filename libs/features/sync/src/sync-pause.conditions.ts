@@ -18,9 +18,8 @@ export const syncPaused: ConditionType<SyncService> = {
     return [{ message, sinceMs: config.rolledBackMs, command: ['coffer write', '-f', 'sys/sync/resume'] }];
   },
   affects: async ({ deps: { barrier, namespaces } }, within) => {
-    const syncs = (id: string): Promise<boolean> => hasAny(readerIn(barrier, id), destinations.prefix);
-    if (await syncs(within.id)) return true;
-    for await (const { id } of namespaces.below(within)) if (await syncs(id)) return true;
+    for await (const { id } of namespaces.within(within))
+      if (await hasAny(readerIn(barrier, id), destinations.prefix)) return true;
     return false;
   },
 };

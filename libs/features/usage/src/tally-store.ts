@@ -138,7 +138,7 @@ export class TallyStore {
     await this.#segments.compactDue();
     const today = dayOf(confirmedMs(clock));
     if (today === this.#expiredDay) return;
-    for (const { id: namespaceId } of [ROOT_NAMESPACE, ...(await Array.fromAsync(namespaces.below(ROOT_NAMESPACE)))]) {
+    for await (const { id: namespaceId } of namespaces.within(ROOT_NAMESPACE)) {
       await this.#segments.expire(namespaceId);
       for await (const keys of bucketKeys(this.#deps, talliesPrefix(namespaceId)))
         for (const key of keys)

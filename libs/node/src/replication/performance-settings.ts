@@ -1,8 +1,9 @@
 import type { MountEntry } from '@coffer/core-api';
-import { loopShare, withEndSlash } from '@coffer/kernel';
+import { prefixOf } from '@coffer/core-router';
+import { withEndSlash } from '@coffer/kernel';
 import type { PerformanceConfig } from '@coffer/replication';
 import { ROOT_NAMESPACE, badRequest, field } from '@coffer/sdk';
-import type { FieldValues, NamespaceRef } from '@coffer/sdk';
+import type { FieldValues } from '@coffer/sdk';
 import type { NodeServices } from '../services.ts';
 import { inRange } from './primary.path.ts';
 
@@ -43,14 +44,7 @@ async function loginMount(sent: string, { namespaces, mounts, router }: NodeServ
 /** The path of a mount that an operator has marked as local, if there is one. */
 export async function findLocalMount({ namespaces, mounts }: NodeServices): Promise<string | undefined> {
   const isLocal = (entry: MountEntry): boolean => entry.local && !mounts.traitsOf(entry).isBuiltIn;
-  async function* all(): AsyncIterable<NamespaceRef> {
-    yield ROOT_NAMESPACE;
-    yield* namespaces.below(ROOT_NAMESPACE);
-  }
-  for await (const namespace of all())
-    for await (const { entry } of mounts.stored(namespace)) {
-      if (isLocal(entry)) return `${namespace.path}${entry.table === 'auth' ? 'auth/' : ''}${entry.path}`;
-      await loopShare();
-    }
+  for await (const entry of namespaces.mountsWithin(ROOT_NAMESPACE))
+    if (isLocal(entry)) return entry.namespace.path + prefixOf(entry);
   return undefined;
 }

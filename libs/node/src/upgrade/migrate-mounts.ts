@@ -1,8 +1,7 @@
 import type { MountEntry } from '@coffer/core-api';
 import { callEngine } from '@coffer/core-engine-host';
-import { AssertionFailure, loopShare } from '@coffer/kernel';
+import { AssertionFailure } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
-import type { NodeServices } from '../services.ts';
 import type { MigrationContext } from './migrations.ts';
 
 const MOUNT_MS_MAX = 10 * 60_000;
@@ -14,8 +13,7 @@ const MOUNT_MS_MAX = 10 * 60_000;
  */
 export async function migrateMounts(context: MigrationContext, name: string): Promise<void> {
   const failed: string[] = [];
-  for await (const entry of storedMounts(context.services)) {
-    await loopShare();
+  for await (const entry of context.services.namespaces.mountsWithin(ROOT_NAMESPACE)) {
     context.signal.throwIfAborted();
     try {
       await migrateMount(context, entry, name);
@@ -27,12 +25,6 @@ export async function migrateMounts(context: MigrationContext, name: string): Pr
     }
   }
   if (failed.length > 0) throw new Error(`these mounts were not migrated: ${failed.join(', ')}`);
-}
-
-async function* storedMounts({ mounts, namespaces }: NodeServices): AsyncGenerator<MountEntry> {
-  for await (const { entry } of mounts.stored(ROOT_NAMESPACE)) yield entry;
-  for await (const namespace of namespaces.below(ROOT_NAMESPACE))
-    for await (const { entry } of mounts.stored(namespace)) yield entry;
 }
 
 async function migrateMount(context: MigrationContext, entry: MountEntry, name: string): Promise<void> {

@@ -39,10 +39,9 @@ export class PresentState {
   static async of(deps: RollbackDeps): Promise<PresentState> {
     const services = deps.services();
     if (!services) throw new RequestError('sealed');
-    const namespaces = [ROOT_NAMESPACE, ...(await Array.fromAsync(services.namespaces.below(ROOT_NAMESPACE)))];
+    const namespaces = await Array.fromAsync(services.namespaces.within(ROOT_NAMESPACE));
     const mounts = new Map<string, MountEntry>();
-    for await (const namespace of inTurns(namespaces))
-      for await (const { entry } of services.mounts.stored(namespace)) mounts.set(entry.uuid, entry);
+    for await (const entry of services.namespaces.mountsWithin(ROOT_NAMESPACE)) mounts.set(entry.uuid, entry);
     return new PresentState(deps, services, namespaces, mounts);
   }
 

@@ -23,7 +23,7 @@ async function described(
 /** Returns the status of an object while the new primary has this record. */
 async function statusWith(object: LostObject | undefined, record: object | undefined): Promise<string> {
   const store = { get: (wanted: string) => (wanted === key && record ? encodeJson(record) : undefined) };
-  const services = { namespaces: { below: () => [] }, mounts: { stored: () => [] } };
+  const services = { namespaces: { within: (top: unknown) => [top], mountsWithin: () => [] } };
   const state = await PresentState.of({
     services: () => services,
     raft: store,

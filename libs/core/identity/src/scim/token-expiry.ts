@@ -77,13 +77,11 @@ export class ScimTokenExpiry {
   }
 
   async #checkAll(): Promise<void> {
-    await this.#check(ROOT_NAMESPACE);
-    for await (const namespace of this.#deps.namespaces().below(ROOT_NAMESPACE)) await this.#check(namespace);
+    for await (const namespace of this.#deps.namespaces().within(ROOT_NAMESPACE)) await this.#check(namespace);
   }
 
   async #check(namespace: NamespaceRef): Promise<void> {
     const { backend, log } = this.#deps;
-    await loopShare();
     for (const [name, client] of await scimClients.all(backend, namespace.id)) {
       this.namespaceIds.add(namespace.id);
       const { warning, expireTime = '' } = await this.statusOf(namespace, client);

@@ -12,7 +12,7 @@ export interface ScimTokenDeps {
   readonly backend: ParsingBackend;
   readonly transactor: Transactor;
   readonly tokens: () => Pick<KnownParts['tokens'], 'all' | 'byAccessor' | 'renewPeriodic'>;
-  readonly namespaces: () => Pick<KnownParts['namespaces'], 'below'>;
+  readonly namespaces: () => Pick<KnownParts['namespaces'], 'within'>;
   readonly clock: Clock;
   readonly log: Log;
 }

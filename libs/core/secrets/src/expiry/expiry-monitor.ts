@@ -3,7 +3,7 @@ import { MOUNT_RECORDS, encodeJson, isRecordOf, storagePrefixOf } from '@coffer/
 import { loopShare, trustedMs } from '@coffer/kernel';
 import type { CancelTimer, Log } from '@coffer/kernel';
 import { EXPIRY_PREFIX, ROOT_NAMESPACE, expiryChanges } from '@coffer/sdk';
-import type { NamespaceRef, SecretTree } from '@coffer/sdk';
+import type { SecretTree } from '@coffer/sdk';
 import type { AppliedBatch } from '@coffer/storage';
 import { ExpiryIndex } from './expiry-index.ts';
 import type { ExpiryCounts, ExpiryIndexDeps } from './expiry-index.ts';
@@ -14,8 +14,8 @@ const ROUND_MS = 10_000;
 const RETRY_MS = 60_000;
 
 export interface ExpiryMonitorDeps extends ExpiryIndexDeps {
-  readonly mounts: () => Pick<Mounts, 'stillServes' | 'stored' | 'live'>;
-  readonly namespaces: () => Pick<NamespaceTree, 'below'>;
+  readonly mounts: () => Pick<Mounts, 'stillServes' | 'live'>;
+  readonly namespaces: () => Pick<NamespaceTree, 'mountsWithin'>;
   readonly plugins: Pick<PluginSource, 'engine'>;
   readonly log: Log;
 }
@@ -99,20 +99,15 @@ export class ExpiryMonitor {
   }
 
   async #findMounts(): Promise<{ isIndexed: boolean }> {
-    const { barrier, mounts, namespaces } = this.#deps;
+    const { barrier, namespaces } = this.#deps;
     const isIndexed = (await barrier.get(EXPIRY_INDEXED_RECORD)) !== undefined;
-    const findIn = async (namespace: NamespaceRef): Promise<void> => {
+    for await (const entry of namespaces().mountsWithin(ROOT_NAMESPACE)) {
       this.#stopped.signal.throwIfAborted();
-      for await (const { entry } of mounts().stored(namespace)) {
-        await loopShare();
-        const tree = await this.#treeOf(entry);
-        if (!tree) continue;
-        if ((await this.#hasKeys(entry, EXPIRY_PREFIX)) || (!isIndexed && (await this.#hasKeys(entry, tree.prefix))))
-          this.#watched.set(entry.uuid, { entry, needsRebuild: !isIndexed, dueMs: 0 });
-      }
-    };
-    await findIn(ROOT_NAMESPACE);
-    for await (const namespace of namespaces().below(ROOT_NAMESPACE)) await findIn(namespace);
+      const tree = await this.#treeOf(entry);
+      if (!tree) continue;
+      if ((await this.#hasKeys(entry, EXPIRY_PREFIX)) || (!isIndexed && (await this.#hasKeys(entry, tree.prefix))))
+        this.#watched.set(entry.uuid, { entry, needsRebuild: !isIndexed, dueMs: 0 });
+    }
     return { isIndexed };
   }
 

@@ -21,7 +21,7 @@ import type { WithdrawalRecords } from './withdrawal-records.ts';
 export interface CleanupServices {
   readonly leases: () => LeasesByHolder & Pick<LeasesByToken, 'ofToken'> & TokensByPath;
   readonly identity: () => Pick<Identity, 'isBarred'>;
-  readonly namespaces: () => Pick<NamespaceTree, 'below' | 'byId'>;
+  readonly namespaces: () => Pick<NamespaceTree, 'byId' | 'within'>;
 }
 
 interface CleanupDeps extends TokenTaskDeps, CleanupServices {
@@ -100,8 +100,7 @@ export class WithdrawalCleanup {
     for (const id of new Set(tasks.map(({ namespaceId }) => namespaceId))) {
       const namespace = await namespaces.byId(id);
       if (!namespace) continue;
-      found.add(id);
-      for await (const below of namespaces.below(namespace)) found.add(below.id);
+      for await (const each of namespaces.within(namespace)) found.add(each.id);
     }
     return found;
   }

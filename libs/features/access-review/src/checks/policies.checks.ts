@@ -20,7 +20,7 @@ const inEachNamespace = (
   runbook: 'concepts/policy-warnings.md#production-checks',
   detect: async (deps, within) => {
     const findings: Finding[] = [];
-    for (const namespace of [within, ...(await Array.fromAsync(deps.namespaces().below(within)))])
+    for await (const namespace of deps.namespaces().within(within))
       for await (const finding of inspect(deps, namespace)) findings.push({ ...finding, namespace });
     return findings;
   },

@@ -6,7 +6,6 @@ import type { Clock } from '@coffer/kernel';
 import { RequestError, recordKeys } from '@coffer/sdk';
 import type { NamespaceRef, SecretTree } from '@coffer/sdk';
 import type { StoredSecret } from '../exposure-marks.ts';
-import { namespacesWithin } from '../stored-tokens.ts';
 import { cubbyholesIn, mountHolders, notesIn, revisionsIn, secretIdsIn, systemHolders, tokensIn } from './holders.ts';
 import type { Holder, HolderDeps } from './holders.ts';
 
@@ -52,7 +51,7 @@ export class StorageWalk {
   /** @throws the signal's reason */
   async run(within: NamespaceRef): Promise<void> {
     const { mounts, namespaces, router } = this.#deps;
-    for await (const namespace of this.#untilLate(namespacesWithin(namespaces, within))) {
+    for await (const namespace of this.#untilLate(namespaces.within(within))) {
       await mounts.awaken(namespace);
       for (const mount of router.all(namespace))
         await (mount.partOfCore ? this.#visitBuiltIn(mount) : this.#visitMount(mount));
