@@ -545,9 +545,9 @@ export class CofferNode implements NodeOperations, NodeStatus {
     this.#parts.log.error('sealing failed', { error });
   }
 
-  /** What the node has counted can be stored only while it has its keys. */
+  /** What parts hold in memory can be stored only while the node has its keys. */
   async #sealInOrder(): Promise<void> {
-    await this.#life.current?.usage.end();
+    await this.#life.current?.hooks.sealing();
     await this.#sealNow();
   }
 

@@ -226,11 +226,7 @@ export class ServiceLifecycle {
       await notifyRestored(this.#deps.parts.backend, services.events, log);
       const mark = await this.#deps.parts.backend.get(RESTORED_KEY);
       if (isRestoreMark(mark)) await services.audit.recordRestore();
-      if (mayLackWrites(mark)) {
-        await services.sync.pauseAfter(isRestoreMark(mark) ? 'restore' : 'promotion');
-        await services.secretRotations.noteRollback();
-        await services.usage.noteRollback();
-      }
+      if (mayLackWrites(mark)) await services.hooks.rolledBack(isRestoreMark(mark) ? 'restore' : 'promotion');
       await rotateRestored(this.#deps.barrier, log);
       await services.sequence.activate(this.effects);
       this.formats.activate();

@@ -1,12 +1,10 @@
-import { usingThenWipe } from '@coffer/kernel';
-import type { Clock, Log, Random } from '@coffer/kernel';
 import type { AesGcmBarrier } from '@coffer/barrier';
 import { DEFAULT_SIZE_LIMITS } from '@coffer/core-api';
-import { JudgedTransactor } from '@coffer/core-authorizer';
 import type {
   ActiveNode,
   BuiltInMount,
   ExternalEffects,
+  Hooks,
   NodeLockout,
   OtherNodes,
   PluginSettings,
@@ -14,14 +12,17 @@ import type {
   Sites,
   SizeLimits,
 } from '@coffer/core-api';
+import { JudgedTransactor } from '@coffer/core-authorizer';
 import { makeParts } from '@coffer/core-parts';
 import type { PartSequence, PartServices } from '@coffer/core-parts';
 import { StateTokens } from '@coffer/core-pipeline';
 import type { CoreServices, StatePosition } from '@coffer/core-pipeline';
-import { OptimisticTransactor } from '@coffer/storage';
-import type { Backend, HaCoordinator } from '@coffer/storage';
+import { usingThenWipe } from '@coffer/kernel';
+import type { Clock, Log, Random } from '@coffer/kernel';
 import type { Meter } from '@coffer/metrics';
 import type { ManagedKeyProviders, ReservedFolder } from '@coffer/sdk';
+import { OptimisticTransactor } from '@coffer/storage';
+import type { Backend, HaCoordinator } from '@coffer/storage';
 import { cubbyholeLimit } from './limits/cubbyhole-limit.ts';
 import { diskReserve } from './limits/disk-reserve.ts';
 import { metadataLimit } from './limits/metadata-limit.ts';
@@ -69,6 +70,7 @@ export interface ServiceDeps {
 /** The services of an unsealed node: those of the core's parts, and what they stand on. */
 export interface NodeServices extends PartServices, Omit<CoreServices, keyof PartServices> {
   readonly transactor: OptimisticTransactor;
+  readonly hooks: Hooks;
   /** Their life, from starting to ending. */
   readonly sequence: PartSequence;
 }
@@ -88,7 +90,7 @@ export function makeServices(deps: ServiceDeps): NodeServices {
     barrier.derive('state-index', STATE_KEY_BYTES).reveal(),
     (key) => new StateTokens(key, clusterId, deps.ownClusterId, deps.positionAt),
   );
-  const { services, stages, sequence } = makeParts({
+  const { services, stages, hooks, sequence } = makeParts({
     barrier,
     transactor: new JudgedTransactor(transactor),
     clock: deps.clock,
@@ -127,6 +129,7 @@ export function makeServices(deps: ServiceDeps): NodeServices {
   return {
     ...services,
     stages,
+    hooks,
     sequence,
     barrier,
     transactor,

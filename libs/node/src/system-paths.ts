@@ -1,5 +1,6 @@
 import { wellKnownLabels } from '@coffer/core-mounts';
 import { pathsOfParts } from '@coffer/core-parts';
+import { recoverPaths } from '@coffer/core-secrets';
 import {
   absentFeaturePaths,
   activationFlagPaths,
@@ -37,7 +38,6 @@ import {
   versionHistoryPaths,
 } from '@coffer/core-system';
 import type { Counters, Introspection, NodeOperations } from '@coffer/core-system';
-import { recoverPaths } from '@coffer/core-secrets';
 import { withEffect } from '@coffer/sdk';
 import type { PathDeclaration } from '@coffer/sdk';
 import type { DecryptionCheck } from './integrity/decryption-check.ts';
@@ -62,6 +62,7 @@ import { checkPaths } from './conditions/checks.path.ts';
 import { conditionsPath } from './conditions/conditions.path.ts';
 import { publicConditions } from './conditions/visible-conditions.ts';
 import { derivationKeyPath } from './seals/derivation-key.path.ts';
+import { withNodesLeaving } from './cluster/leaving-nodes.ts';
 
 /** What `sys/` needs besides the node and its services. */
 export interface SystemParts extends Pick<
@@ -105,7 +106,7 @@ export function systemPaths(
   const mountDeps = {
     mounts,
     leases,
-    sync: () => services().sync,
+    hooks: () => services().hooks,
     managedKeys,
     hasServingSites,
     plugins: parts.plugins,
@@ -157,7 +158,7 @@ function storagePaths(services: () => NodeServices, parts: SystemParts): readonl
   if (!raft) return [];
   const decryption = (): DecryptionCheck['status'] => parts.decryptionCheck?.status;
   return withEffect('site', [
-    ...raftPaths(raft, (serverId, remove) => services().usage.withNodesLeaving((id) => id === serverId, remove)),
+    ...raftPaths(raft, (serverId, remove) => withNodesLeaving(services().hooks, (id) => id === serverId, remove)),
     ...raftStatusPaths(raft, () => services().audit.figures.freeBytes, decryption),
     ...raftVerifyPaths(raft, decryption, (keys, context) => nameRecords(keys, services(), context)),
     ...autopilotPaths(raft),

@@ -1,34 +1,39 @@
-import { assert } from '@coffer/kernel';
-import type { BuiltInMount, DependentFinder, KnownParts, PartContext, PartStages } from '@coffer/core-api';
+import type { BuiltInMount, DependentFinder, Hooks, KnownParts, PartContext, PartStages } from '@coffer/core-api';
 import type { ServedWork } from '@coffer/core-define-part';
+import { assert } from '@coffer/kernel';
+import type { Reading } from '@coffer/metrics';
 import type { PathDeclaration } from '@coffer/sdk';
 import { CORE_PARTS } from './core-parts.ts';
 import type { PartServices } from './core-parts.ts';
 import { inOrder } from './in-order.ts';
+import { joinHooks } from './join-hooks.ts';
 import { PartSequence } from './part-sequence.ts';
 
 /** Makes the parts of a node that was just unsealed. Nothing runs yet. */
-export function makeParts(given: Omit<PartContext, 'dependentFinders'>): {
+export function makeParts(given: Omit<PartContext, 'dependentFinders' | 'hooks'>): {
   readonly services: PartServices;
   readonly stages: PartStages;
+  readonly hooks: Hooks;
   readonly sequence: PartSequence;
 } {
   // Filled below: parts are made in an order in which each finds what it needs.
   const services = {} as PartServices;
   const known: KnownParts = services;
   const dependentFinders: DependentFinder[] = [];
-  const context = { ...given, dependentFinders };
+  const partHooks: Partial<Hooks>[] = [];
+  const context = { ...given, hooks: joinHooks(partHooks), dependentFinders };
   const mounts = mountsOfParts(context, known, () => services);
   const whole = { ...context, builtIn: [...context.builtIn, ...mounts] };
   const stages: PartStages = {};
   const parts = inOrder(CORE_PARTS).map((part) => {
-    const { service, stages: own, dependents, ...life } = part.make(whole, known);
+    const { service, stages: own, dependents, hooks, ...life } = part.make(whole, known);
     Object.assign(services, { [part.name]: service });
     Object.assign(stages, own);
     if (dependents) dependentFinders.push(dependents);
+    if (hooks) partHooks.push(hooks);
     return { name: part.name, ...life };
   });
-  return { services, stages, sequence: new PartSequence(parts, context.log) };
+  return { services, stages, hooks: context.hooks, sequence: new PartSequence(parts, context.log) };
 }
 
 /** Mounts that speak for parts, each with the paths that other parts add to it. */
@@ -67,4 +72,9 @@ export function workOfParts(services: () => PartServices): ServedWork {
     taskTypes: all.flatMap(({ taskTypes }) => taskTypes),
     intentTypes: all.flatMap(({ intentTypes }) => intentTypes),
   };
+}
+
+/** The gauges that parts declare. @param services undefined while the node is sealed */
+export function readingsOfParts(services: PartServices | undefined): readonly Reading[] {
+  return CORE_PARTS.flatMap((part) => part.readings(services));
 }

@@ -9,6 +9,12 @@ export type EventOrigin = Pick<
   'namespace' | 'table' | 'path' | 'type' | 'accessor' | 'pluginVersion' | 'options'
 >;
 
+/**
+ * Stored flags that each change of a secret reads anyway. A part sets its own with its first record, so that its
+ * `secretChanged` hook reads nothing until then.
+ */
+export type ChangeFlags = Readonly<Record<`has${string}`, true | undefined>>;
+
 /** Has those who listen hear of what mounts do. */
 export interface EventSender {
   /**
@@ -16,10 +22,6 @@ export interface EventSender {
    * where somebody begins to listen meanwhile.
    */
   send(tx: Transaction, from: EventOrigin, event: MountEvent): MaybePromise<void>;
-  /** From this transaction on, secrets sync gets the events too. */
-  enableSync(tx: Transaction): Promise<void>;
-  /** The same for secret rotations. */
-  enableRotations(tx: Transaction): Promise<void>;
-  /** Removes the webhooks of a namespace that is gone. */
-  forgetNamespace(tx: Transaction, path: string): MaybePromise<void>;
+  /** Sets one of the `ChangeFlags`, for good. */
+  setFlag(tx: Transaction, flag: keyof ChangeFlags): Promise<void>;
 }

@@ -118,8 +118,6 @@ export interface ExternalPlugins {
    * @throws RequestError `bad-request` if the plugin is not registered, or not allowed in the namespace
    */
   check(kind: CatalogKind, name: string, version: string, namespace: NamespaceRef): Promise<PluginCheckResult>;
-  /** @throws RequestError `bad-request` where the mount's plugin may not run in that namespace */
-  checkMove(entry: MountEntry, to: NamespaceRef): Promise<void>;
   /** Loads the plugin host at the first call. */
   mountType(kind: 'secret' | 'auth'): Promise<MountType>;
   /** @param entry of the mount that uses them, as is `system` */

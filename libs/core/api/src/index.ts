@@ -30,6 +30,7 @@ export * from './authorization.ts';
 export * from './known-parts.ts';
 export * from './off-loop.ts';
 export * from './part-context.ts';
+export type * from './hooks.ts';
 export * from './pauses.ts';
 export * from './part-stage.ts';
 export * from './receipts.ts';

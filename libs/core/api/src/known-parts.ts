@@ -19,7 +19,7 @@ import type {
 } from './leases.ts';
 import type { Mounts, RoutingTable } from './mount-table.ts';
 import type { NamespaceTree } from './namespaces.ts';
-import type { OwnedObjects, Owners } from './owners.ts';
+import type { Owners } from './owners.ts';
 import type { PolicyStore } from './policies.ts';
 import type { SecondFactor } from './second-factor.ts';
 import type { SecretRotations } from './secret-rotations.ts';
@@ -50,7 +50,7 @@ export interface KnownParts {
   readonly clients: Clients;
   readonly dependents: Dependents;
   readonly router: RoutingTable;
-  readonly events: EventSender & OwnedObjects;
+  readonly events: EventSender;
   readonly externalPlugins: ExternalPlugins;
   readonly identity: { simulated(): SimulatedIdentity } & Identity;
   readonly incidents: CopyFinder;
@@ -70,8 +70,8 @@ export interface KnownParts {
     BatchTokenLeases &
     TokensByPath &
     SessionTermination;
-  readonly secretRotations: SecretRotations & OwnedObjects;
-  readonly sync: SecretsSync & OwnedObjects;
+  readonly secretRotations: SecretRotations;
+  readonly sync: SecretsSync;
   readonly tenantQuotas: TenantQuotas;
   readonly tokens: TokenStore &
     TokenTaker &

@@ -276,7 +276,7 @@ export interface Mounts {
    * @throws as `disable`; it may be repeated
    */
   clear(namespace: NamespaceRef): Promise<void>;
-  /** Call it before a namespace begins to end. @throws RequestError if `clear` would change an original's accounts */
+  /** Before a namespace begins to end. @throws RequestError if one of its mounts must stay */
   checkClear(namespace: NamespaceRef): Promise<void>;
   /** Starts a move and returns its id; it goes on in the background. */
   move(from: MoveEnd, to: MoveEnd): Promise<string>;

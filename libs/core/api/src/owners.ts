@@ -51,16 +51,6 @@ export interface OwnedObject {
   readonly removal?: Pick<Access, 'path' | 'data'> & { readonly operation: 'update' | 'delete' };
 }
 
-export interface OwnedObjects {
-  /**
-   * What these entities own in a namespace and below it: as user, as agent, or through a token that they created.
-   * Authorizes nothing.
-   *
-   * @param entityIds see `Identity.linkedIds`. Left out: all that has a known owner
-   */
-  ownedBy(within: NamespaceRef, entityIds?: readonly string[]): AsyncIterable<OwnedObject>;
-}
-
 export interface Owners {
   /**
    * The caller as an owner. For an approved request, that is the requester.

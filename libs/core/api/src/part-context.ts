@@ -7,6 +7,7 @@ import type { ActiveNode } from './active-node.ts';
 import type { BuiltInMount } from './built-in-mount.ts';
 import type { DependentFinder } from './dependents.ts';
 import type { PluginSettings } from './external-plugins.ts';
+import type { Hooks } from './hooks.ts';
 import type { NodeLockout } from './lockout.ts';
 import type { OffLoop } from './off-loop.ts';
 import type { OtherNodes } from './other-nodes.ts';
@@ -50,6 +51,8 @@ export interface PartContext {
   readonly builtIn: readonly BuiltInMount[];
   /** Those of all parts, once all are made. */
   readonly dependentFinders: readonly DependentFinder[];
+  /** Calls those of all parts, once all are made. */
+  readonly hooks: Hooks;
   /** Threads for work that no client asked for. */
   readonly offLoop: OffLoop;
   /** A thread for reading files whose disk may hang: nothing else waits behind them. */

@@ -73,6 +73,4 @@ export interface SecondFactor {
   authorizeMerge(context: RequestContext, entityIds: readonly string[]): MaybePromise<void>;
   /** Removes the keys of an entity that is gone. @param ids also of those that were merged into it */
   forget(tx: Transaction, namespaceId: string, ids: readonly string[]): MaybePromise<void>;
-  /** Removes the keys that the entities of a namespace, which is gone, had of methods above it. */
-  forgetNamespace(tx: Transaction, namespace: NamespaceRef): MaybePromise<void>;
 }

@@ -1,9 +1,4 @@
-import type { MountEvent, NamespaceRef } from '@coffer/sdk';
-import type { Transaction } from '@coffer/storage';
-import type { CoreRequestContext } from './core-context.ts';
-import type { EventOrigin } from './events.ts';
-import type { LiveMount, MountEntry } from './mount-table.ts';
-import type { SecretsMove } from './sync.ts';
+import type { LiveMount } from './mount-table.ts';
 
 /** Each is followed by the mount and name of a secret. */
 export const ROTATIONS_PATH = 'sys/secrets/rotations/';
@@ -39,22 +34,4 @@ export interface SecretRotations {
    * @param leaked returns whole values of keys. It is called only if the secret has a rotation
    */
   valuesAmong(mount: LiveMount, name: string, leaked: () => Iterable<unknown>): Promise<RotatedValues | undefined>;
-  /**
-   * Takes rotations to their secrets' new paths, in the transaction that moves them.
-   *
-   * @throws RequestError `bad-request` or `permission-denied` if one cannot follow
-   */
-  followMove(context: CoreRequestContext, move: SecretsMove): Promise<void>;
-  /**
-   * Notes which former values a secret holds, in the transaction that changes it.
-   *
-   * @throws RequestError `bad-request` if it would hold a revoked one, or be destroyed while it is rotated
-   */
-  followWrite(tx: Transaction, from: EventOrigin, event: MountEvent): Promise<void>;
-  /**
-   * Call it before a namespace or one of its mounts goes, which would strand keys at their providers.
-   *
-   * @throws RequestError `bad-request` if it has a rotation
-   */
-  requireNone(namespace: NamespaceRef, mount?: MountEntry): Promise<void>;
 }

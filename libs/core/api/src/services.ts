@@ -162,10 +162,6 @@ export interface NewLease extends LeasePlace {
 
 /** Limits of requests and leases. */
 export interface Quotas {
-  /** Removes the limits of a namespace that is gone. */
-  forgetNamespace(tx: Transaction, path: string): MaybePromise<void>;
-  /** Has the limits of a mount be in the namespace that it has moved to. */
-  followMount(tx: Transaction, accessor: string, namespacePath: string): Promise<void>;
   /** Counts a lease. @throws RequestError `lease-quota-exceeded` where there are too many already */
   addLease(tx: Transaction, lease: NewLease): MaybePromise<void>;
   /** Counts a lease no more. */

@@ -1,6 +1,5 @@
 import type { NamespaceRef } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
-import type { MountEntry } from './mount-table.ts';
 
 /** What a tenant quota limits, by the names of the API. */
 export const TENANT_RESOURCES = ['storage_bytes', 'mounts', 'namespaces', 'tokens', 'plugin_processes'] as const;
@@ -33,8 +32,6 @@ export interface GraceLogin {
 export interface TenantQuotas {
   /** The quota of a new child of `parent`: the defaults, unless it inherits one. */
   initialQuota(tx: Transaction, parent: NamespaceRef): Promise<TenantQuota | undefined>;
-  /** Frees the memory of a deleted namespace. */
-  forgetNamespace(namespace: NamespaceRef): void;
   /**
    * Marks a transaction as a login, which may exceed a quota so that the tenant can clean up.
    *
@@ -53,8 +50,6 @@ export interface TenantQuotas {
    * @param ownBytes what that tally has stored
    */
   tallyRoomBytes(namespace: NamespaceRef, ownBytes: number): Promise<number>;
-  /** Before a remount revokes leases. Its commit is checked again. @throws RequestError `tenant-quota-exceeded` */
-  checkMove(entry: MountEntry, to: NamespaceRef): Promise<void>;
   /** A check to call in the turn that starts a plugin process. It throws RequestError `tenant-quota-exceeded`. */
   processCheck(namespace: NamespaceRef): Promise<() => void>;
 }

@@ -14,7 +14,7 @@ import type {
 import type { Principal } from './authorization.ts';
 import type { IndirectAccess } from './core-context.ts';
 import type { Decision } from './decision.ts';
-import type { LiveMount, MountEntry, Route } from './mount-table.ts';
+import type { LiveMount, Route } from './mount-table.ts';
 
 /** The days that a report covers by default. */
 export const USAGE_DAYS = 90;
@@ -136,8 +136,6 @@ export interface UsageRecorder {
   /** What a request does at other paths than its own. */
   accessed(request: UsedRequest, accesses: readonly IndirectAccess[]): void;
   loggedIn(mount: LiveMount, login: LoginAuth): void;
-  /** The mount is about to move. */
-  moving(entry: MountEntry, to: NamespaceRef): void;
 }
 
 /** Reports from the tallies of all nodes and sites. */

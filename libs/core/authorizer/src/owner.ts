@@ -8,6 +8,6 @@ export function shownOwner(owner: Owner | undefined): Infer<typeof OWNER> {
   return { client_name: name, entity_id: entityId, actor_entity_id: actorId, since: isoTime(sinceMs) };
 }
 
-/** See `OwnedObjects.ownedBy`. */
+/** See `Hooks.ownedBy`. */
 export const isOwnedBy = ({ entityId, actorId, makerIds }: Owner, entityIds?: readonly string[]): boolean =>
   entityIds?.some((id) => id === entityId || id === actorId || makerIds.includes(id)) ?? true;

@@ -1,4 +1,5 @@
 import type { MaybePromise } from '@coffer/kernel';
+import type { Reading } from '@coffer/metrics';
 import type { EngineType, IntentType, PathDeclaration, TaskType } from '@coffer/sdk';
 import type {
   BuiltInMount,
@@ -6,6 +7,7 @@ import type {
   Dependent,
   DependentFinder,
   DependentsSearch,
+  Hooks,
   KnownParts,
   PartContext,
   PartStage,
@@ -25,7 +27,7 @@ export type PartDeps<Needs extends Known, Uses extends Known> = PartContext & {
   readonly [N in Needs]: KnownParts[N];
 } & { readonly [N in Uses]: () => KnownParts[N] };
 
-/** A service of the core, as its `x.part.ts` declares it; `S` is the service. */
+/** A service of the core or a feature, as its `x.part.ts` declares it; `S` is the service. */
 export interface PartSpec<N extends string, S, Needs extends Known, Uses extends Known> {
   readonly name: N;
   /** Parts that are made, started and activated before this one, and that end after it. */
@@ -53,6 +55,10 @@ export interface PartSpec<N extends string, S, Needs extends Known, Uses extends
   readonly intentTypes?: readonly IntentType<S>[];
   /** Its objects that depend on the target of a destructive operation. */
   readonly dependents?: (service: S, search: DependentsSearch) => AsyncIterable<Dependent | string>;
+  /** The events of the core that it joins. */
+  readonly hooks?: (service: S) => Partial<Hooks>;
+  /** Its gauges, which cost nothing to look up. A sealed node has no service. */
+  readonly readings?: (service: S | undefined) => readonly Reading[];
   /** What can be wrong with it, and its production checks. */
   readonly conditions?: readonly ConditionType<S>[];
   /** What it does with every request. */
@@ -69,6 +75,7 @@ export interface CorePart<N extends string, S> {
   readonly name: N;
   readonly needs: readonly Known[];
   readonly conditions: readonly ConditionType<{ readonly [M in N]: S }>[];
+  readonly readings: (services: { readonly [M in N]: S } | undefined) => readonly Reading[];
   readonly make: (context: PartContext, known: KnownParts) => MadePart<S>;
   /** @param services those of the unsealed node; throws while it is sealed */
   readonly paths: (services: () => { readonly [M in N]: S }) => readonly PathDeclaration<unknown>[];
@@ -95,6 +102,7 @@ export interface MadePart<S> {
   readonly service: S;
   readonly stages: PartStages;
   readonly dependents?: DependentFinder | undefined;
+  readonly hooks?: Partial<Hooks> | undefined;
   readonly start: () => MaybePromise<void>;
   readonly activate: () => MaybePromise<void>;
   readonly background?: readonly BackgroundStart[];
@@ -102,7 +110,7 @@ export interface MadePart<S> {
   readonly stop: () => MaybePromise<void>;
 }
 
-/** Declares a service of the core. It runs once it is in the list of parts (`CORE_PARTS`). */
+/** Declares a service. It runs once it is in the list of parts (`CORE_PARTS`). */
 export function definePart<const N extends string, S, Needs extends Known = never, Uses extends Known = never>(
   spec: PartSpec<N, S, Needs, Uses>,
 ): CorePart<N, S> {
@@ -115,12 +123,14 @@ export function definePart<const N extends string, S, Needs extends Known = neve
       detect: (all, within) => detect(all[name], within),
       affects: affects && ((all, within) => affects(all[name], within)),
     })),
+    readings: (services) => spec.readings?.(services?.[name]) ?? [],
     make: (context, known) => {
       const service = spec.create(depsOf(context, known, needs, uses));
       return {
         service,
         stages: stagesOf(spec.stages ?? {}, service),
         dependents: dependents && ((search) => dependents(service, search)),
+        hooks: spec.hooks?.(service),
         start: () => spec.start?.(service),
         activate: () => spec.activate?.(service),
         background: Object.entries(spec.background ?? {}).map(([kind, start]) => ({

@@ -1,17 +1,17 @@
-import { isPromise, whenReady } from '@coffer/kernel';
-import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
-import { encodeJson } from '@coffer/core-records';
 import type {
   ActiveNode,
-  EventSender,
+  ChangeFlags,
   EventOrigin,
+  EventSender,
+  Hooks,
   Namespaces,
   OwnedObject,
   Owners,
-  SecretRotations,
-  SecretsSync,
 } from '@coffer/core-api';
 import { isOwnedBy } from '@coffer/core-authorizer';
+import { encodeJson } from '@coffer/core-records';
+import { isPromise, whenReady } from '@coffer/kernel';
+import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
 import type { MountEvent, NamespaceRef } from '@coffer/sdk';
 import type { ParsingBackend, Transaction, Transactor } from '@coffer/storage';
 import { Audience } from './audience.ts';
@@ -32,8 +32,7 @@ export interface EventServiceDeps extends SubscribersDeps {
   readonly backend: ParsingBackend;
   readonly transactor: Transactor;
   readonly activeNode: ActiveNode;
-  readonly secretRotations: () => Pick<SecretRotations, 'followWrite'>;
-  readonly sync: () => Pick<SecretsSync, 'markChanged'>;
+  readonly hooks: Pick<Hooks, 'secretChanged'>;
   readonly owners: () => Owners;
   readonly namespaces: () => Namespaces;
   readonly clock: Clock;
@@ -49,7 +48,7 @@ export interface EventServiceDeps extends SubscribersDeps {
 
 /**
  * Events of mounts, from the transaction that does what they are about to those who listen: subscribers of any node,
- * webhooks and secrets sync.
+ * webhooks and the `secretChanged` hooks.
  */
 export class EventService implements EventSender {
   readonly webhooks: WebhookService;
@@ -112,24 +111,15 @@ export class EventService implements EventSender {
 
   send(tx: Transaction, from: EventOrigin, event: MountEvent): MaybePromise<void> {
     return whenReady(readListeners(tx), (listeners) => {
-      const isFollowed = event.modified && (listeners.hasSync ?? listeners.hasRotations);
-      if (!isFollowed) return this.#publish(tx, from, event, listeners);
-      return this.#follow(tx, from, event, listeners).then(() => this.#publish(tx, from, event, listeners));
+      const followed = event.modified
+        ? this.#deps.hooks.secretChanged(tx, { from, event, flags: listeners })
+        : undefined;
+      return whenReady(followed, () => this.#publish(tx, from, event, listeners));
     });
   }
 
-  /** Tells the parts that act on a change in its own transaction. */
-  async #follow(tx: Transaction, from: EventOrigin, event: MountEvent, listeners: Listeners): Promise<void> {
-    if (listeners.hasRotations) await this.#deps.secretRotations().followWrite(tx, from, event);
-    if (listeners.hasSync) await this.#deps.sync().markChanged(tx, from, event);
-  }
-
-  async enableRotations(tx: Transaction): Promise<void> {
-    if (!(await readListeners(tx)).hasRotations) await changeListeners(tx, () => ({ hasRotations: true }));
-  }
-
-  async enableSync(tx: Transaction): Promise<void> {
-    if (!(await readListeners(tx)).hasSync) await changeListeners(tx, () => ({ hasSync: true }));
+  async setFlag(tx: Transaction, flag: keyof ChangeFlags): Promise<void> {
+    if (!(await readListeners(tx))[flag]) await changeListeners(tx, () => ({ [flag]: true }));
   }
 
   #publish(tx: Transaction, from: EventOrigin, event: MountEvent, listeners: Listeners): MaybePromise<void> {
@@ -157,7 +147,7 @@ export class EventService implements EventSender {
     });
   }
 
-  /** See `OwnedObjects.ownedBy`. */
+  /** See `Hooks.ownedBy`. */
   async *ownedBy(within: NamespaceRef, entityIds?: readonly string[]): AsyncIterable<OwnedObject> {
     for (const { namespace, name, owner } of await this.webhooks.all()) {
       if (owner && namespace.path.startsWith(within.path) && isOwnedBy(owner, entityIds))
@@ -165,6 +155,7 @@ export class EventService implements EventSender {
     }
   }
 
+  /** Removes the webhooks of a namespace that is gone. */
   forgetNamespace(tx: Transaction, path: string): MaybePromise<void> {
     return whenReady(readListeners(tx), ({ webhooks }) => {
       const left = webhooks.filter(({ namespace }) => namespace.path !== path);

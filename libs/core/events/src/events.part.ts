@@ -9,13 +9,17 @@ import { webhookPaused } from './webhooks/webhook-pause.conditions.ts';
 export const events = definePart({
   name: 'events',
   needs: [],
-  uses: ['authorizer', 'namespaces', 'owners', 'secretRotations', 'sync', 'tokens'],
+  uses: ['authorizer', 'namespaces', 'owners', 'tokens'],
   create: ({ barrier, log, ...context }) =>
     new EventService({ ...context, backend: barrier, log: log.named('core').named('events') }),
   start: (service) => service.start(),
   background: { webhook: (service) => service.webhooks.activate() },
   deactivate: (service) => service.webhooks.deactivate(),
   stop: (service) => service.stop(),
+  hooks: (service) => ({
+    namespaceRemoved: (tx, { path }) => service.forgetNamespace(tx, path),
+    ownedBy: (within, entityIds) => service.ownedBy(within, entityIds),
+  }),
   conditions: [webhookPaused, webhookFailing],
   paths: [subscribePath, ...webhookPaths],
 });

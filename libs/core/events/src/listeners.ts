@@ -1,8 +1,9 @@
+import type { ChangeFlags } from '@coffer/core-api';
 import { encodeJson, parseFrozen } from '@coffer/core-records';
-import { RequestError } from '@coffer/sdk';
 import type { MaybePromise } from '@coffer/kernel';
-import type { Transaction } from '@coffer/storage';
 import { whenReady } from '@coffer/kernel';
+import { RequestError } from '@coffer/sdk';
+import type { Transaction } from '@coffer/storage';
 import { Selection } from './selection.ts';
 import type { Webhook } from './webhooks/webhook.ts';
 
@@ -12,16 +13,12 @@ import type { Webhook } from './webhooks/webhook.ts';
  */
 export const LISTENERS = 'core/events/listeners';
 
-export interface StoredListeners {
+export interface StoredListeners extends ChangeFlags {
   /** Until when some node has subscribers, in milliseconds since 1970. It says so again before that. */
   readonly subscribedUntilMs: number;
   readonly webhooks: readonly Webhook[];
   /** Blocks of private addresses that webhooks may be at. */
   readonly allowedAddresses: readonly string[];
-  /** A secret has been associated with a sync destination. */
-  readonly hasSync?: true | undefined;
-  /** A secret has had a rotation. */
-  readonly hasRotations?: true | undefined;
 }
 
 export interface Listeners extends StoredListeners {
@@ -61,8 +58,7 @@ export async function changeListeners(
   change: (before: Listeners) => Partial<StoredListeners>,
 ): Promise<void> {
   const before = await readListeners(tx);
-  const { subscribedUntilMs, webhooks, allowedAddresses, hasSync, hasRotations } = before;
-  const stored = { subscribedUntilMs, webhooks, allowedAddresses, hasSync, hasRotations };
-  const after: StoredListeners = { ...stored, ...change(before) };
+  // The selections are derived, and JSON leaves an undefined member out.
+  const after = { ...before, ...change(before), selections: undefined };
   tx.put(LISTENERS, encodeJson(after));
 }

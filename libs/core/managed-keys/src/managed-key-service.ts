@@ -49,6 +49,7 @@ export class ManagedKeyService implements ManagedKeyRegistry {
     };
   }
 
+  /** @throws RequestError if the mount would lose a key that it uses */
   async checkMove({ namespace, uuid, tuning }: MountEntry, to: NamespaceRef): Promise<void> {
     const { barrier } = this.context;
     if (namespace.id === to.id) return;

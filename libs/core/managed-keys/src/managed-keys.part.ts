@@ -10,6 +10,7 @@ export const managedKeys = definePart({
   uses: ['mounts'],
   create: (context) => new ManagedKeyService({ ...context, log: context.log.named('managed-keys') }),
   stop: (service) => service.operations.close(),
+  hooks: (service) => ({ checkMountMove: (entry, to) => service.checkMove(entry, to) }),
   conditions: [managedKeyFailing],
   paths: managedKeyPaths,
 });

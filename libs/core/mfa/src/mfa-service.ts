@@ -369,6 +369,7 @@ export class MfaService implements SecondFactor, StepUpMfa {
     for (const method of methods) for (const id of ids) deleteKey(tx, method.id, id);
   }
 
+  /** Removes the keys that the entities of a namespace, which is gone, had of methods above it. */
   async forgetNamespace(tx: Transaction, namespace: NamespaceRef): Promise<void> {
     const { methods } = await this.inForce(tx, await parentOf(this.#deps.namespaces(), namespace));
     for (const { id } of methods) this.#sweeper.forgetFolder(tx, folderOf(id, namespace.id));

@@ -28,6 +28,7 @@ export const mfa = definePart({
   activate: (service) => service.activate(),
   deactivate: (service) => service.deactivate(),
   stop: (service) => service.close(),
+  hooks: (service) => ({ namespaceRemoved: (tx, namespace) => service.forgetNamespace(tx, namespace) }),
   paths: [validatePath, ...namedMethodPaths],
   pathsIn: { mount: 'identity/', paths: [...methodPaths, ...totpKeyPaths, ...loginEnforcementPaths, ...importPaths] },
 });

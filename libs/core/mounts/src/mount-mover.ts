@@ -1,9 +1,9 @@
+import type { BuiltInMount, Hooks, MountEntry, MoveEnd } from '@coffer/core-api';
+import type { ParsingReader } from '@coffer/core-records';
 import { prefixOf } from '@coffer/core-router';
 import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
-import type { BuiltInMount, ExternalPlugins, MountEntry, MoveEnd } from '@coffer/core-api';
-import type { ParsingReader } from '@coffer/core-records';
 import type { Transactor } from '@coffer/storage';
 import { MountMoves } from './mount-moves.ts';
 import type { MoveRecord } from './mount-moves.ts';
@@ -16,9 +16,7 @@ export interface MountMoverDeps {
   readonly random: Random;
   readonly log: Log;
   readonly builtIn: readonly BuiltInMount[];
-  readonly externalPlugins?: ExternalPlugins;
-  /** See `TenantQuotas.checkMove` and `ManagedKeyRegistry.checkMove`. */
-  readonly checkMove: (entry: MountEntry, to: NamespaceRef) => MaybePromise<void>;
+  readonly hooks: Pick<Hooks, 'checkMountMove'>;
   /** See `LeaseManager.rejectRestored`. */
   readonly rejectRestoredLeases: (namespace: NamespaceRef, prefix: string) => Promise<void>;
   /** See `Identity.requireTokenKey`. */
@@ -31,8 +29,8 @@ export interface MountMoverDeps {
   readonly awaken: (namespace: Pick<NamespaceRef, 'id'>) => MaybePromise<void>;
   /** Waits its turn behind other long work on the same mount. */
   readonly workOn: (uuid: string, work: () => Promise<void>) => Promise<void>;
-  /** From then on nobody is within the mount, and it has no leases. Rejects where one cannot be revoked. */
-  readonly vacate: (entry: MountEntry) => Promise<void>;
+  /** From then on nobody is within the mount, and it has no leases. Rejects if it may no longer move, or one stays. */
+  readonly vacate: (entry: MountEntry, to: NamespaceRef) => Promise<void>;
 }
 
 /** Moves mounts with their data, in the background. */
@@ -71,10 +69,9 @@ export class MountMover {
     if (from.table !== to.table) throw badRequest('cannot move between secrets engines and auth methods');
     refuseOverlap(list(to.table, to.namespace), target);
     await this.#deps.rejectRestoredLeases(source.namespace, prefixOf(source));
-    await this.#deps.externalPlugins?.checkMove(source, to.namespace);
     const key = source.tuning.identityTokenKey;
     if (key && from.namespace.id !== to.namespace.id) await this.#deps.requireTokenKey(to.namespace, key);
-    await this.#deps.checkMove(source, to.namespace);
+    await this.#deps.hooks.checkMountMove(source, to.namespace);
     const record: MoveRecord = {
       id: random.uuid(),
       sourceMount: from.namespace.path + prefixOf(source),
@@ -111,7 +108,7 @@ export class MountMover {
     };
     refuseTaken();
     try {
-      await vacate(source);
+      await vacate(source, namespace);
       // Somebody may have mounted there meanwhile.
       await change(uuid, { tainted: false, namespace, path }, refuseTaken);
     } catch (error) {

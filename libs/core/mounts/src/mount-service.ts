@@ -1,7 +1,15 @@
-import { SerialQueue, sleep, VAULT_ONLY_PLUGINS, pluginInstallHint } from '@coffer/kernel';
-import type { MaybePromise } from '@coffer/kernel';
-import { ROOT_NAMESPACE, badRequest } from '@coffer/sdk';
-import type { NamespaceRef } from '@coffer/sdk';
+import type {
+  ExternalPlugin,
+  FailingTask,
+  Hooks,
+  LiveMount,
+  MountEntry,
+  MountRequest,
+  MountTraits,
+  Mounts,
+  MoveEnd,
+  TuningChange,
+} from '@coffer/core-api';
 import { callEngine } from '@coffer/core-engine-host';
 import {
   awaitsTakeover,
@@ -13,17 +21,10 @@ import {
 } from '@coffer/core-records';
 import { prefixOf } from '@coffer/core-router';
 import { EMPTY } from '@coffer/core-scheduler';
-import type {
-  FailingTask,
-  ExternalPlugin,
-  LiveMount,
-  MountEntry,
-  MountRequest,
-  MountTraits,
-  Mounts,
-  MoveEnd,
-  TuningChange,
-} from '@coffer/core-api';
+import { SerialQueue, sleep, VAULT_ONLY_PLUGINS, pluginInstallHint } from '@coffer/kernel';
+import type { MaybePromise } from '@coffer/kernel';
+import { ROOT_NAMESPACE, badRequest } from '@coffer/sdk';
+import type { NamespaceRef } from '@coffer/sdk';
 import type { AppliedBatch, Transaction } from '@coffer/storage';
 import { deleteBelow } from './delete-below.ts';
 import { drained } from './drained.ts';
@@ -65,16 +66,9 @@ export interface MountServiceDeps extends RunningMountsDeps {
   readonly hasAuditDevice: (path: string) => boolean;
   /** Takes away what logins of an auth method left, with the method itself. */
   readonly forgetLogins: (transaction: Transaction, accessor: string, namespace: NamespaceRef) => void;
-  /** See `SecretRotations.requireNone`. */
-  readonly checkRemoval?: (entry: MountEntry) => Promise<void>;
-  /** See `SecretsSync.removeAssociations`. */
-  readonly removeAssociations?: (entry: MountEntry) => Promise<void>;
-  /** See `checkMove` of `TenantQuotas`, `ManagedKeyRegistry` and `SecretsSync`. */
-  readonly checkMove: (entry: MountEntry, to: NamespaceRef) => MaybePromise<void>;
+  readonly hooks: Pick<Hooks, 'checkMountMove' | 'mountMoved' | 'checkMountRemoval' | 'mountRemoved'>;
   /** See `Identity.requireTokenKey`. */
   readonly requireTokenKey: (namespace: NamespaceRef, name: string) => Promise<void>;
-  /** Takes the quotas of a mount along into the namespace that it has now. */
-  readonly moveQuotas: (transaction: Transaction, entry: MountEntry) => MaybePromise<void>;
   /** As the transaction sees it. */
   readonly hasNamespace: (tx: Transaction, parent: NamespaceRef, name: string) => MaybePromise<boolean>;
   /** See `NamespaceTree.refuseEnding`. */
@@ -128,8 +122,8 @@ export class MountService implements Mounts {
       change: (uuid, change, check) => this.#change(uuid, change, check),
       awaken: (namespace) => this.awaken(namespace),
       workOn: (uuid, work) => this.#workOn(uuid, work),
-      vacate: async (entry) => {
-        await this.#empty(entry);
+      vacate: async (entry, to) => {
+        await this.#emptyIf(entry, () => deps.hooks.checkMountMove(entry, to));
         await deps.revokeLeases(entry.namespace, prefixOf(entry));
       },
     });
@@ -390,10 +384,7 @@ export class MountService implements Mounts {
     const { log, clock, transactor } = this.#deps;
     const prefix = prefixOf(entry);
     await this.#rejectRemovalInCopy(entry, force);
-    await this.#deps.checkRemoval?.(entry);
-    const live = await this.#empty(entry);
-    // A request may have committed between the first check and the taint.
-    await this.#deps.checkRemoval?.(entry);
+    const live = await this.#emptyIf(entry, () => this.#deps.hooks.checkMountRemoval(entry));
     if (live) await this.#running.duties(entry.uuid)?.intents.undoAll(live);
     try {
       for (const warning of await this.#deps.revokeLeases(entry.namespace, prefix)) warn?.(warning);
@@ -407,7 +398,7 @@ export class MountService implements Mounts {
     }
     if (live && !entry.isGoing) await deleteAccounts(this.#deps, live, force);
     await this.#change(entry.uuid, { isGoing: true });
-    await this.#deps.removeAssociations?.(entry);
+    await this.#deps.hooks.mountRemoved(entry);
     const subject = { entry, isRestored: live && changesOtherSystems(live.type) };
     if (live?.type.cleanUp && live.unavailable === undefined && !pauseOf(this.#deps, 'lease-request', subject)) {
       const call = { hook: 'cleanUp', limitMs: CLEAN_UP_MS_MAX };
@@ -434,11 +425,23 @@ export class MountService implements Mounts {
     if (live && !leavesAccounts) await rejectAccountDeletion(this.#deps, live);
   }
 
-  /** From here on the mount answers nobody, and nobody is within it; its leases can still be revoked. */
-  async #empty({ uuid }: MountEntry): Promise<LiveMount | undefined> {
+  /**
+   * From here on the mount answers nobody, and nobody is within it; its leases can still be revoked.
+   *
+   * @throws what `check` throws. The mount is then as it was
+   */
+  async #emptyIf({ uuid, tainted }: MountEntry, check: () => MaybePromise<void>): Promise<LiveMount | undefined> {
+    await check();
     await this.#change(uuid, { tainted: true });
     const live = this.#running.get(uuid);
     if (live) await drained(live, live.gate, this.#deps);
+    try {
+      // A request may have committed between the first check and the taint.
+      await check();
+    } catch (error) {
+      await this.#change(uuid, { tainted });
+      throw error;
+    }
     return live;
   }
 
@@ -548,9 +551,11 @@ export class MountService implements Mounts {
   }
 
   async checkClear(namespace: NamespaceRef): Promise<void> {
-    if (!awaitsTakeover(this.#deps)) return;
     await this.awaken(namespace);
-    for (const entry of this.#running.entriesOf(namespace.id)) await this.#rejectRemovalInCopy(entry, false);
+    for (const entry of this.#running.entriesOf(namespace.id)) {
+      if (awaitsTakeover(this.#deps)) await this.#rejectRemovalInCopy(entry, false);
+      await this.#deps.hooks.checkMountRemoval(entry);
+    }
   }
 
   async clear(namespace: NamespaceRef): Promise<void> {
@@ -591,8 +596,8 @@ export class MountService implements Mounts {
         transaction.delete(atWorkKey(former));
         // Its logins are known there, and not here.
         if (entry.table === 'auth') this.#deps.forgetLogins(transaction, entry.accessor, former.namespace);
-        await this.#deps.moveQuotas(transaction, entry);
       }
+      if (former && isNewThere) await this.#deps.hooks.mountMoved(transaction, former, entry);
       transaction.put(mountRecordKey(entry), encodeJson(entry));
       indexHold(transaction, former, entry);
       if (isAtWork) transaction.put(atWorkKey(entry), EMPTY);

@@ -176,8 +176,12 @@ export function world() {
       systemViewOf: () => ({}) as SystemView,
       requireTokenKey: () => Promise.resolve(),
       forgetLogins: (_, accessor) => void log.push(`forget ${accessor.replace(/_[^_]*$/, '')}`),
-      checkMove: () => undefined,
-      moveQuotas: () => undefined,
+      hooks: {
+        checkMountMove: () => undefined,
+        mountMoved: () => undefined,
+        checkMountRemoval: () => undefined,
+        mountRemoved: () => undefined,
+      },
       hasNamespace: () => false,
       refuseEnding: (_, { path }) => {
         if (failing.has(`enter ${path}`)) throw new RequestError('no-route', 'namespace not found');

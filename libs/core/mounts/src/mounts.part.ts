@@ -29,20 +29,8 @@ import { importHold, importLeftBehind, rotationPostponed } from './mount-pause.c
 export const mounts = definePart({
   name: 'mounts',
   needs: ['router', 'externalPlugins', 'identity', 'managedKeys', 'passwords', 'policies'],
-  uses: [
-    'audit',
-    'events',
-    'leases',
-    'mfa',
-    'namespaces',
-    'quotas',
-    'secretRotations',
-    'sync',
-    'tenantQuotas',
-    'tokens',
-    'usage',
-  ],
-  create: ({ router, identity, passwords, events, leases, namespaces, quotas, tenantQuotas, ...context }) =>
+  uses: ['audit', 'events', 'leases', 'mfa', 'namespaces', 'tokens'],
+  create: ({ router, identity, passwords, events, leases, namespaces, ...context }) =>
     new MountService({
       ...context,
       router,
@@ -66,16 +54,6 @@ export const mounts = definePart({
       },
       requireTokenKey: (namespace, name) => identity.requireTokenKey(namespace, name),
       forgetLogins: (transaction, accessor, namespace) => identity.forgetMount(transaction, accessor, namespace),
-      checkMove: async (entry, to) => {
-        await context.managedKeys.checkMove(entry, to);
-        await tenantQuotas().checkMove(entry, to);
-        await context.sync().checkMove(entry, to);
-        if (entry.namespace.id !== to.id) await context.secretRotations().requireNone(entry.namespace, entry);
-        context.usage().recorder.moving(entry, to);
-      },
-      checkRemoval: (entry) => context.secretRotations().requireNone(entry.namespace, entry),
-      removeAssociations: (entry) => context.sync().removeAssociations(entry),
-      moveQuotas: (transaction, { accessor, namespace }) => quotas().followMount(transaction, accessor, namespace.path),
       hasNamespace: (transaction, parent, name) => namespaces().hasChild(transaction, parent, name),
       refuseEnding: (transaction, namespace) => namespaces().refuseEnding(transaction, namespace),
       revokeLeases: async (namespace, prefix) => {

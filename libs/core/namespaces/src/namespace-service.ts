@@ -29,7 +29,7 @@ import type { StoredNamespace } from './records.ts';
 export interface NamespaceServiceDeps extends NamespaceEnderDeps {
   readonly random: Random;
   readonly initialQuota: TenantQuotas['initialQuota'];
-  /** See `SecretsSync.checkNamespaceDeletion`. */
+  /** See `Hooks.checkNamespaceRemoval`. */
   readonly checkDeletion?: (namespace: NamespaceRef) => Promise<void>;
   readonly router: Pick<Router, 'mount'>;
   readonly builtIn: readonly Pick<BuiltInMount, 'path'>[];

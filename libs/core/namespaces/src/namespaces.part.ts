@@ -7,24 +7,17 @@ import { namespacePaths } from './namespaces.path.ts';
 export const namespaces = definePart({
   name: 'namespaces',
   needs: ['mounts', 'router'],
-  uses: ['events', 'identity', 'mfa', 'quotas', 'secretRotations', 'sync', 'tenantQuotas'],
-  create: ({ barrier, log, events, identity, mfa, quotas, secretRotations, sync, tenantQuotas, ...context }) =>
+  uses: ['identity', 'tenantQuotas'],
+  create: ({ barrier, log, hooks, identity, tenantQuotas, ...context }) =>
     new NamespaceService({
       ...context,
       initialQuota: (tx, parent) => tenantQuotas().initialQuota(tx, parent),
       checkDeletion: async (namespace) => {
+        await hooks.checkNamespaceRemoval(namespace);
         await context.mounts.checkClear(namespace);
-        await sync().checkNamespaceDeletion(namespace);
-        await secretRotations().requireNone(namespace);
       },
       beforeClear: (namespace) => identity().removeAncestorMembers(namespace),
-      gone: async (tx, namespace) => {
-        const { path } = namespace;
-        await mfa().forgetNamespace(tx, namespace);
-        await quotas().forgetNamespace(tx, path);
-        tenantQuotas().forgetNamespace(namespace);
-        await events().forgetNamespace(tx, path);
-      },
+      gone: (tx, namespace) => hooks.namespaceRemoved(tx, namespace),
       backend: barrier,
       log: log.named('core').named('namespaces'),
     }),

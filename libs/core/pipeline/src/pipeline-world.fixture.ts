@@ -237,7 +237,6 @@ export function world() {
         served: () => undefined,
         accessed: () => undefined,
         loggedIn: () => undefined,
-        moving: () => undefined,
       },
     },
     policies: { aclFor: () => acl },

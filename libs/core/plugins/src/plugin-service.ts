@@ -44,6 +44,7 @@ export class PluginService implements ExternalPlugins {
     return (await this.host()).checkCluster(await this.catalog.resolve(kind, name, version, namespace));
   }
 
+  /** @throws RequestError unless the other namespace may use the mount's plugin */
   async checkMove({ external, table, type, pluginVersion, namespace }: MountEntry, to: NamespaceRef): Promise<void> {
     if (external && namespace.id !== to.id) await this.catalog.resolve(table, type, pluginVersion, to);
   }

@@ -20,5 +20,6 @@ export const externalPlugins = definePart({
     }),
   deactivate: (service) => void service.stopProcesses(),
   stop: (service) => service.stopProcesses(),
+  hooks: (service) => ({ checkMountMove: (entry, to) => service.checkMove(entry, to) }),
   paths: [...catalogPaths, ...pinPaths, ...reloadPaths, importPath, checkPath],
 });

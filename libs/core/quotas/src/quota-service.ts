@@ -312,6 +312,7 @@ export class QuotaService implements Quotas {
     if (await this.leaseLimits.forgetNamespace(tx, path)) this.leaseQuotas.changed(tx, false);
   }
 
+  /** Takes the limits of a mount along to the namespace that it has moved to. */
   async followMount(tx: Transaction, accessor: string, namespacePath: string): Promise<void> {
     for (const quotas of [this.rateLimits, this.leaseLimits]) await quotas.followMount(tx, accessor, namespacePath);
   }

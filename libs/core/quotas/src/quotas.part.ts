@@ -25,6 +25,11 @@ export const quotas = definePart({
     service.leaseQuotas.deactivate();
   },
   stop: (service) => service.stop(),
+  hooks: (service) => ({
+    mountMoved: (tx, from, { accessor, namespace }) =>
+      from.namespace.id === namespace.id ? undefined : service.followMount(tx, accessor, namespace.path),
+    namespaceRemoved: (tx, { path }) => service.forgetNamespace(tx, path),
+  }),
   conditions: [leaseQuotaFull, quotaCheck],
   paths: [quotaConfigPath, ...rateLimitPaths, ...leaseCountPaths],
   stages: { 'rate-limit': (service, asked) => service.judge(asked) },

@@ -3,10 +3,10 @@ import type {
   Authorizer,
   CoreRequestContext,
   Dependents,
+  Hooks,
   Principal,
   Quotas,
   Router,
-  SecretRotations,
   SecretsSync,
   UsageReports,
 } from '@coffer/core-api';
@@ -27,8 +27,8 @@ export interface SecretsServiceDeps extends ExpiryMonitorDeps {
   readonly authorizer: Authorizer;
   readonly usage: () => UsageReports;
   readonly quotas: () => Pick<Quotas, 'countAccess'>;
-  readonly sync: () => Pick<SecretsSync, 'copiesOf' | 'followMove'>;
-  readonly secretRotations: () => Pick<SecretRotations, 'followMove'>;
+  readonly sync: () => Pick<SecretsSync, 'copiesOf'>;
+  readonly hooks: Pick<Hooks, 'secretsMoving'>;
   readonly dependents: () => Dependents;
 }
 
@@ -40,7 +40,7 @@ export class SecretsService {
   readonly metadata: KnownMetadata;
   readonly quotas: SecretsServiceDeps['quotas'];
   readonly sync: SecretsServiceDeps['sync'];
-  readonly rotations: SecretsServiceDeps['secretRotations'];
+  readonly hooks: SecretsServiceDeps['hooks'];
   readonly dependents: SecretsServiceDeps['dependents'];
   readonly reader: SecretsServiceDeps['barrier'];
   readonly usage: () => UsageReports;
@@ -62,7 +62,7 @@ export class SecretsService {
     this.usage = usage;
     this.quotas = quotas;
     this.sync = deps.sync;
-    this.rotations = deps.secretRotations;
+    this.hooks = deps.hooks;
     this.dependents = deps.dependents;
     this.reader = deps.barrier;
     this.transactor = transactor;

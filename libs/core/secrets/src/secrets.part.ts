@@ -8,7 +8,7 @@ import { usagePaths } from './usage.path.ts';
 export const secrets = definePart({
   name: 'secrets',
   needs: ['router', 'authorizer'],
-  uses: ['dependents', 'events', 'mounts', 'namespaces', 'quotas', 'secretRotations', 'sync', 'usage'],
+  uses: ['dependents', 'events', 'mounts', 'namespaces', 'quotas', 'sync', 'usage'],
   create: (context) =>
     new SecretsService({ ...context, backend: context.barrier, log: context.log.named('core').named('secrets') }),
   start: (service) => service.start(),

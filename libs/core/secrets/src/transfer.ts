@@ -101,9 +101,8 @@ export async function transfer(
   const write = async (): Promise<void> => {
     if (wish.kind === 'move') {
       const move = { from: from.mount, to: to.mount, names, isPreview: wish.isPreview };
-      await service.sync().followMove({ ...context, ...authorized }, move);
-      await service.rotations().followMove({ ...context, ...authorized }, move);
-      // The new place of one may be the old one of another. That secret is replaced, and a rotation has arrived there.
+      await service.hooks.secretsMoving({ ...context, ...authorized }, move);
+      // The new place of one may be the old one of another. That secret is replaced, and hooks have put records there.
       const isSameMount = from.mount.entry.accessor === to.mount.entry.accessor;
       const replaced = new Set(isSameMount ? pieces.map(({ target }) => target) : []);
       for (const { name } of pieces) if (!replaced.has(name)) await takeAway(from, name);

@@ -167,7 +167,6 @@ export function worldOn<S extends ParsingBackend>(store: S, clock: ManualClock) 
     enforcedGroupIds: () => [],
     enrolledMethods: () => [],
     forget: () => undefined,
-    forgetNamespace: () => undefined,
   };
   const site = { id: 'first', isDrill: false };
   const tokens = new TokenService({

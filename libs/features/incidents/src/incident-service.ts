@@ -35,12 +35,11 @@ import { OWN_TOKEN, TokenRevoker } from './token-revoker.ts';
 import { ValueIncident } from './value/value-incident.ts';
 
 export type IncidentDeps = NodeStreamsDeps &
-  Pick<PartContext, 'barrier' | 'plugins' | 'sites' | 'transactor'> &
+  Pick<PartContext, 'barrier' | 'hooks' | 'plugins' | 'sites' | 'transactor'> &
   Pick<KnownParts, 'clients' | 'identity' | 'tokens' | 'leases' | 'namespaces' | 'mounts' | 'router' | 'wrapping'> & {
     readonly approvers: () => KnownParts['approvers'];
     readonly sync: () => KnownParts['sync'];
     readonly secretRotations: () => KnownParts['secretRotations'];
-    readonly events: () => KnownParts['events'];
   };
 
 export interface LeakedValue {

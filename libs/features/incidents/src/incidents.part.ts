@@ -7,7 +7,7 @@ import { incidentPaths } from './incidents.path.ts';
 export const incidents = definePart({
   name: 'incidents',
   needs: ['audit', 'clients', 'identity', 'leases', 'mounts', 'namespaces', 'router', 'tokens', 'wrapping'],
-  uses: ['approvers', 'events', 'secretRotations', 'sync'],
+  uses: ['approvers', 'secretRotations', 'sync'],
   create: ({ log, ...deps }) => new IncidentService({ ...deps, log: log.named('incidents') }),
   start: (service) => service.start(),
   paths: [...incidentPaths, removePath],

@@ -20,7 +20,7 @@ function requireSet(context: CoreRequestContext, { path }: RotatedSecret): void 
   requireLastingAccess(context, 'a rotation at the new path');
 }
 
-/** See `SecretRotations.followMove`. */
+/** Takes rotations along. @throws RequestError `bad-request` or `permission-denied` if one cannot follow */
 export async function followMove(store: RotationStore, context: CoreRequestContext, move: SecretsMove): Promise<void> {
   const tx = context.transaction;
   const moving: (readonly [Rotation, RotatedSecret])[] = [];

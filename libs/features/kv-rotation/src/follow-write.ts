@@ -18,7 +18,11 @@ async function rejectIfDestroyed({ mount, name, path }: RotatedSecret, view: Rea
   );
 }
 
-/** See `SecretRotations.followWrite`. */
+/**
+ * Notes which former values a secret holds, in the transaction that changes it.
+ *
+ * @throws RequestError `bad-request` if it would hold a revoked one, or be destroyed while it is rotated
+ */
 export async function followWrite(
   { deps, store }: Pick<RotationService, 'deps' | 'store'>,
   tx: Transaction,

@@ -1,23 +1,16 @@
 import type {
-  CoreRequestContext,
-  EventOrigin,
   LiveMount,
   MountEntry,
   OwnedObject,
-  OwnedObjects,
   RotatedValues,
   SecretAccess,
   SecretRotations,
-  SecretsMove,
 } from '@coffer/core-api';
 import { isOwnedBy } from '@coffer/core-authorizer';
 import { isWithin, prefixOf } from '@coffer/core-router';
 import { badRequest } from '@coffer/sdk';
-import type { MountEvent, NamespaceRef } from '@coffer/sdk';
-import type { Transaction } from '@coffer/storage';
+import type { NamespaceRef } from '@coffer/sdk';
 import type { RotationDeps } from './deps.ts';
-import { followMove } from './follow-move.ts';
-import { followWrite } from './follow-write.ts';
 import { Revoker } from './revoker.ts';
 import { RotatedSecret } from './rotated-secret.ts';
 import { RotationStore } from './rotation-store.ts';
@@ -28,7 +21,7 @@ import type { Creation, RotationWork } from './work.ts';
 import { rotationObject } from './pauses.ts';
 
 /** Rotated secrets on one unsealed node. */
-export class RotationService implements SecretRotations, OwnedObjects, RotationWork {
+export class RotationService implements SecretRotations, RotationWork {
   readonly deps: RotationDeps;
   readonly store: RotationStore;
   readonly revoker: Revoker;
@@ -51,18 +44,6 @@ export class RotationService implements SecretRotations, OwnedObjects, RotationW
 
   undoCreation(creation: Creation, signal: AbortSignal): Promise<void> {
     return this.revoker.undoCreation(creation, signal);
-  }
-
-  followMove(context: CoreRequestContext, move: SecretsMove): Promise<void> {
-    return followMove(this.store, context, move);
-  }
-
-  followWrite(tx: Transaction, from: EventOrigin, event: MountEvent): Promise<void> {
-    return followWrite(this, tx, from, event);
-  }
-
-  noteRollback(): Promise<void> {
-    return this.store.noteRollback();
   }
 
   async valuesSeenBy(mount: LiveMount, name: string, access: SecretAccess): Promise<RotatedValues | undefined> {
@@ -100,6 +81,7 @@ export class RotationService implements SecretRotations, OwnedObjects, RotationW
     return { needsRotation, needsRevocation, endpointSet };
   }
 
+  /** Keys would be stranded at their providers. @throws RequestError `bad-request` if the place has a rotation */
   async requireNone(namespace: NamespaceRef, mount?: MountEntry): Promise<void> {
     const { done: hasNone } = await this.store.in(namespace.id, mount?.accessor).next();
     if (hasNone) return;
@@ -110,6 +92,7 @@ export class RotationService implements SecretRotations, OwnedObjects, RotationW
     );
   }
 
+  /** See `Hooks.ownedBy`. */
   async *ownedBy(within: NamespaceRef, entityIds?: readonly string[]): AsyncIterable<OwnedObject> {
     for await (const rotation of this.store.all()) {
       const { namespace, owner, isUnset, wasApproved } = rotation;

@@ -1,6 +1,8 @@
 import { definePart } from '@coffer/core-define-part';
 import { actionPaths } from './actions.path.ts';
 import { NEEDS, USES } from './deps.ts';
+import { followMove } from './follow-move.ts';
+import { followWrite } from './follow-write.ts';
 import { rotatedKeysPath } from './rotated-keys.path.ts';
 import { rotationDependents } from './rotation-dependents.ts';
 import { RotationService } from './rotation-service.ts';
@@ -17,6 +19,17 @@ export const secretRotations = definePart({
   taskTypes: [rotationTask, revocationTask],
   intentTypes: [creationIntent],
   dependents: rotationDependents,
+  hooks: (service) => ({
+    checkMountMove: (entry, to) =>
+      entry.namespace.id === to.id ? undefined : service.requireNone(entry.namespace, entry),
+    checkMountRemoval: (entry) => service.requireNone(entry.namespace, entry),
+    checkNamespaceRemoval: (namespace) => service.requireNone(namespace),
+    secretChanged: (tx, { from, event, flags }) =>
+      flags.hasRotations ? followWrite(service, tx, from, event) : undefined,
+    secretsMoving: (context, move) => followMove(service.store, context, move),
+    ownedBy: (within, entityIds) => service.ownedBy(within, entityIds),
+    rolledBack: () => service.store.noteRollback(),
+  }),
   conditions: [rotationFailing, formerValueInUse, formerValueNotRevoked],
   paths: [...rotationPaths, ...actionPaths, rotatedKeysPath],
 });

@@ -128,6 +128,6 @@ export async function setRotation(
   }
   if (before) await checkMovedIds(service.store, before, rotation);
   await service.store.put(transaction, before, rotation);
-  await events().enableRotations(transaction);
+  await events().setFlag(transaction, 'hasRotations');
   return before || sent.secret ? undefined : endpoint.secret;
 }

@@ -112,7 +112,7 @@ async function store(deps: SyncDeps, context: CoreRequestContext, { target, asso
   markPending(transaction, target, association, trustedMs(deps.clock));
   const root = viewIn(transaction, ROOT_NAMESPACE.id);
   if (!(await config.get(root))) config.put(root, DEFAULT_CONFIG);
-  await deps.events().enableSync(transaction);
+  await deps.events().setFlag(transaction, 'hasSync');
 }
 
 /** Repeating a request that has failed tries rejected credentials again. */

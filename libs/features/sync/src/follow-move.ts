@@ -70,7 +70,11 @@ function requireWrite(context: CoreRequestContext, { type, prefix }: SecretsMove
     );
 }
 
-/** See `SecretsSync.followMove`. */
+/**
+ * Takes the associations of secrets to their new paths.
+ *
+ * @throws RequestError `bad-request` or `permission-denied` if one cannot follow; MustWait
+ */
 export async function followMove(deps: SyncDeps, context: CoreRequestContext, move: SecretsMove): Promise<void> {
   const tx = context.transaction;
   const moving = await findMoving(tx, move);

@@ -52,7 +52,7 @@ export async function* activeAssociations(deps: SyncDeps, namespace: NamespaceRe
     }
 }
 
-/** See `OwnedObjects.ownedBy`. */
+/** See `Hooks.ownedBy`. */
 export async function* ownedBy(
   deps: SyncDeps,
   within: NamespaceRef,

@@ -19,7 +19,7 @@ async function* syncedSecrets({ barrier }: SyncDeps, namespaceId: string, access
     for (const id of ids) yield { namespaceId, ...parseSourceId(folder + id) };
 }
 
-/** See `SecretsSync.removeAssociations`. */
+/** Has the copies of a disabled mount's secrets deleted in the background. It may be repeated. */
 export async function removeAssociations(deps: SyncDeps, entry: MountEntry): Promise<void> {
   for await (const source of syncedSecrets(deps, entry.namespace.id, entry.accessor)) {
     try {
@@ -57,7 +57,12 @@ async function findRemaining(
   return undefined;
 }
 
-/** See `SecretsSync.confirmRemoval`. @param paused why sync sends nothing */
+/**
+ * Waits a moment for those deletions.
+ *
+ * @param paused why sync sends nothing
+ * @throws RequestError `bad-request` if a copy remains
+ */
 export async function confirmRemoval(deps: SyncDeps, mount: DisabledMount, paused: string | undefined): Promise<void> {
   const remaining = await pollUntil(
     (found) => found === undefined,
@@ -72,7 +77,7 @@ export async function confirmRemoval(deps: SyncDeps, mount: DisabledMount, pause
   );
 }
 
-/** See `SecretsSync.checkMove`. */
+/** @throws RequestError `bad-request` if the mount would leave associations behind in its namespace */
 export async function checkMove(deps: SyncDeps, entry: MountEntry, to: NamespaceRef): Promise<void> {
   if (entry.namespace.id === to.id) return;
   for await (const source of syncedSecrets(deps, entry.namespace.id, entry.accessor))
@@ -83,7 +88,7 @@ export async function checkMove(deps: SyncDeps, entry: MountEntry, to: Namespace
       );
 }
 
-/** See `SecretsSync.checkNamespaceDeletion`. */
+/** @throws RequestError `bad-request` while it has copies, of which no record would be left */
 export async function checkNamespaceDeletion(deps: SyncDeps, namespace: NamespaceRef): Promise<void> {
   const { done: hasNone } = await withCopies(deps, namespace.id).next();
   if (!hasNone)

@@ -1,13 +1,4 @@
-import type {
-  CoreRequestContext,
-  EventOrigin,
-  LiveMount,
-  OwnedObjects,
-  PauseReason,
-  SecretsMove,
-  SecretsSync,
-  SyncedCopy,
-} from '@coffer/core-api';
+import type { EventOrigin, LiveMount, PauseReason, SecretsSync, SyncedCopy } from '@coffer/core-api';
 import { countKeys, pauseMessage, pauseName, pauseOf } from '@coffer/core-records';
 import { SerialQueue, trustedMs } from '@coffer/kernel';
 import type { CancelTimer } from '@coffer/kernel';
@@ -17,14 +8,11 @@ import type { Transaction } from '@coffer/storage';
 import { DUE, DUE_PREFIX, associationsOf, markPending, readConfig } from './association-store.ts';
 import { Connections } from './connections.ts';
 import type { SyncDeps } from './deps.ts';
-import { followMove } from './follow-move.ts';
 import { Removals } from './left-copies.ts';
-import { ownedBy } from './owned-objects.ts';
 import { Reconciler } from './reconciler.ts';
 import { SYNC_PREFIX, config, readerIn, viewIn } from './records.ts';
 import type { Config, Source } from './records.ts';
 import { mountOf } from './source.ts';
-import { checkMove, checkNamespaceDeletion, confirmRemoval, removeAssociations } from './source-removal.ts';
 import { externalNames, outcomeOf } from './status.ts';
 import type { Shown } from './status.ts';
 
@@ -128,6 +116,7 @@ export class SyncService implements SecretsSync {
     log.warn(pauseMessage('sync-paused', PAUSES[pausedBy]));
   }
 
+  /** Makes the associations of the event's secret due, in the transaction that changes it. */
   async markChanged(tx: Transaction, { namespace, accessor }: EventOrigin, event: MountEvent): Promise<void> {
     const secretName = this.deps.router.byAccessor(accessor)?.type.syncSource?.nameOf(event);
     if (secretName === undefined) return;
@@ -154,20 +143,4 @@ export class SyncService implements SecretsSync {
       sync_status: outcomeOf(shown).sync_status,
     }));
   }
-
-  ownedBy: OwnedObjects['ownedBy'] = (within, entityIds) => ownedBy(this.deps, within, entityIds);
-
-  followMove(context: CoreRequestContext, move: SecretsMove): Promise<void> {
-    return followMove(this.deps, context, move);
-  }
-
-  removeAssociations: SecretsSync['removeAssociations'] = (entry) => removeAssociations(this.deps, entry);
-
-  confirmRemoval: SecretsSync['confirmRemoval'] = async (mount) =>
-    confirmRemoval(this.deps, mount, this.pausedMessage(await readConfig(this.deps.barrier)));
-
-  checkMove: SecretsSync['checkMove'] = (entry, to) => checkMove(this.deps, entry, to);
-
-  checkNamespaceDeletion: SecretsSync['checkNamespaceDeletion'] = (namespace) =>
-    checkNamespaceDeletion(this.deps, namespace);
 }

@@ -1,5 +1,5 @@
 import { EXPENSIVE_WAITING, USAGE_FIELDS } from '@coffer/core-api';
-import type { UsagePeriod, UsageRecorder, UsageReports, UsageScan, UsageSelector } from '@coffer/core-api';
+import type { UsagePeriod, UsageReports, UsageScan, UsageSelector } from '@coffer/core-api';
 import { coreContext, reauthorize } from '@coffer/core-authorizer';
 import { parseFrozen } from '@coffer/core-records';
 import { Semaphore, within } from '@coffer/kernel';
@@ -28,7 +28,7 @@ type SessionCall = typeof SUSPEND_CALL | typeof RESUME_CALL;
 /** Counts what clients use, and reports it. docs/internals/design/usage.md explains how. */
 export class UsageService implements UsageReports {
   readonly deps: UsageDeps;
-  readonly recorder: UsageRecorder;
+  readonly recorder: Recorder;
   readonly #session: NodeSession;
   readonly #store: TallyStore;
   readonly #semaphore: Semaphore;
@@ -67,21 +67,14 @@ export class UsageService implements UsageReports {
     return this.#session.end();
   }
 
-  /**
-   * On the leader: has nodes store their counts and hold back requests, and then runs what takes them out of service.
-   * A node that does not respond leaves a gap.
-   *
-   * @param isLeaving selects the nodes of this cluster by their IDs
-   * @throws what `takeOut` throws
-   */
-  async withNodesLeaving<T>(isLeaving: (nodeId: string) => boolean, takeOut: () => Promise<T>): Promise<T> {
-    await this.#tell(isLeaving, SUSPEND_CALL);
-    try {
-      return await takeOut();
-    } catch (error) {
-      await this.#tell(isLeaving, RESUME_CALL);
-      throw error;
-    }
+  /** On the leader: has nodes store their counts and hold back requests. One that does not respond leaves a gap. */
+  suspendNodes(isLeaving: (nodeId: string) => boolean): Promise<void> {
+    return this.#tell(isLeaving, SUSPEND_CALL);
+  }
+
+  /** Ends `suspendNodes` early. */
+  resumeNodes(isStaying: (nodeId: string) => boolean): Promise<void> {
+    return this.#tell(isStaying, RESUME_CALL);
   }
 
   async #tell(isMeant: (nodeId: string) => boolean, call: SessionCall): Promise<void> {

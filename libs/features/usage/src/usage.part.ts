@@ -15,5 +15,12 @@ export const usage = definePart({
   deactivate: (service) => service.deactivate(),
   stop: (service) => service.stop(),
   dependents: recentReaders,
+  hooks: (service) => ({
+    mountMoved: (_, from, to) => service.recorder.moving(from, to.namespace),
+    rolledBack: () => service.noteRollback(),
+    nodesLeaving: (isLeaving) => service.suspendNodes(isLeaving),
+    nodesStaying: (isStaying) => service.resumeNodes(isStaying),
+    sealing: () => service.end(),
+  }),
   paths: [unusedRolesPath],
 });

@@ -1,5 +1,6 @@
 import type { CacheFigures } from '@coffer/barrier';
 import type { FailingTask } from '@coffer/core-api';
+import { readingsOfParts } from '@coffer/core-parts';
 import type { Introspection } from '@coffer/core-system';
 import { RequestHistory, gauge, historyJson, metricsJson, prometheusText } from '@coffer/metrics';
 import type { Figures, Reading } from '@coffer/metrics';
@@ -77,12 +78,12 @@ export class NodeIntrospection implements Introspection {
       audit: services?.audit.figures,
       subscriptions: services?.events.subscriptions ?? 0,
       webhooks: services?.events.webhooks.figures,
-      sync: services?.sync.figures,
       snapshots: this.#snapshots?.schedules.figures,
       undecryptableRecords: this.#life.decryptionCheck?.status?.counts?.failed,
     });
     const readings = [
       ...own,
+      ...readingsOfParts(services),
       gauge('core.clock_hold.remaining_seconds', this.#life.clockHold.remainingSeconds),
       ...this.#sources.flatMap((source) => source.readings()),
       ...(replication ? replicationReadings(replication) : []),

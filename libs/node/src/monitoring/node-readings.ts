@@ -18,8 +18,6 @@ export interface NodeState {
   readonly subscriptions: number;
   /** Of an unsealed node. */
   readonly webhooks: { readonly failing: number; readonly waiting: number } | undefined;
-  /** Of an active node that has used secrets sync. */
-  readonly sync?: { readonly pending: number; readonly failing: number; readonly isPaused: boolean } | undefined;
   /** Where the storage takes snapshots. */
   readonly snapshots: ScheduleFigures | undefined;
   /** That this node's last decryption check found. */
@@ -37,9 +35,6 @@ export function nodeReadings(state: NodeState): readonly Reading[] {
     gauge('events.subscriptions', state.subscriptions),
     gauge('events.webhooks_failing', state.webhooks?.failing ?? 0),
     gauge('events.webhooks_waiting', state.webhooks?.waiting ?? 0),
-    gauge('secrets_sync.pending', state.sync?.pending ?? 0),
-    gauge('secrets_sync.failing', state.sync?.failing ?? 0),
-    gauge('secrets_sync.paused', Number(state.sync?.isPaused ?? false)),
     gauge('core.replication.dr.primary', Number(state.replicationMode === 'primary')),
     gauge('core.replication.dr.secondary', Number(state.replicationMode === 'secondary')),
     gauge('core.replication.performance.primary', Number(state.performanceMode === 'primary')),

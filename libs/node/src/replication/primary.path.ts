@@ -10,6 +10,7 @@ import type { Operating } from './operation-path.ts';
 import { lastWal } from './site-report.ts';
 import { servingNow, stillServing, unfencedNow } from './stale-warnings.ts';
 import { demotionResponse } from './responses.ts';
+import { withNodesLeaving } from '../cluster/leaving-nodes.ts';
 
 type Available = NodeReplication | undefined;
 
@@ -95,7 +96,8 @@ const demotePath = (available: Available): PathDeclaration<unknown> =>
       const differing = new Map([...site.shipper.verifications].filter(([, { isEqual }]) => !isEqual));
       const timeoutMs = inRange('timeout', timeout, 0, 80) * 1000;
       const demote = (): Promise<readonly string[]> => site.demote(timeoutMs);
-      const ids = await (replication.deps.services()?.usage.withNodesLeaving(() => true, demote) ?? demote());
+      const hooks = replication.deps.services()?.hooks;
+      const ids = await (hooks ? withNodesLeaving(hooks, () => true, demote) : demote());
       const warning =
         'no secondary has the last write yet. This cluster goes on serving it to them: promote one when its status ' +
         'says primary_demoted, or promote this cluster again';

@@ -6,10 +6,7 @@ import type { LoginGrant } from '@coffer/sdk';
 import { TRACE } from '../trace.ts';
 import type { TracedAccess } from '../trace.ts';
 
-export type OwnersDeps = PartDeps<
-  'authorizer' | 'identity' | 'mounts' | 'router' | 'tokens',
-  'events' | 'secretRotations' | 'sync'
->;
+export type OwnersDeps = PartDeps<'authorizer' | 'identity' | 'mounts' | 'router' | 'tokens', never>;
 
 /** Whether an owner's right ends with its token, since no login or role could replace that. */
 export const endsWithToken = ({ entityId, origin }: Owner): boolean =>

@@ -11,9 +11,7 @@ it('pauses after a slow scan, and reports a failed one until the next', async ()
   };
   const findings = pacedScan({
     clock: { monotonicMs: () => state.nowMs },
-    sync: () => ({ ownedBy }),
-    secretRotations: () => ({ ownedBy: () => Readable.from([]) }),
-    events: () => ({ ownedBy: () => Readable.from([]) }),
+    hooks: { ownedBy },
   } as unknown as OwnersDeps);
   expect(await findings()).toEqual([]);
   state.tookMs = 1000;

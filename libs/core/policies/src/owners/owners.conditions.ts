@@ -44,16 +44,15 @@ function findingOf([object, losses]: readonly [OwnedObject, readonly string[]]):
 async function scan(deps: OwnersDeps): Promise<readonly Finding[]> {
   const rights = new OwnerRights(deps);
   const lost = new Map<string, [OwnedObject, string[]]>();
-  for (const part of [deps.sync(), deps.events(), deps.secretRotations()])
-    for await (const object of part.ownedBy(ROOT_NAMESPACE)) {
-      await loopShare();
-      const pause = await pauseOf(deps, rights, object);
-      const loss = pause === undefined ? await rights.lossOf(object) : `${pause}. It is paused`;
-      if (loss === undefined) continue;
-      const key = object.namespace.path + groupPathOf(object);
-      if (!lost.has(key)) lost.set(key, [object, []]);
-      lost.get(key)?.[1].push(`${object.owner.name}: ${loss}`);
-    }
+  for await (const object of deps.hooks.ownedBy(ROOT_NAMESPACE)) {
+    await loopShare();
+    const pause = await pauseOf(deps, rights, object);
+    const loss = pause === undefined ? await rights.lossOf(object) : `${pause}. It is paused`;
+    if (loss === undefined) continue;
+    const key = object.namespace.path + groupPathOf(object);
+    if (!lost.has(key)) lost.set(key, [object, []]);
+    lost.get(key)?.[1].push(`${object.owner.name}: ${loss}`);
+  }
   return [...lost.values()].map(findingOf);
 }
 

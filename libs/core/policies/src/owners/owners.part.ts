@@ -9,7 +9,6 @@ import { ownerLostAccess, pacedScan } from './owners.conditions.ts';
 export const owners = definePart({
   name: 'owners',
   needs: ['authorizer', 'identity', 'mounts', 'router', 'tokens'],
-  uses: ['events', 'secretRotations', 'sync'],
   create: (deps): Owners & { readonly findings: () => Promise<readonly Finding[]> } => ({
     of: (context) => ownerOf(deps, context),
     ofReceiver: (context, object) => receiverOwnerOf(deps, context, object),

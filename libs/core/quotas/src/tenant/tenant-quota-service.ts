@@ -108,6 +108,7 @@ export class TenantQuotaService implements TenantQuotas {
     return this.guard.admitLogin(...login);
   }
 
+  /** Before a remount revokes leases. Its commit is checked again. @throws RequestError `tenant-quota-exceeded` */
   async checkMove(entry: MountEntry, to: NamespaceRef): Promise<void> {
     if (entry.namespace.id === to.id) return;
     if (entry.external) (await this.processCheck(to))();

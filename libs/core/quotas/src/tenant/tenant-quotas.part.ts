@@ -11,6 +11,10 @@ export const tenantQuotas = definePart({
   create: ({ log, ...deps }) => new TenantQuotaService({ ...deps, log: log.named('core').named('quotas') }),
   deactivate: (service) => service.deactivate(),
   stop: (service) => service.stop(),
+  hooks: (service) => ({
+    checkMountMove: (entry, to) => service.checkMove(entry, to),
+    namespaceRemoved: (_, namespace) => service.forgetNamespace(namespace),
+  }),
   conditions: [tenantQuotaFull],
   paths: tenantQuotaPaths,
 });

@@ -1,10 +1,10 @@
-import { UUID, asFolder, withEndSlash } from '@coffer/kernel';
-import { badRequest, definePath, field, returns, wantsConfirmation } from '@coffer/sdk';
-import type { DataOf, FieldValues, PathDeclaration, PluginInfo, RequestContext } from '@coffer/sdk';
+import type { Hooks, LeaseConfirmation, MountEntry, PluginSource } from '@coffer/core-api';
 import { hasRootToken } from '@coffer/core-authorizer';
 import { runningVersion } from '@coffer/core-engine-host';
 import { checkSourceId } from '@coffer/core-records';
-import type { LeaseConfirmation, MountEntry, PluginSource, SecretsSync } from '@coffer/core-api';
+import { UUID, asFolder, withEndSlash } from '@coffer/kernel';
+import { badRequest, definePath, field, returns, wantsConfirmation } from '@coffer/sdk';
+import type { DataOf, FieldValues, PathDeclaration, PluginInfo, RequestContext } from '@coffer/sdk';
 import { mountData, readTuning, rejectProtectionsInOptions, unknownInLockout } from './mount-data.ts';
 import { mountRemoval } from './mount-removal.ts';
 import { NOUNS, findMount, servingMount, tuneFields, tunePath } from './mount-tuning.path.ts';
@@ -15,7 +15,7 @@ import { mountResponse, mountsResponse } from './responses.ts';
 export interface MountPathDeps extends TuningDeps {
   readonly plugins: PluginSource;
   readonly leases: () => LeaseConfirmation;
-  readonly sync: () => Pick<SecretsSync, 'confirmRemoval'>;
+  readonly hooks: () => Pick<Hooks, 'confirmMountRemoval'>;
   /** Whether performance replication is enabled. */
   readonly hasServingSites?: () => boolean;
 }
@@ -160,7 +160,7 @@ function mountPath(pattern: string, table: 'secret' | 'auth', deps: MountPathDep
   });
 }
 
-/** The leases of an auth method's tokens, and synced copies, go in the background, unless the client asks to wait. */
+/** The leases of an auth method's tokens, and what hooks clean up, go in the background, unless the client asks to wait. */
 async function disable(
   table: 'secret' | 'auth',
   deps: MountPathDeps,
@@ -177,7 +177,7 @@ async function disable(
       .list(table, namespace)
       .find((each) => each.path === asFolder(path));
     await remove();
-    await deps.sync().confirmRemoval(entry ?? { namespace, path: asFolder(path) });
+    await deps.hooks().confirmMountRemoval(entry ?? { namespace, path: asFolder(path) });
     return;
   }
   const subject = `auth/${withEndSlash(path)}`;

@@ -8,23 +8,22 @@ import type { Step } from './removal.ts';
 /** The sync destinations, associations, webhooks and secret rotations that a person owns. */
 export async function ownedSteps(deps: IncidentDeps, context: CoreRequestContext, person: Person): Promise<Step[]> {
   const steps: Step[] = [];
-  for (const part of [deps.sync(), deps.events(), deps.secretRotations()])
-    for await (const owned of part.ownedBy(person.namespace, person.entityIds)) {
-      const { type, namespace, name, path, removal } = owned;
-      const secretPath = owned.readPath ?? owned.writePath;
-      // Like the sync status, it does not name a secret that the caller's policies deny.
-      const isHidden = secretPath !== undefined && forbids(context, { namespace, path: secretPath, operation: 'read' });
-      // The API path of a rotation contains that of its secret.
-      const shownPath = isHidden && type === 'secret-rotation' ? `${ROTATIONS_PATH}…` : path;
-      const takeOver = `write ${shownPath} with take_over=true`;
-      const detail =
-        type === 'sync-association'
-          ? `removing it deletes its synced copies. To keep it, ${takeOver}, and its mount and secret_name`
-          : `it is paused once their entity is disabled. To resume it, check where it sends, and ${takeOver}`;
-      const advice = type === 'secret-rotation' ? ', and a new signing secret' : '';
-      const row = { type, namespace, id: name, name: isHidden ? shownPath : name, detail: detail + advice };
-      if (removal) steps.push({ ...row, list: 'services', request: { ...removal, namespace } });
-      else steps.push({ ...row, list: 'remaining' });
-    }
+  for await (const owned of deps.hooks.ownedBy(person.namespace, person.entityIds)) {
+    const { type, namespace, name, path, removal } = owned;
+    const secretPath = owned.readPath ?? owned.writePath;
+    // Like the sync status, it does not name a secret that the caller's policies deny.
+    const isHidden = secretPath !== undefined && forbids(context, { namespace, path: secretPath, operation: 'read' });
+    // The API path of a rotation contains that of its secret.
+    const shownPath = isHidden && type === 'secret-rotation' ? `${ROTATIONS_PATH}…` : path;
+    const takeOver = `write ${shownPath} with take_over=true`;
+    const detail =
+      type === 'sync-association'
+        ? `removing it deletes its synced copies. To keep it, ${takeOver}, and its mount and secret_name`
+        : `it is paused once their entity is disabled. To resume it, check where it sends, and ${takeOver}`;
+    const advice = type === 'secret-rotation' ? ', and a new signing secret' : '';
+    const row = { type, namespace, id: name, name: isHidden ? shownPath : name, detail: detail + advice };
+    if (removal) steps.push({ ...row, list: 'services', request: { ...removal, namespace } });
+    else steps.push({ ...row, list: 'remaining' });
+  }
   return steps;
 }
