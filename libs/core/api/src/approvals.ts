@@ -1,12 +1,4 @@
-import type {
-  EntityView,
-  JsonObject,
-  NamespaceRef,
-  Operation,
-  OtherPath,
-  TokenPreview,
-  WritePreview,
-} from '@coffer/sdk';
+import type { JsonObject, NamespaceRef, Operation, OtherPath, TokenPreview, WritePreview } from '@coffer/sdk';
 import type { RequiredMfa } from './step-up-mfa.ts';
 import type { Capability } from './policies.ts';
 import type { TokenEntry } from './tokens.ts';
@@ -44,20 +36,6 @@ export interface ControlGroup {
  */
 export interface GroupWritePath extends OtherPath {
   readonly gainsMembers: boolean;
-}
-
-/** A factor with fewer approvers than approvals. */
-export interface ApproverShortage {
-  /** Of the policy. */
-  readonly namespace: NamespaceRef;
-  readonly groupName: string;
-  readonly needed: number;
-  readonly remaining: number;
-}
-
-export interface Approvers {
-  /** The factors that ask for a group of these entities, and would be left short without them. */
-  shortagesWithout(entities: readonly EntityView[]): AsyncIterable<ApproverShortage>;
 }
 
 /** An approval, and in which groups who gave it was then. */

@@ -59,7 +59,7 @@ export interface Owners {
    */
   of(context: CoreRequestContext): Promise<Owner>;
   /**
-   * The caller as the owner of a sync destination, a webhook or a secret rotation.
+   * The caller as the owner of an object that sends to a place of its choice, such as a webhook.
    *
    * @throws RequestError as `of`; `bad-request` if it would be paused at once
    */
@@ -69,6 +69,6 @@ export interface Owners {
    * only if its `destinationOwner` could not set it up either.
    */
   pauseOf(object: OwnedObject): Promise<string | undefined>;
-  /** For one scan. `lossOf` says why an owner has lost the right, if so. */
-  rights(): { lossOf(object: OwnedObject): Promise<string | undefined> };
+  /** For one scan, since it caches. `lossOf` says why an owner has lost the right, if so. */
+  rights(): Pick<Owners, 'pauseOf'> & { lossOf(object: OwnedObject): Promise<string | undefined> };
 }

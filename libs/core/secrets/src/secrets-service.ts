@@ -1,15 +1,5 @@
 import { EXPENSIVE_WAITING } from '@coffer/core-api';
-import type {
-  Authorizer,
-  CoreRequestContext,
-  Dependents,
-  Hooks,
-  Principal,
-  Quotas,
-  Router,
-  SecretsSync,
-  UsageReports,
-} from '@coffer/core-api';
+import type { Authorizer, CoreRequestContext, Dependents, Hooks, Principal, Quotas, Router } from '@coffer/core-api';
 import { Semaphore } from '@coffer/kernel';
 import { overloaded } from '@coffer/sdk';
 import type { Backend, Transactor } from '@coffer/storage';
@@ -25,9 +15,7 @@ export interface SecretsServiceDeps extends ExpiryMonitorDeps {
   readonly backend: Pick<Backend, 'subscribe'>;
   readonly router: Router;
   readonly authorizer: Authorizer;
-  readonly usage: () => UsageReports;
   readonly quotas: () => Pick<Quotas, 'countAccess'>;
-  readonly sync: () => Pick<SecretsSync, 'copiesOf'>;
   readonly hooks: Pick<Hooks, 'secretsMoving'>;
   readonly dependents: () => Dependents;
 }
@@ -39,11 +27,9 @@ export class SecretsService {
   readonly transactor: Transactor;
   readonly metadata: KnownMetadata;
   readonly quotas: SecretsServiceDeps['quotas'];
-  readonly sync: SecretsServiceDeps['sync'];
   readonly hooks: SecretsServiceDeps['hooks'];
   readonly dependents: SecretsServiceDeps['dependents'];
   readonly reader: SecretsServiceDeps['barrier'];
-  readonly usage: () => UsageReports;
   readonly #authorizer: Authorizer;
   readonly transfers: Semaphore;
   readonly archives = new ArchiveRoom();
@@ -54,14 +40,12 @@ export class SecretsService {
   #unsubscribe: (() => void) | undefined;
 
   constructor(deps: SecretsServiceDeps) {
-    const { router, mounts, authorizer, usage, quotas, transactor, clock } = deps;
+    const { router, mounts, authorizer, quotas, transactor, clock } = deps;
     this.#deps = deps;
     this.router = router;
     this.mounts = mounts;
     this.#authorizer = authorizer;
-    this.usage = usage;
     this.quotas = quotas;
-    this.sync = deps.sync;
     this.hooks = deps.hooks;
     this.dependents = deps.dependents;
     this.reader = deps.barrier;
@@ -111,5 +95,11 @@ export class SecretsService {
     this.deactivate();
     this.#unsubscribe?.();
     this.metadata.clear();
+  }
+}
+
+declare module '@coffer/core-api' {
+  interface KnownParts {
+    readonly secrets: SecretsService;
   }
 }

@@ -13,3 +13,5 @@ export * from './checks/policy-uses.part.ts';
 export type { PolicyUseDeps } from './checks/policy-uses.ts';
 export * from './evaluate/evaluate.part.ts';
 export type { Evaluator } from './evaluate/evaluator.ts';
+export * from './checks/owner-checks.part.ts';
+export * from './checks/approvers.ts';

@@ -1,11 +1,6 @@
-import type {
-  CoreRequestContext,
-  SecretRotations,
-  SecretsSync,
-  Subrequest,
-  TokenLineage,
-  TokenStore,
-} from '@coffer/core-api';
+import type { CoreRequestContext, Subrequest, TokenLineage, TokenStore } from '@coffer/core-api';
+import type { SecretRotations } from '@coffer/feature-kv-rotation';
+import type { SecretsSync } from '@coffer/feature-sync';
 import { inParallel } from '@coffer/kernel';
 import { attempt } from './attempt.ts';
 import { CopyResponse } from './copies/copy-response.ts';

@@ -1,18 +1,13 @@
 import { EXPENSIVE_WAITING } from '@coffer/core-api';
-import type {
-  CopyFinder,
-  CopyQuery,
-  CoreRequestContext,
-  FoundCopies,
-  KnownParts,
-  PartContext,
-  Router,
-} from '@coffer/core-api';
+import type { CoreRequestContext, KnownParts, PartContext, Router } from '@coffer/core-api';
 import { reauthorize, requireAccess } from '@coffer/core-authorizer';
 import type { Requester } from '@coffer/core-authorizer';
 import { pauseOf } from '@coffer/core-records';
+import type { Approvers } from '@coffer/feature-access-review';
+import type { CopyFinder, CopyQuery, FoundCopies, SecretRotations } from '@coffer/feature-kv-rotation';
 import { NodeStreams, findDevice, searchableDevice } from '@coffer/feature-log-search';
 import type { NodeStreamsDeps } from '@coffer/feature-log-search';
+import type { SecretsSync } from '@coffer/feature-sync';
 import { KeyedHash, Secret, Semaphore, usingThenWipe } from '@coffer/kernel';
 import { RequestError, badRequest, overloaded } from '@coffer/sdk';
 import type { Request } from '@coffer/sdk';
@@ -37,9 +32,9 @@ import { ValueIncident } from './value/value-incident.ts';
 export type IncidentDeps = NodeStreamsDeps &
   Pick<PartContext, 'barrier' | 'hooks' | 'plugins' | 'sites' | 'transactor'> &
   Pick<KnownParts, 'clients' | 'identity' | 'tokens' | 'leases' | 'namespaces' | 'mounts' | 'router' | 'wrapping'> & {
-    readonly approvers: () => KnownParts['approvers'];
-    readonly sync: () => KnownParts['sync'];
-    readonly secretRotations: () => KnownParts['secretRotations'];
+    readonly approvers: () => Approvers;
+    readonly sync: () => SecretsSync;
+    readonly secretRotations: () => SecretRotations;
   };
 
 export interface LeakedValue {

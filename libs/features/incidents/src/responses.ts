@@ -1,4 +1,4 @@
-import { SYNCED_COPY } from '@coffer/core-api';
+import { SYNCED_COPY } from '@coffer/feature-sync';
 import { returns, schema } from '@coffer/sdk';
 
 const namespace = schema.string('Full path of the namespace; empty for the root namespace.');

@@ -1,6 +1,7 @@
 /* What an incident does about a leaked KV secret that has a rotation. */
-import { DISMISS_FORMER_PATH, REVOKE_FORMER_PATH, ROTATE_PATH, ROTATIONS_PATH } from '@coffer/core-api';
-import type { RotatedValues, SecretRotations, Subrequest } from '@coffer/core-api';
+import type { Subrequest } from '@coffer/core-api';
+import { DISMISS_FORMER_PATH, REVOKE_FORMER_PATH, ROTATE_PATH, ROTATIONS_PATH } from '@coffer/feature-kv-rotation';
+import type { RotatedValues, SecretRotations } from '@coffer/feature-kv-rotation';
 import { withoutEndSlashes } from '@coffer/kernel';
 import { attempt } from './attempt.ts';
 import type { SecretCopy } from './copies/copy-search.ts';

@@ -1,5 +1,6 @@
-import type { CoreRequestContext, LiveMount, SecretsSync, SyncedCopy } from '@coffer/core-api';
+import type { CoreRequestContext, LiveMount } from '@coffer/core-api';
 import { permits } from '@coffer/core-authorizer';
+import type { SecretsSync, SyncedCopy } from '@coffer/feature-sync';
 import { isChange } from './path-accesses.ts';
 import type { PathAccess } from './path-accesses.ts';
 

@@ -1,8 +1,8 @@
 /* Before a former value is revoked, Coffer looks for copies of it that it still serves. */
-import type { CopyQuery, FoundCopies } from '@coffer/core-api';
 import { sleep } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { JsonObject, Request } from '@coffer/sdk';
+import type { CopyQuery, FoundCopies } from './copy-finder.ts';
 import type { RotationDeps } from './deps.ts';
 import { RotatedSecret } from './rotated-secret.ts';
 import type { RotationStore } from './rotation-store.ts';

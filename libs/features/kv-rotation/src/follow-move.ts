@@ -1,9 +1,9 @@
 /* A rotation follows its secret to a new path. */
-import { ROTATIONS_PATH } from '@coffer/core-api';
 import type { CoreRequestContext, SecretsMove } from '@coffer/core-api';
 import { requireAccess, requireLastingAccess } from '@coffer/core-authorizer';
 import { loopShare } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
+import { ROTATIONS_PATH } from './secret-rotations.ts';
 import { RotatedSecret } from './rotated-secret.ts';
 import type { RotationStore } from './rotation-store.ts';
 import type { Rotation } from './rotation.ts';

@@ -1,7 +1,7 @@
 /* What pauses one rotation. The scheduler handles the pauses of the whole cluster. */
-import { ROTATIONS_PATH } from '@coffer/core-api';
 import type { OwnedObject } from '@coffer/core-api';
 import { RequestError } from '@coffer/sdk';
+import { ROTATIONS_PATH } from './secret-rotations.ts';
 import type { RotationDeps } from './deps.ts';
 import { RotatedSecret } from './rotated-secret.ts';
 import type { Rotation } from './rotation.ts';

@@ -1,7 +1,7 @@
-import { ROTATIONS_PATH } from '@coffer/core-api';
 import { KeyedLock } from '@coffer/kernel';
 import { badRequest } from '@coffer/sdk';
 import type { Request } from '@coffer/sdk';
+import { ROTATIONS_PATH } from './secret-rotations.ts';
 import { CopyChecks, FORCE, incompleteSearch } from './copy-checks.ts';
 import type { RotationDeps } from './deps.ts';
 import { isLocked } from './pauses.ts';

@@ -1,6 +1,6 @@
-import { ROTATIONS_PATH } from '@coffer/core-api';
 import type { Consequence, Dependent, DependentsSearch, RemovalTarget } from '@coffer/core-api';
 import { permits } from '@coffer/core-authorizer';
+import { ROTATIONS_PATH } from './secret-rotations.ts';
 import { isDenied } from './requested-secret.ts';
 import { RotatedSecret } from './rotated-secret.ts';
 import type { RotationService } from './rotation-service.ts';

@@ -1,15 +1,9 @@
-import type {
-  LiveMount,
-  MountEntry,
-  OwnedObject,
-  RotatedValues,
-  SecretAccess,
-  SecretRotations,
-} from '@coffer/core-api';
+import type { LiveMount, MountEntry, OwnedObject } from '@coffer/core-api';
 import { isOwnedBy } from '@coffer/core-authorizer';
 import { isWithin, prefixOf } from '@coffer/core-router';
 import { badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
+import type { RotatedValues, SecretAccess, SecretRotations } from './secret-rotations.ts';
 import type { RotationDeps } from './deps.ts';
 import { Revoker } from './revoker.ts';
 import { RotatedSecret } from './rotated-secret.ts';

@@ -1,9 +1,10 @@
 /* The record of a rotated secret, and how it changes. Times are in milliseconds since 1970. */
 import { hash } from 'node:crypto';
-import type { CurrentCopy, Owner } from '@coffer/core-api';
+import type { Owner } from '@coffer/core-api';
 import type { Receiver } from '@coffer/http-client';
 import { NO_JITTER, backoffMs } from '@coffer/kernel';
 import type { JsonObject, NamespaceRef } from '@coffer/sdk';
+import type { CurrentCopy } from './copy-finder.ts';
 
 const FIRST_RETRY_MS = 10_000;
 const RETRY_MS_MAX = 5 * 60_000;

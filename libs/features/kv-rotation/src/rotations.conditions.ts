@@ -1,6 +1,6 @@
 /* A finding names no secret, so each sums up a namespace. The list of rotations has the details. */
-import { ROTATIONS_PATH } from '@coffer/core-api';
 import type { ConditionType, Finding } from '@coffer/core-api';
+import { ROTATIONS_PATH } from './secret-rotations.ts';
 import type { RotationService } from './rotation-service.ts';
 import { shownStatusOf } from './rotation.ts';
 import type { FormerValue, Rotation } from './rotation.ts';

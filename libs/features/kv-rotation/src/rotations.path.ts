@@ -1,9 +1,9 @@
 /* The settings and the status of rotations. */
-import { ROTATIONS_PATH } from '@coffer/core-api';
 import { coreContext, detailedList, detailedListFields } from '@coffer/core-authorizer';
 import { isoTime } from '@coffer/kernel';
 import { definePath, returns, schema } from '@coffer/sdk';
 import type { OtherPath, PathDeclaration } from '@coffer/sdk';
+import { ROTATIONS_PATH } from './secret-rotations.ts';
 import { PATH_FIELD, findRotation, isDenied, secretAt } from './requested-secret.ts';
 import { RotatedSecret } from './rotated-secret.ts';
 import type { RotationService } from './rotation-service.ts';

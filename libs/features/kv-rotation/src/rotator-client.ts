@@ -1,11 +1,11 @@
 import { isUtf8 } from 'node:buffer';
-import { ROTATIONS_PATH } from '@coffer/core-api';
 import { rejectIfPaused } from '@coffer/core-records';
 import { auditWork } from '@coffer/core-scheduler';
 import { WebhookClient } from '@coffer/http-client';
 import type { HttpAnswer } from '@coffer/http-client';
 import { decodeUtf8, jsonObjectIn } from '@coffer/kernel';
 import { RequestError, openedOf } from '@coffer/sdk';
+import { ROTATIONS_PATH } from './secret-rotations.ts';
 import type { RotationDeps } from './deps.ts';
 import type { Creation } from './work.ts';
 

@@ -1,10 +1,10 @@
-import { ROTATIONS_PATH } from '@coffer/core-api';
 import type { CoreRequestContext } from '@coffer/core-api';
 import { mayRequest } from '@coffer/core-authorizer';
 import { MountView, rejectIfPaused } from '@coffer/core-records';
 import { checkPathField } from '@coffer/core-router';
 import { RequestError, badRequest } from '@coffer/sdk';
 import type { CurrentVersion } from '@coffer/sdk';
+import { ROTATIONS_PATH } from './secret-rotations.ts';
 import { secretAt } from './requested-secret.ts';
 import type { RotatedSecret } from './rotated-secret.ts';
 import type { RotationService } from './rotation-service.ts';

@@ -1,7 +1,6 @@
 /* Finds the clients that are known to still run on a former value. */
-import { USAGE_DAYS } from '@coffer/core-api';
-import type { UsageGroup } from '@coffer/core-api';
-import { readersOf } from '@coffer/core-secrets';
+import { USAGE_DAYS, readersOf } from '@coffer/feature-usage';
+import type { UsageGroup } from '@coffer/feature-usage';
 import { SerialQueue } from '@coffer/kernel';
 import type { RotationDeps } from './deps.ts';
 import { RotatedSecret } from './rotated-secret.ts';

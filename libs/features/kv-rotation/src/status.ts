@@ -1,12 +1,12 @@
 /* A rotation as responses show it. */
 import { OWNER } from '@coffer/core-api';
-import type { CurrentCopy } from '@coffer/core-api';
 import { mayRequest, shownOwner } from '@coffer/core-authorizer';
 import type { Requester } from '@coffer/core-authorizer';
 import { pauseMessage, pauseName, pauseOf } from '@coffer/core-records';
 import { isoTime } from '@coffer/kernel';
 import { schema } from '@coffer/sdk';
 import type { Infer } from '@coffer/sdk';
+import type { CurrentCopy } from './copy-finder.ts';
 import { ownerPauseOf } from './pauses.ts';
 import type { RotatedSecret } from './rotated-secret.ts';
 import type { RotationService } from './rotation-service.ts';

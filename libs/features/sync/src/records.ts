@@ -1,11 +1,12 @@
 /* What secrets sync stores. No record holds the value of a synced secret. */
-import type { Owner, SyncedCopy } from '@coffer/core-api';
+import type { Owner } from '@coffer/core-api';
 import { MountView, ReadOnlyMountView, placeOf } from '@coffer/core-records';
 import type { ParsingReader } from '@coffer/core-records';
 import { collection, singleton } from '@coffer/sdk';
 import type { JsonObject, ReadableView, StorageView, UncertainWrite } from '@coffer/sdk';
 import type { Granularity } from '@coffer/secret-store';
 import type { Transaction } from '@coffer/storage';
+import type { SyncedCopy } from './secrets-sync.ts';
 
 /** Within a namespace. */
 export const SYNC_PREFIX = 'sys/sync/';

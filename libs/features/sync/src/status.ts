@@ -1,10 +1,11 @@
 /* How responses show an association. */
-import { OWNER, SYNC_STATUS } from '@coffer/core-api';
+import { OWNER } from '@coffer/core-api';
 import type { LiveMount } from '@coffer/core-api';
 import { shownOwner } from '@coffer/core-authorizer';
 import { isoTime, withoutEndSlashes } from '@coffer/kernel';
 import { schema } from '@coffer/sdk';
 import type { Infer } from '@coffer/sdk';
+import { SYNC_STATUS } from './secrets-sync.ts';
 import { leftMessage } from './left-copies.ts';
 import { sourceId } from './records.ts';
 import type { Association, Config, Copy, Failure, SubKey, SyncStatus, Target } from './records.ts';

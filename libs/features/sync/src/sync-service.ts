@@ -1,10 +1,11 @@
-import type { EventOrigin, LiveMount, PauseReason, SecretsSync, SyncedCopy } from '@coffer/core-api';
+import type { EventOrigin, LiveMount, PauseReason } from '@coffer/core-api';
 import { countKeys, pauseMessage, pauseName, pauseOf } from '@coffer/core-records';
 import { SerialQueue, trustedMs } from '@coffer/kernel';
 import type { CancelTimer } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { MountEvent } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
+import type { SecretsSync, SyncedCopy } from './secrets-sync.ts';
 import { DUE, DUE_PREFIX, associationsOf, markPending, readConfig } from './association-store.ts';
 import { Connections } from './connections.ts';
 import type { SyncDeps } from './deps.ts';

@@ -1,5 +1,5 @@
-import { OTHER_ADDRESSES } from '@coffer/core-api';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
+import { OTHER_ADDRESSES } from './usage-reports.ts';
 import { EMPTY_BUCKET, bucketKey, mergeBuckets } from './bucket.ts';
 import { ANY_SUBJECT } from './losses.ts';
 import { DAY_MS, countWithin, dayOf } from './tally-row.ts';

@@ -3,8 +3,8 @@
  * Later formats only read these buckets, until they expire.
  */
 import { crc32 } from 'node:zlib';
-import { OTHER_ADDRESSES } from '@coffer/core-api';
 import { TALLY_BUCKETS, placeOf } from '@coffer/core-records';
+import { OTHER_ADDRESSES } from './usage-reports.ts';
 import { latestLosses } from './losses.ts';
 import type { Loss } from './losses.ts';
 import { ADDRESSES_MAX, sumCounts } from './tally-row.ts';

@@ -1,6 +1,6 @@
-import { USAGE_DAYS } from '@coffer/core-api';
-import type { ObservedTime, UsageCoverage, UsagePeriod } from '@coffer/core-api';
 import { isoTime } from '@coffer/kernel';
+import { USAGE_DAYS } from './usage-reports.ts';
+import type { ObservedTime, UsageCoverage, UsagePeriod } from './usage-reports.ts';
 import { gapText } from './ledger.ts';
 import type { Ledger } from './ledger.ts';
 import { DAY_MS, firstKeptDay } from './tally-row.ts';

@@ -1,6 +1,15 @@
 import type { PartDeps } from '@coffer/core-define-part';
 
-export const NEEDS = ['authorizer', 'identity', 'mounts', 'namespaces', 'policies', 'router', 'tokens'] as const;
+export const NEEDS = [
+  'authorizer',
+  'identity',
+  'mounts',
+  'namespaces',
+  'policies',
+  'router',
+  'secrets',
+  'tokens',
+] as const;
 export const USES = ['sync', 'tenantQuotas'] as const;
 
 export type UsageDeps = PartDeps<(typeof NEEDS)[number], (typeof USES)[number]>;

@@ -1,6 +1,6 @@
 /* The k-way merge of sorted runs, by which both reports and compactions read a tally. */
-import { OTHER_ADDRESSES } from '@coffer/core-api';
 import { loopShare } from '@coffer/kernel';
+import { OTHER_ADDRESSES } from './usage-reports.ts';
 import { compareRows } from './row.ts';
 import type { Row, RowKey } from './row.ts';
 import { rowsOfSegment } from './segment.ts';

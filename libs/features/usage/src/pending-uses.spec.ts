@@ -1,5 +1,5 @@
-import { OTHER_ADDRESSES } from '@coffer/core-api';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
+import { OTHER_ADDRESSES } from './usage-reports.ts';
 import { inBucketDeliveries } from './bucket-deliveries.ts';
 import { bucketKey } from './bucket.ts';
 import { inDeliveries } from './delivery.ts';

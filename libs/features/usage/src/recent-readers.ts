@@ -1,5 +1,6 @@
-import type { Consequence, Dependent, DependentsSearch, RemovalTarget, UsageSelector } from '@coffer/core-api';
+import type { Consequence, Dependent, DependentsSearch, RemovalTarget } from '@coffer/core-api';
 import { permits } from '@coffer/core-authorizer';
+import type { UsageSelector } from './usage-reports.ts';
 import { tokenDigestOf } from './recorder.ts';
 import { SEARCH_PATH } from './usage-service.ts';
 import type { UsageService } from './usage-service.ts';

@@ -8,7 +8,6 @@ import type {
   Principal,
   Route,
   TokenEntry,
-  UsageClient,
   UsageRecorder,
   UsedRequest,
 } from '@coffer/core-api';
@@ -17,6 +16,7 @@ import { clientName, onceForEach } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { foldName, grantOfLogin } from '@coffer/sdk';
 import type { LoginAuth, NamespaceRef, Operation, Response } from '@coffer/sdk';
+import type { UsageClient } from './usage-reports.ts';
 import type { UsageDeps } from './deps.ts';
 import type { NodeSession } from './node-session.ts';
 import type { RequestKey } from './pending-uses.ts';

@@ -1,10 +1,11 @@
-import type { LiveMount, UsageGroup, UsagePeriod, UsageScan, UsageSelector } from '@coffer/core-api';
+import type { LiveMount } from '@coffer/core-api';
 import { isStaged } from '@coffer/core-records';
 import { isWithin } from '@coffer/core-router';
 import { isoTime, mapInSlices } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
+import type { UsageGroup, UsagePeriod, UsageScan, UsageSelector } from './usage-reports.ts';
 import { bucketsOf } from './bucket-store.ts';
 import { Coverage } from './coverage.ts';
 import type { UsageDeps } from './deps.ts';

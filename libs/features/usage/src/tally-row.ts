@@ -1,6 +1,6 @@
 /* The rows of the tallies. Times are in milliseconds since 1970, and days are counted from then in UTC. */
-import { USAGE_DAYS } from '@coffer/core-api';
-import type { UsageGroup } from '@coffer/core-api';
+import { USAGE_DAYS } from './usage-reports.ts';
+import type { UsageGroup } from './usage-reports.ts';
 
 export const DAY_MS = 86_400_000;
 

@@ -1,10 +1,10 @@
-import { USAGE_COVERAGE, USAGE_FIELDS } from '@coffer/core-api';
 import type { LiveMount, Principal } from '@coffer/core-api';
 import { coreContext, isVisible } from '@coffer/core-authorizer';
 import { checkPathField } from '@coffer/core-router';
 import { withEndSlash } from '@coffer/kernel';
 import { RequestError, badRequest, definePath, field, returns, schema } from '@coffer/sdk';
 import type { RequestContext } from '@coffer/sdk';
+import { USAGE_COVERAGE, USAGE_FIELDS } from './usage-reports.ts';
 import type { UsageDeps } from './deps.ts';
 import type { TallyReader } from './tally-reader.ts';
 import { RoleEvents, UNUSED_ROLE, UnusedRoles, mayHaveRoles, whyUnlisted } from './unused-roles.ts';

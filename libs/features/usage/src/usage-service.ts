@@ -1,5 +1,4 @@
-import { EXPENSIVE_WAITING, USAGE_FIELDS } from '@coffer/core-api';
-import type { UsagePeriod, UsageReports, UsageScan, UsageSelector } from '@coffer/core-api';
+import { EXPENSIVE_WAITING } from '@coffer/core-api';
 import { coreContext, reauthorize } from '@coffer/core-authorizer';
 import { parseFrozen } from '@coffer/core-records';
 import { Semaphore, within } from '@coffer/kernel';
@@ -7,6 +6,8 @@ import type { CancelTimer } from '@coffer/kernel';
 import { ROOT_NAMESPACE, RequestError, badRequest, overloaded } from '@coffer/sdk';
 import type { RequestContext } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
+import { USAGE_FIELDS } from './usage-reports.ts';
+import type { UsagePeriod, UsageReports, UsageScan, UsageSelector } from './usage-reports.ts';
 import type { Delivery } from './delivery.ts';
 import type { UsageDeps } from './deps.ts';
 import { DELIVERY_CALL, FLUSH_MS, NodeSession } from './node-session.ts';

@@ -1,6 +1,7 @@
 import { definePart } from '@coffer/core-define-part';
 import { NEEDS, USES } from './deps.ts';
 import { recentReaders } from './recent-readers.ts';
+import { secretUsagePaths } from './secret-usage.path.ts';
 import { unusedRolesPath } from './unused-roles.path.ts';
 import { UsageService } from './usage-service.ts';
 
@@ -22,5 +23,5 @@ export const usage = definePart({
     nodesStaying: (isStaying) => service.resumeNodes(isStaying),
     sealing: () => service.end(),
   }),
-  paths: [unusedRolesPath],
+  paths: [...secretUsagePaths, unusedRolesPath],
 });

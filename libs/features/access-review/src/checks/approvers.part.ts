@@ -1,10 +1,11 @@
 /* Finds the approvals that too few people could give once a person has left. */
-import type { ApprovalFactor, ApproverShortage, Approvers } from '@coffer/core-api';
+import type { ApprovalFactor } from '@coffer/core-api';
 import { definePart } from '@coffer/core-define-part';
 import type { PartDeps } from '@coffer/core-define-part';
 import { namespaceIdOf } from '@coffer/core-records';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { EntityView, NamespaceRef } from '@coffer/sdk';
+import type { ApproverShortage, Approvers } from './approvers.ts';
 import { storedPolicies } from './policy-uses.ts';
 
 type Deps = PartDeps<'policies' | 'identity', 'namespaces'>;

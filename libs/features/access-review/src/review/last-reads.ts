@@ -1,5 +1,5 @@
-import type { UsageScan } from '@coffer/core-api';
 import { permits } from '@coffer/core-authorizer';
+import type { UsageScan } from '@coffer/feature-usage';
 import { isoTime, mapSharing } from '@coffer/kernel';
 import { RequestError } from '@coffer/sdk';
 import type { ReportBuilder } from './report-builder.ts';

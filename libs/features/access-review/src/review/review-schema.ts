@@ -1,5 +1,5 @@
 /* The requests and reports of `GET sys/access/who` and `GET sys/access/of`. */
-import { SYNCED_COPY } from '@coffer/core-api';
+import { SYNCED_COPY } from '@coffer/feature-sync';
 import { field, schema } from '@coffer/sdk';
 import type { Infer } from '@coffer/sdk';
 

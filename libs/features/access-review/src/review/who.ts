@@ -1,5 +1,5 @@
-import type { SyncedCopy } from '@coffer/core-api';
 import { permits } from '@coffer/core-authorizer';
+import type { SyncedCopy } from '@coffer/feature-sync';
 import { mapInSlices } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';

@@ -1,9 +1,9 @@
-import type { UsageGroup } from '@coffer/core-api';
 import { isGrant } from '@coffer/core-authorizer';
 import { PolicySet, load, newPolicy, writeRule } from '@coffer/core-policies/analysis';
 import type { LoadedPolicy } from '@coffer/core-policies/analysis';
 import { numbers } from '@coffer/core-policies/plain-rules.fixture';
 import { RandomPolicies, written } from '@coffer/core-policies/random-policies.fixture';
+import type { UsageGroup } from '@coffer/feature-usage';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import { narrowRules } from './narrow-rules.ts';
 import { replay } from './replay.ts';

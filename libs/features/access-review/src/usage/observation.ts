@@ -1,5 +1,5 @@
 /* Whether a policy was observed for long enough that a right without a recorded use may be taken away. */
-import type { UsagePeriod, UsageScan } from '@coffer/core-api';
+import type { UsagePeriod, UsageScan } from '@coffer/feature-usage';
 
 const DAYS_MIN = 30;
 const DAY_MS = 86_400_000;

@@ -1,6 +1,6 @@
-import { USAGE_COVERAGE, USAGE_FIELDS } from '@coffer/core-api';
-import type { UsageGroup, UsagePeriod, UsageScan } from '@coffer/core-api';
 import { IMMUTABLE, isDeny, parsePolicy } from '@coffer/core-policies/analysis';
+import { USAGE_COVERAGE, USAGE_FIELDS } from '@coffer/feature-usage';
+import type { UsageGroup, UsagePeriod, UsageScan } from '@coffer/feature-usage';
 import { clientName, isoTime } from '@coffer/kernel';
 import { RequestError, badRequest, definePath, field, policyText, returns, schema } from '@coffer/sdk';
 import type { Infer, OrdinaryAccess, PathDeclaration, RequestContext } from '@coffer/sdk';

@@ -1,7 +1,8 @@
-import { OTHER_ADDRESSES } from '@coffer/core-api';
-import type { KnownParts, PartContext, StoredPolicy, UsageGroup } from '@coffer/core-api';
+import type { KnownParts, PartContext, StoredPolicy } from '@coffer/core-api';
 import type { CompiledAcl, LoadedPolicy, PathRule } from '@coffer/core-policies/analysis';
 import { PolicySet, isConditional, load, loadChanged, writeRule } from '@coffer/core-policies/analysis';
+import { OTHER_ADDRESSES } from '@coffer/feature-usage';
+import type { UsageGroup } from '@coffer/feature-usage';
 import { BoundedCache, loopShare } from '@coffer/kernel';
 import { ROOT_NAMESPACE, badRequest } from '@coffer/sdk';
 import type { Request } from '@coffer/sdk';

@@ -1,8 +1,9 @@
-import { OTHER_ADDRESSES } from '@coffer/core-api';
-import type { Access, Decision, Denial, Router, UsageGroup } from '@coffer/core-api';
+import type { Access, Decision, Denial, Router } from '@coffer/core-api';
 import { isGrant, needsSudo } from '@coffer/core-authorizer';
 import type { CompiledAcl, Permission } from '@coffer/core-policies/analysis';
 import { restrictsParameters } from '@coffer/core-policies/analysis';
+import { OTHER_ADDRESSES } from '@coffer/feature-usage';
+import type { UsageGroup } from '@coffer/feature-usage';
 import { describeDecision } from '../predict.ts';
 import { mayNeedSudo, withImplied } from './rule-use.ts';
 

@@ -1,7 +1,8 @@
-import type { Capability, Route, Router, UsageGroup } from '@coffer/core-api';
+import type { Capability, Route, Router } from '@coffer/core-api';
 import { needsSudo, ordinaryRequests } from '@coffer/core-authorizer';
 import type { CompiledAcl, LoadedPolicy, PathRule } from '@coffer/core-policies/analysis';
 import { capabilityOf, isTemplated } from '@coffer/core-policies/analysis';
+import type { UsageGroup } from '@coffer/feature-usage';
 import { matchingRules } from '../explain/matching-rules.ts';
 
 /** How recorded requests used one rule. */

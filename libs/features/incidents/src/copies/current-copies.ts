@@ -1,8 +1,8 @@
 /* The search for copies that precedes the revocation of a rotated value. */
 import { ValueFinder, leavesOf, secretValuesOf, unguessableMatches } from '@coffer/byte-tools';
 import type { Leaf } from '@coffer/byte-tools';
-import type { CopyQuery, CurrentCopy, FoundCopies } from '@coffer/core-api';
 import { isWithin } from '@coffer/core-router';
+import type { CopyQuery, CurrentCopy, FoundCopies } from '@coffer/feature-kv-rotation';
 import { loopShare } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { JsonObject, NamespaceRef } from '@coffer/sdk';

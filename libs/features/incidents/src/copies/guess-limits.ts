@@ -1,7 +1,8 @@
 /* A search tells whether a value is stored. So a client may compare only a few with what it may not read. */
 import { MIN_SEARCHED_LENGTH, base64Text } from '@coffer/byte-tools';
-import type { CopyQuery, Owner } from '@coffer/core-api';
+import type { Owner } from '@coffer/core-api';
 import type { Requester } from '@coffer/core-authorizer';
+import type { CopyQuery } from '@coffer/feature-kv-rotation';
 import { assert, mapSharing } from '@coffer/kernel';
 import type { KeyedHash } from '@coffer/kernel';
 import { RequestError, badRequest } from '@coffer/sdk';

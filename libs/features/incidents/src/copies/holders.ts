@@ -1,7 +1,7 @@
 /* The objects besides KV secrets and static credentials in which a client may have put a value. */
 import type { AuditLogs, KnownParts, LiveMount, PartContext, Router, StoredPolicy, TokenStore } from '@coffer/core-api';
-import { ROTATIONS_PATH } from '@coffer/core-api';
 import { POLICY_HISTORY, ReadOnlyMountView, placeOf } from '@coffer/core-records';
+import { ROTATIONS_PATH } from '@coffer/feature-kv-rotation';
 import { jsonObjectIn } from '@coffer/kernel';
 import { ROOT_NAMESPACE, recordKeys } from '@coffer/sdk';
 import type { NamespaceRef, Operation, ReadableView } from '@coffer/sdk';

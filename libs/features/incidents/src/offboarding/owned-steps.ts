@@ -1,6 +1,6 @@
-import { ROTATIONS_PATH } from '@coffer/core-api';
 import type { CoreRequestContext } from '@coffer/core-api';
 import { forbids } from '@coffer/core-authorizer';
+import { ROTATIONS_PATH } from '@coffer/feature-kv-rotation';
 import type { IncidentDeps } from '../incident-service.ts';
 import type { Person } from './person.ts';
 import type { Step } from './removal.ts';

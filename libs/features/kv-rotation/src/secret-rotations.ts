@@ -1,4 +1,4 @@
-import type { LiveMount } from './mount-table.ts';
+import type { LiveMount } from '@coffer/core-api';
 
 /** Each is followed by the mount and name of a secret. */
 export const ROTATIONS_PATH = 'sys/secrets/rotations/';
@@ -34,4 +34,10 @@ export interface SecretRotations {
    * @param leaked returns whole values of keys. It is called only if the secret has a rotation
    */
   valuesAmong(mount: LiveMount, name: string, leaked: () => Iterable<unknown>): Promise<RotatedValues | undefined>;
+}
+
+declare module '@coffer/core-api' {
+  interface KnownParts {
+    readonly secretRotations: SecretRotations;
+  }
 }

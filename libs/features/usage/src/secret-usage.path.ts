@@ -1,16 +1,16 @@
-import { SYNCED_COPY, USAGE_COVERAGE, USAGE_FIELDS } from '@coffer/core-api';
-import type { CoreRequestContext, LiveMount, SyncedCopy, UsageGroup, UsageScan } from '@coffer/core-api';
+import type { CoreRequestContext, LiveMount } from '@coffer/core-api';
 import { coreContext, permits } from '@coffer/core-authorizer';
+import { Sight, placeOf, search } from '@coffer/core-secrets';
+import type { Reach, Wanted } from '@coffer/core-secrets';
+import { SYNCED_COPY } from '@coffer/feature-sync';
+import type { SyncedCopy } from '@coffer/feature-sync';
 import { isoTime, loopShare, withEndSlash } from '@coffer/kernel';
 import { badRequest, definePath, field, returns, schema } from '@coffer/sdk';
 import type { Infer, PathDeclaration } from '@coffer/sdk';
-import { search } from './search.ts';
-import type { Wanted } from './search.ts';
-import { placeOf } from './secret-place.ts';
+import { USAGE_COVERAGE, USAGE_FIELDS } from './usage-reports.ts';
+import type { UsageGroup, UsageScan } from './usage-reports.ts';
 import { READER, readersOf, secretNameOf, timesOf } from './secret-usage.ts';
-import type { SecretsService } from './secrets-service.ts';
-import { Sight } from './sight.ts';
-import type { Reach } from './sight.ts';
+import type { UsageService } from './usage-service.ts';
 
 const ROWS_MAX = 10_000;
 const CHANGED_TIME = schema.string('When the secret got its current value, in RFC 3339, if known.').nullable();
@@ -24,9 +24,9 @@ const UNREAD = {
 const SYNC_GAP = 'secrets sync keeps copies in external stores, whose readers are not known';
 
 /** External names can contain the keys of the secret, so the right to list it does not show them. */
-async function copiesOf(service: SecretsService, reach: Reach, name: string): Promise<readonly SyncedCopy[]> {
+async function copiesOf(service: UsageService, reach: Reach, name: string): Promise<readonly SyncedCopy[]> {
   const { namespace, mount, tree } = reach;
-  const copies = await service.sync().copiesOf(mount, name);
+  const copies = await service.deps.sync().copiesOf(mount, name);
   if (copies.length === 0) return copies;
   const path = mount.prefix + tree.readPaths(name)[0];
   const isOpen = permits(reach, { namespace, path, operation: 'read', only: 'restrictions' });
@@ -58,16 +58,16 @@ const readersPath = definePath('internal/audit/secret-readers', {
       readers: schema.array('One row for each client and address, the stale ones first.', READER),
       synced_copies: COPIES,
     }),
-    handler: async (service: SecretsService, fields, context) => {
-      const place = await placeOf(service, coreContext(context), 'path', fields.path);
+    handler: async (service: UsageService, fields, context) => {
+      const place = await placeOf(service.deps.secrets, coreContext(context), 'path', fields.path);
       const { mount, tree, name } = place;
       if (name === '' || name.endsWith('/')) throw badRequest('path: expected a secret, found a folder');
       const paths = [tree.readPaths(name)[0], name].filter(
-        (path) => secretNameOf(service.router, mount, path) === name,
+        (path) => secretNameOf(service.deps.router, mount, path) === name,
       );
       const selector = { type: 'secrets', mountAccessors: [mount.entry.accessor], paths, byClient: true } as const;
-      return service.usage().report(context, fields, selector, async ({ groups, coverage }) => {
-        const reach = { ...place, principal: await service.principalOf(coreContext(context)) };
+      return service.report(context, fields, selector, async ({ groups, coverage }) => {
+        const reach = { ...place, principal: await service.deps.secrets.principalOf(coreContext(context)) };
         // A misspelt path must not look like a secret that nobody reads.
         if (groups.length === 0 && new Sight(reach).sees(name) && !(await tree.take(mount.context.view, name)))
           throw badRequest(`path: there is no secret "${fields.path}", and no record of one`);
@@ -97,7 +97,7 @@ const readersPath = definePath('internal/audit/secret-readers', {
 
 /** @param mounts those that the groups are of, by accessor */
 async function unreadSecrets(
-  service: SecretsService,
+  service: UsageService,
   context: CoreRequestContext,
   page: Pick<Wanted, 'folder' | 'after' | 'limit'>,
   mounts: ReadonlyMap<string, LiveMount>,
@@ -107,17 +107,17 @@ async function unreadSecrets(
   for (const group of groups) {
     await loopShare();
     const mount = mounts.get(group.mountAccessor ?? '');
-    const name = mount && secretNameOf(service.router, mount, group.path);
+    const name = mount && secretNameOf(service.deps.router, mount, group.path);
     if (!mount || name === undefined) continue;
     if (group.operation === 'read') reads.add(mount.prefix + name);
     else writes.set(mount.prefix + name, [...(writes.get(mount.prefix + name) ?? []), group]);
   }
-  const found = await search(service, context, { ...page, text: '', customMetadata: {}, except: reads });
-  const [principal, { namespace }] = [await service.principalOf(context), context.request];
+  const found = await search(service.deps.secrets, context, { ...page, text: '', customMetadata: {}, except: reads });
+  const [principal, { namespace }] = [await service.deps.secrets.principalOf(context), context.request];
   const rows: Infer<typeof UNREAD>[] = [];
   for (const { path } of found) {
     await loopShare();
-    const mount = service.router.mount(namespace, path);
+    const mount = service.deps.router.mount(namespace, path);
     const tree = mount?.type.secrets;
     if (!tree || mounts.get(mount.entry.accessor)?.prefix !== mount.prefix)
       throw badRequest(`the mount of "${path}" changed during the report: try again`);
@@ -160,21 +160,21 @@ const unreadPath = definePath('internal/audit/unread-secrets', {
       secrets: schema.array('The secrets without a recorded read, by path.', UNREAD),
       next: schema.string('Set if there are more: pass it as "after".').nullable(),
     }),
-    handler: async (service: SecretsService, fields, context) => {
+    handler: async (service: UsageService, fields, context) => {
       const { path, after, limit } = fields;
       if (limit < 1 || limit > ROWS_MAX) throw badRequest(`limit must be from 1 to ${String(ROWS_MAX)}`);
       const core = coreContext(context);
-      const place = path === '' ? undefined : await placeOf(service, core, 'path', path);
-      const wanted = place ? [place.mount] : service.router.all(context.request.namespace);
+      const place = path === '' ? undefined : await placeOf(service.deps.secrets, core, 'path', path);
+      const wanted = place ? [place.mount] : service.deps.router.all(context.request.namespace);
       const mounts = new Map(wanted.filter(({ type }) => type.secrets).map((mount) => [mount.entry.accessor, mount]));
       const page = { folder: path && withEndSlash(path), after, limit: limit + 1 };
       const selector = { type: 'secrets', mountAccessors: [...mounts.keys()], byClient: false } as const;
-      return service.usage().report(context, fields, selector, async (scan) => {
+      return service.report(context, fields, selector, async (scan) => {
         const { coverage } = scan;
         const found = await unreadSecrets(service, core, page, mounts, scan);
         // A misspelt path must not look like a folder whose secrets are all in use.
         const first = { folder: page.folder, after: '', limit: 1, text: '', customMetadata: {} };
-        if (place?.name && found.length === 0 && (await search(service, core, first)).length === 0)
+        if (place?.name && found.length === 0 && (await search(service.deps.secrets, core, first)).length === 0)
           throw badRequest(`path: "${path}" is not a folder with secrets that you may list or read`);
         const next = found.length > limit ? found[limit - 1]?.path : undefined;
         const secrets = found.slice(0, limit);
@@ -186,4 +186,4 @@ const unreadPath = definePath('internal/audit/unread-secrets', {
 });
 
 /** Whether it is safe to rotate or delete a secret. */
-export const usagePaths: readonly PathDeclaration<SecretsService>[] = [readersPath, unreadPath];
+export const secretUsagePaths: readonly PathDeclaration<UsageService>[] = [readersPath, unreadPath];

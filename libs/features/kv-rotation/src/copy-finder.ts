@@ -1,5 +1,5 @@
+import type { Owner } from '@coffer/core-api';
 import type { JsonObject, NamespaceRef } from '@coffer/sdk';
-import type { Owner } from './owners.ts';
 
 /** Asks for the copies of a rotated value. */
 export interface CopyQuery {
@@ -33,6 +33,7 @@ export interface FoundCopies {
   readonly gap: string | undefined;
 }
 
+/** The incidents implement it. It is declared here because they import this package. */
 export interface CopyFinder {
   /**
    * Searches the current versions of KV secrets, the settings, roles and pending writes of each query's namespace and
@@ -46,4 +47,10 @@ export interface CopyFinder {
     queries: ReadonlyMap<string, CopyQuery>,
     signal: AbortSignal,
   ): Promise<ReadonlyMap<string, FoundCopies>>;
+}
+
+declare module '@coffer/core-api' {
+  interface KnownParts {
+    readonly incidents: CopyFinder;
+  }
 }

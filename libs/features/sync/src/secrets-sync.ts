@@ -1,6 +1,6 @@
+import type { LiveMount } from '@coffer/core-api';
 import { schema } from '@coffer/sdk';
 import type { Infer } from '@coffer/sdk';
-import type { LiveMount } from './mount-table.ts';
 
 /** Vault's statuses of an association. */
 export const SYNC_STATUS = schema.enum('Outcome of the last sync.', [
@@ -26,4 +26,10 @@ export type SyncedCopy = Infer<typeof SYNCED_COPY>;
 export interface SecretsSync {
   /** @param name the `secret_name` of its associations. The caller decides who may know of that secret */
   copiesOf(mount: LiveMount, name: string): Promise<readonly SyncedCopy[]>;
+}
+
+declare module '@coffer/core-api' {
+  interface KnownParts {
+    readonly sync: SecretsSync;
+  }
 }

@@ -1,9 +1,10 @@
-import type { LiveMount, Router, UsageGroup } from '@coffer/core-api';
+import type { LiveMount, Router } from '@coffer/core-api';
+import { allows } from '@coffer/core-secrets';
+import type { Reach } from '@coffer/core-secrets';
 import { clientName, isoTime, loopShare } from '@coffer/kernel';
 import { schema } from '@coffer/sdk';
 import type { Infer } from '@coffer/sdk';
-import { allows } from './sight.ts';
-import type { Reach } from './sight.ts';
+import type { UsageGroup } from './usage-reports.ts';
 
 export const READER = {
   client_name: schema.string('Name of the client, such as `worker (AppRole)`.').optional(),

@@ -1,5 +1,5 @@
 import { Readable } from 'node:stream';
-import type { OwnersDeps } from './owner-rights.ts';
+import type { OwnerScanDeps } from './owners.conditions.ts';
 import { pacedScan } from './owners.conditions.ts';
 
 it('pauses after a slow scan, and reports a failed one until the next', async () => {
@@ -11,8 +11,9 @@ it('pauses after a slow scan, and reports a failed one until the next', async ()
   };
   const findings = pacedScan({
     clock: { monotonicMs: () => state.nowMs },
+    owners: { rights: () => ({}) },
     hooks: { ownedBy },
-  } as unknown as OwnersDeps);
+  } as unknown as OwnerScanDeps);
   expect(await findings()).toEqual([]);
   state.tookMs = 1000;
   for (const scans of [2, 2, 3]) {

@@ -1,10 +1,10 @@
 import type { ConditionType, Finding, OwnedObject } from '@coffer/core-api';
-import { ROTATIONS_PATH } from '@coffer/core-api';
+import type { PartDeps } from '@coffer/core-define-part';
+import { ROTATIONS_PATH } from '@coffer/feature-kv-rotation';
 import { loopShare } from '@coffer/kernel';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
-import { pauseOf } from './owner-pauses.ts';
-import { OwnerRights } from './owner-rights.ts';
-import type { OwnersDeps } from './owner-rights.ts';
+
+export type OwnerScanDeps = PartDeps<'owners', never>;
 
 /** A scan that takes longer runs in the background, and is followed by a pause of `PAUSE_FACTOR` times its duration. */
 const QUICK_MS = 100;
@@ -41,12 +41,12 @@ function findingOf([object, losses]: readonly [OwnedObject, readonly string[]]):
   };
 }
 
-async function scan(deps: OwnersDeps): Promise<readonly Finding[]> {
-  const rights = new OwnerRights(deps);
+async function scan(deps: OwnerScanDeps): Promise<readonly Finding[]> {
+  const rights = deps.owners.rights();
   const lost = new Map<string, [OwnedObject, string[]]>();
   for await (const object of deps.hooks.ownedBy(ROOT_NAMESPACE)) {
     await loopShare();
-    const pause = await pauseOf(deps, rights, object);
+    const pause = await rights.pauseOf(object);
     const loss = pause === undefined ? await rights.lossOf(object) : `${pause}. It is paused`;
     if (loss === undefined) continue;
     const key = object.namespace.path + groupPathOf(object);
@@ -57,7 +57,7 @@ async function scan(deps: OwnersDeps): Promise<readonly Finding[]> {
 }
 
 /** The detector. Rights also end by expiry, without any write, so it has to look at each owner again. */
-export function pacedScan(deps: OwnersDeps): () => Promise<readonly Finding[]> {
+export function pacedScan(deps: OwnerScanDeps): () => Promise<readonly Finding[]> {
   let latest: Promise<readonly Finding[]> = Promise.resolve([]);
   let nextMs = 0;
   return () => {
