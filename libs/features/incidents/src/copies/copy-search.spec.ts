@@ -4,7 +4,7 @@ import { CopySearch } from './copy-search.ts';
 const NONE = new Set<string>();
 const NOTHING = { values: NONE, fingerprints: NONE, vouched: NONE, named: NONE, hasPasswords: false };
 const ROOT = { id: 'root', path: '' };
-const deps = { clock: { monotonicMs: () => 1 }, namespaces: {} };
+const deps = { clock: { monotonicMs: () => 1 }, namespaces: { within: (top: unknown) => [top] } };
 const newSearch = () => new CopySearch(deps as never, {} as never, NOTHING, { admitted: NONE, limit: undefined });
 
 it("keeps an earlier search's copies if a later one runs out of time", async () => {
