@@ -1,5 +1,4 @@
 /** Grants that have objects of their own, one for each of the ways of access. A root token makes and withdraws them. */
-import { GoogleSigning } from '../../../libs/testing/dist/clouds/index.js';
 import { ENDED, UNKNOWN, VALID, inDoubt } from '../ledger.mjs';
 import { expiryIn, hasExpired } from '../model/expiry.mjs';
 import { ensure } from '../violation.mjs';
@@ -32,11 +31,6 @@ export const grants = {
   covers: ['auth/approle', 'auth/scep', 'secret/cubbyhole', 'wrapping', 'mfa', 'managedKeys'],
   isOptional: true,
   needs: ['pki'],
-  async setUpCluster(world) {
-    world.kms = await new GoogleSigning().open();
-    world.kms.nowMs = world.clock.nowMs;
-    world.resources.defer(() => world.kms.close());
-  },
   async setUp(tenant) {
     await tenant.once('POST', 'sys/mounts/probe', { type: 'kv' });
     await tenant.write(PROBE, { value: 'probe' });

@@ -3,7 +3,8 @@ import { X509Certificate } from 'node:crypto';
 import { scepCsr, scepEnvelope, scepMessage, scepSigner } from '../../../libs/testing/dist/certificates/index.js';
 import { ensure } from '../violation.mjs';
 
-const device = scepSigner();
+/** Its RSA key is generated when it is first needed. */
+let device;
 
 /** The end of the attribute pkiStatus, up to its value. The client decodes responses as text, which keeps ASCII. */
 const STATUS = Buffer.from('4501090331031301', 'hex').toString();
@@ -38,6 +39,7 @@ export const scepChallenge = {
   },
   withdraw: (tenant, _handle, name) => tenant.once('DELETE', `auth/${name}/role/${name}`),
   async works(tenant, { ra }, name) {
+    device ??= scepSigner();
     const message = scepMessage(device, scepEnvelope(new X509Certificate(ra).raw, scepCsr(device, name, name)));
     const query = new URLSearchParams({ operation: 'PKIOperation', message: message.toString('base64') });
     const body = await tenant.must('GET', `${name}/scep?${query}`, undefined, { token: '' });

@@ -97,6 +97,15 @@ const secretId = (withdraw) => ({
   works: (tenant, { secret_id }, name) => tenant.accepts('POST', 'auth/approle/login', { role_id: name, secret_id }),
 });
 
+/** Few runs need it, and it generates an RSA key. @param {import('../world/world.mjs').World} world */
+async function startKms(world) {
+  const { GoogleSigning } = await import('../../../libs/testing/dist/clouds/index.js');
+  const kms = await new GoogleSigning().open();
+  kms.nowMs = world.clock.nowMs;
+  world.resources.defer(() => kms.close());
+  return kms;
+}
+
 /** @param {Access} access */
 const comingBack = (access) => ({ ...access, comesBack: true });
 
@@ -224,7 +233,8 @@ export const ACCESS = {
   'restrict-managed-key': {
     comesBack: true,
     async grant(tenant, name) {
-      await tenant.write(`sys/managed-keys/gcpckms/${name}`, { ...tenant.world.kms.settings('key'), any_mount: true });
+      const kms = (tenant.world.kms ??= await startKms(tenant.world));
+      await tenant.write(`sys/managed-keys/gcpckms/${name}`, { ...kms.settings('key'), any_mount: true });
       await tenant.once('POST', `sys/mounts/${name}`, { type: 'transit' });
       await tenant.write(`${name}/keys/key`, { type: 'managed_key', managed_key_name: name });
       return {};

@@ -18,6 +18,8 @@ export class SimulatedClock {
   #startMs = Date.now();
   #elapsedMs = 0;
   #timers = new Set();
+  /** No timer is due before this. */
+  #nextDueMs = Infinity;
   #idleTurns = 0;
   #skips = 0;
   #delicateWork = new Set();
@@ -35,6 +37,7 @@ export class SimulatedClock {
   /** Moves on at once. Each timer that was missed runs once. */
   advance(byMs) {
     this.#elapsedMs += byMs;
+    if (this.#elapsedMs < this.#nextDueMs) return;
     const due = [...this.#timers].filter(({ atMs }) => atMs <= this.#elapsedMs);
     for (const timer of due.sort((one, other) => one.atMs - other.atMs)) {
       if (!this.#timers.has(timer)) continue;
@@ -42,6 +45,8 @@ export class SimulatedClock {
       else timer.atMs = this.#elapsedMs + timer.periodMs;
       timer.run();
     }
+    this.#nextDueMs = Infinity;
+    for (const { atMs } of this.#timers) this.#nextDueMs = Math.min(this.#nextDueMs, atMs);
   }
 
   /** Waits while every timer runs at its time, as an election needs it. */
@@ -75,6 +80,7 @@ export class SimulatedClock {
 
   #add(timer) {
     this.#timers.add(timer);
+    this.#nextDueMs = Math.min(this.#nextDueMs, timer.atMs);
     return () => void this.#timers.delete(timer);
   }
 

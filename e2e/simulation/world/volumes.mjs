@@ -1,7 +1,6 @@
 /** The volumes of in-process nodes, which have plenty of space unless a disturbance fills them. */
 import fs from 'node:fs/promises';
 import { syncBuiltinESMExports } from 'node:module';
-import { mock } from 'node:test';
 
 const MIB = 1 << 20;
 const TOTAL_BYTES = 4096 * MIB;
@@ -10,18 +9,19 @@ const FREE_BYTES = { plenty: 2048 * MIB, nearlyFull: 512 * MIB - 1 };
 
 export class Volumes {
   isNearlyFull = false;
-  #statfs = mock.method(fs, 'statfs', async () => ({
-    bsize: 1,
-    blocks: TOTAL_BYTES,
-    bavail: this.isNearlyFull ? FREE_BYTES.nearlyFull : FREE_BYTES.plenty,
-  }));
+  #statfs = fs.statfs;
 
   constructor() {
+    fs.statfs = async () => ({
+      bsize: 1,
+      blocks: TOTAL_BYTES,
+      bavail: this.isNearlyFull ? FREE_BYTES.nearlyFull : FREE_BYTES.plenty,
+    });
     syncBuiltinESMExports();
   }
 
   stop() {
-    this.#statfs.mock.restore();
+    fs.statfs = this.#statfs;
     syncBuiltinESMExports();
   }
 }

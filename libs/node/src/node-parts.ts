@@ -48,7 +48,7 @@ export interface NodeParts {
   readonly random: Random;
   /** Replaces the clearing of the whole heap after a seal, for tests whose nodes share a process. */
   readonly clearFreedMemory?: (() => Promise<void>) | undefined;
-  /** Replaces the slow work that requests hand to other threads, for tests that log in many times. */
+  /** Replaces the slow work that goes to other threads, for tests that log in many times or simulate the clock. */
   readonly replaceWork?: (<A extends readonly unknown[], T>(work: OffLoopWork<A, T>) => OffLoopWork<A, T>) | undefined;
   readonly log: Log;
   /** The storage type that the configuration names, where the backend is of another kind. */

@@ -36,14 +36,17 @@ const LONG_NICENESS = 15;
 class DividedPool implements OffLoop {
   readonly #short: OffLoopPool;
   readonly #long: OffLoopPool;
+  readonly #replaceWork: NodeParts['replaceWork'];
 
-  constructor(short: OffLoopSettings, longThreads = short.threadsMax) {
+  constructor(replaceWork: NodeParts['replaceWork'], short: OffLoopSettings, longThreads = short.threadsMax) {
+    this.#replaceWork = replaceWork;
     this.#short = new OffLoopPool(short);
     const niceness = Array.from({ length: longThreads }, () => LONG_NICENESS);
     this.#long = new OffLoopPool({ ...short, threadsMax: longThreads, niceness });
   }
 
-  run: OffLoop['run'] = async (work, args, client) => {
+  run: OffLoop['run'] = async (original, args, client) => {
+    const work = this.#replaceWork?.(original) ?? original;
     const effort = work.effort(...args);
     if (effort !== 'instant') return (effort === 'long' ? this.#long : this.#short).run(work, args, client);
     // A list of many such pieces lets others have their turn.
@@ -63,21 +66,23 @@ class DividedPool implements OffLoop {
  */
 export class OffLoopPools {
   /** For work of mounts. */
-  readonly mounts: OffLoop = new DividedPool({ threadsMax: MOUNT_THREADS }, 1);
+  readonly mounts: OffLoop;
   /** See `PartContext`. Somebody waits for the answer: further back it would not even begin on a busy machine. */
-  readonly fileReads: OffLoop = new OffLoopPool({ threadsMax: 1, niceness: [NICENESS] });
+  readonly fileReads: OffLoop;
   /** For work that clients cause. */
   readonly requests: OffLoop;
 
   constructor(clock: Clock = systemClock, replaceWork?: NodeParts['replaceWork']) {
+    this.mounts = new DividedPool(replaceWork, { threadsMax: MOUNT_THREADS }, 1);
+    this.fileReads = new DividedPool(replaceWork, { threadsMax: 1, niceness: [NICENESS] });
     const niceness = requestThreads();
     const settings = { threadsMax: niceness.length, waiting: LOGINS_WAITING, niceness, clock };
     // Strangers can send more passwords than are ever hashed: a client with a good token waits for none of them.
-    const [known, strangers] = [new DividedPool(settings), new DividedPool(settings)];
+    const [known, strangers] = [new DividedPool(replaceWork, settings), new DividedPool(replaceWork, settings)];
     this.requests = {
       run: (work, args, client) => {
         const pool = client?.hasToken ? known : strangers;
-        return pool.run(replaceWork?.(work) ?? work, args, client);
+        return pool.run(work, args, client);
       },
       close: async () => void (await Promise.all([known.close(), strangers.close()])),
     };
