@@ -4,13 +4,16 @@
  * @import {Entry} from './ledger.mjs'
  * @import {World} from './world/world.mjs'
  */
+import assert from 'node:assert/strict';
 import { expectedFailureOf } from './expected-failures.mjs';
 import { isLocked, unlock } from './features/namespaces.mjs';
-import { UNKNOWN } from './ledger.mjs';
+import { ENDED, UNKNOWN } from './ledger.mjs';
+import { hasExpired } from './model/expiry.mjs';
 import { Violation } from './violation.mjs';
 import { inTime } from './waiting.mjs';
 
 const CHECKS_AT_ONCE = 16;
+const WITHDRAWALS_CHECKED = 6;
 
 /** Counts an expected failure. @param {World} world @param {string} [after] @throws any other error */
 export function excuse(world, error, after) {
@@ -46,9 +49,22 @@ export async function check(world, entries = world.ledger.all(), after = undefin
   }
 }
 
-/** Checks what Coffer does in the background, if nothing is in its way. @param {World} world */
+/**
+ * Checks that the newest withdrawn credentials still fail. By the end of a run most have expired, and fail anyway.
+ *
+ * @param {World} world
+ */
+export async function checkWithdrawals(world) {
+  const wouldLast = ({ expiry }) => expiry !== undefined && hasExpired(world, expiry) === false;
+  await check(world, world.ledger.all({ status: ENDED }).filter(wouldLast).slice(-WITHDRAWALS_CHECKED));
+}
+
+/** Whether nothing is in the way of Coffer's background work. @param {World} world */
+export const canConverge = (world) => world.disturbances.size === 0 && ![...world.tenants.values()].some(isLocked);
+
+/** Checks what Coffer does in the background. @param {World} world */
 export async function converge(world) {
-  if (world.disturbances.size > 0 || [...world.tenants.values()].some(isLocked)) return;
+  assert(canConverge(world), 'nothing is in the way of the background work');
   for (const entry of world.ledger.all().filter(({ kind }) => world.kinds[kind].converge)) {
     const tenant = world.tenants.get(entry.namespace);
     try {

@@ -30,6 +30,12 @@ export const describeResponse = ({ status, body }) => `${status} ${JSON.stringif
 /** @param {Response} response */
 export const isSuccess = ({ status }) => status < 300;
 
+/** What an action returns if Coffer has rejected it, and may have been right to. */
+export const REJECTED = 'rejected';
+
+/** @param {Response} response @returns {typeof REJECTED | undefined} the outcome of an action that ends with it */
+export const outcomeOf = (response) => (isSuccess(response) ? undefined : REJECTED);
+
 /** For a write that is rejected when it is repeated. @param {Response} response */
 export const tookEffect = (response) => isSuccess(response) || response.isRepeated;
 
@@ -76,6 +82,18 @@ export class Client {
       await this.world.heal(['fill-disk']);
       await this.world.clock.skip(SECOND);
     }
+  }
+
+  /** A valid request, which may fail only under a disturbance or a quota. @returns {Promise<Response>} */
+  async attempt(method, path, body, options) {
+    const response = await this.request(method, path, body, options);
+    this.ensureServed(path, response);
+    return response;
+  }
+
+  /** @param {string} path @param {Response} response to a valid request */
+  ensureServed(path, response) {
+    if (this.world.isUndisturbed && response.status !== 429) this.#bodyOf(path, response);
   }
 
   /** A request that has to succeed. @returns {Promise<any>} the body */

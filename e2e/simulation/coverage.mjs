@@ -1,45 +1,77 @@
 /** What the runs have reached. An action counts only if it had something to act on. */
+import { REJECTED } from './client.mjs';
 import { DISTURBANCES } from './disturbances/index.mjs';
 import { ACTIONS, FEATURES } from './features/index.mjs';
+import { canBeginWithin } from './steps.mjs';
+
+/** Even an action that depends on several others succeeds long before this. */
+const ATTEMPTS_WITHOUT_SUCCESS_MAX = 80;
+
+/** The disturbances in the table of pairs. */
+export const PAIRED = Object.keys(DISTURBANCES).filter((name) => !DISTURBANCES[name].isRoutine);
+
+/** @param {import('./features/index.mjs').Feature} feature @param {string} disturbance */
+export const canMeet = ({ actions }, disturbance) =>
+  !DISTURBANCES[disturbance].around || Object.keys(actions).some((action) => canBeginWithin(disturbance, action));
 
 export class Coverage {
   runs = 0;
   steps = 0;
   /** @type {Set<string>} the names of the expected failures that were met */
   expectedFailures = new Set();
-  #actions = new Set();
+  #succeeded = new Set();
+  /** @type {Map<string, number>} by action */
+  #attempts = new Map();
   /** @type {Map<string, number>} by feature and disturbance */
   #pairs = new Map();
-  #featuresOfRun = new Set();
+  /** @type {Map<string, Set<string>>} by feature that has acted in this run: the events since its last action */
+  #eventsSince = new Map();
 
   beginRun() {
     this.runs++;
-    this.#featuresOfRun.clear();
+    this.#eventsSince.clear();
   }
 
-  /** @param {string} action @param {string} feature @param {string[]} disturbances that lasted, or began within it */
-  applied(action, feature, disturbances) {
-    this.#actions.add(action);
-    this.#featuresOfRun.add(feature);
+  /**
+   * @param {string} action
+   * @param {false | 'rejected' | void} outcome
+   * @param {string[]} disturbances that lasted, or began within it
+   */
+  acted(action, outcome, disturbances) {
+    this.#attempts.set(action, (this.#attempts.get(action) ?? 0) + 1);
+    if (outcome === false) return;
+    if (outcome !== REJECTED) this.#succeeded.add(action);
+    const { feature } = ACTIONS[action];
+    this.#eventsSince.set(feature, new Set());
     for (const disturbance of new Set(disturbances)) this.#count(feature, disturbance);
   }
 
-  /** A restore or a promotion meets each feature that has acted since the last one. @param {string} disturbance */
-  rolledBack(disturbance) {
-    for (const feature of this.#featuresOfRun) this.#count(feature, disturbance);
-    this.#featuresOfRun.clear();
+  /** An event, such as a restore, meets each feature that has acted since it last happened. @param {string} event */
+  happened(event) {
+    for (const [feature, events] of this.#eventsSince) {
+      if (!events.has(event)) this.#count(feature, event);
+      events.add(event);
+    }
+  }
+
+  /** Those that have failed so often that the invariants about them hold vacuously. */
+  get futileActions() {
+    return this.unreachedActions.filter((name) => this.#attempts.get(name) >= ATTEMPTS_WITHOUT_SUCCESS_MAX);
   }
 
   get unreachedActions() {
-    return Object.keys(ACTIONS).filter((name) => !this.#actions.has(name));
+    return Object.keys(ACTIONS).filter((name) => !this.#succeeded.has(name));
   }
 
   /** @returns {string} how often each feature has met each disturbance, as a table in Markdown */
   describePairs() {
-    const names = Object.keys(DISTURBANCES).filter((name) => !DISTURBANCES[name].isRoutine);
-    const rowOf = ({ name: feature }) => [feature, ...names.map((name) => this.#pairs.get(`${feature} ${name}`) ?? 0)];
-    const rows = [['feature', ...names], ['-', ...names.map(() => '-:')], ...FEATURES.map(rowOf)];
-    return rows.map((cells) => `| ${cells.join(' | ')} |`).join('\n');
+    const cellOf = (feature, name) =>
+      canMeet(feature, name) ? (this.#pairs.get(`${feature.name} ${name}`) ?? 0) : 'n/a';
+    const body = FEATURES.map((feature) => [feature.name, ...PAIRED.map((name) => cellOf(feature, name))]);
+    const rows = [['feature', ...PAIRED], ['-', ...PAIRED.map(() => '-:')], ...body];
+    const counts = body.flat().filter(Number.isInteger);
+    const summary = `${counts.filter((count) => count > 0).length} of ${counts.length} possible pairs were reached`;
+    return `${rows.map((cells) => `| ${cells.join(' | ')} |`).join('\n')}\n\n${summary}`;
   }
 
   #count(feature, disturbance) {

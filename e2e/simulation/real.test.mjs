@@ -28,11 +28,11 @@ const STEPS = parseSteps(`
 
 it('keeps its invariants through a kill, a restore, a disaster and a failback', { timeout: 600_000 }, async () => {
   const coverage = new Coverage();
-  const { error, steps, folders } = await simulate(STEPS, { seed: 1, coverage, isReal: true, keepsLogs: true });
+  const { error, replay, folders } = await simulate(STEPS, { seed: 1, coverage, isReal: true, keepsLogs: true });
   if (error) {
-    const replay = `npm run test:simulation -- --real --steps='${STEPS.slice(0, steps).map(formatStep).join('; ')}'`;
-    throw new Error(`${error.message}\nlogs: ${folders.join(' ')}\n${replay}`, { cause: error });
+    const command = `npm run test:simulation -- --real --steps='${replay.map(formatStep).join('; ')}'`;
+    throw new Error(`${error.message}\nlogs: ${folders.join(' ')}\n${command}`, { cause: error });
   }
   const idle = STEPS.filter(({ name }) => coverage.unreachedActions.includes(name));
-  assert.deepEqual(idle, [], 'each action had something to act on');
+  assert.deepEqual(idle, [], 'each action has succeeded');
 });

@@ -39,9 +39,12 @@ function readOptions() {
     if (!/^\d{1,10}$/.test(values[name])) throw new Error(`--${name}: expected a whole number, got "${values[name]}"`);
     values[name] = Number(values[name]);
   }
+  if (values.length === 0) throw new Error('--length: expected at least one step');
+  const steps = values.steps === undefined ? undefined : parseSteps(values.steps);
+  if (steps?.length === 0) throw new Error('--steps: expected at least one step');
   const seed = Math.floor(Math.random() * 1e9);
   const defaults = { seed, seeds: values.minutes ? Infinity : 10, minutes: Infinity, length: 200, shrink: 120 };
-  return { ...defaults, ...values, steps: values.steps === undefined ? undefined : parseSteps(values.steps) };
+  return { ...defaults, ...values, steps };
 }
 
 const coverage = new Coverage();
@@ -72,11 +75,16 @@ async function searchSeed(seed, sequences, options) {
   let failure;
   const property = fc.property(sequences, async (steps) => {
     if (failure && performance.now() > failure.shrinksUntilMs) return true;
-    const { error, steps: count, folders } = await run(steps, options, { seed, keepsLogs: !failure });
+    const { error, replay, folders } = await run(steps, options, { seed, keepsLogs: !failure }).catch((cause) => ({
+      // fast-check would keep it to itself, and the seed would count as passed.
+      error: cause,
+      replay: steps,
+      folders: [],
+    }));
     if (!error || (failure && kindOf(error) !== kindOf(failure.error))) return true;
-    sequences.failedAfter(steps, count);
+    sequences.failedWith(steps, replay);
     failure ??= { seed, folders, shrinksUntilMs: performance.now() + options.shrink * 1000 };
-    Object.assign(failure, { error, steps: steps.slice(0, count) });
+    Object.assign(failure, { error, steps: replay });
     return false;
   });
   await fc.assert(property, { seed, numRuns: 1, noDefaultPlugins: true });
@@ -97,9 +105,9 @@ async function search(options) {
   }
 }
 
-async function replay({ steps, seed, ...options }) {
-  const { error, steps: count, folders } = await run(steps, options, { seed, keepsLogs: true });
-  if (error) printFailure({ seed, steps: steps.slice(0, count), error, folders }, options);
+async function runSteps({ steps, seed, ...options }) {
+  const { error, replay, folders } = await run(steps, options, { seed, keepsLogs: true });
+  if (error) printFailure({ seed, steps: replay, error, folders }, options);
   else totals.passed++;
 }
 
@@ -119,10 +127,14 @@ async function main() {
   // The simulated time runs on while a node waits for its disk.
   if (!options.real && existsSync(MEMORY_FOLDER)) process.env.TMPDIR ??= MEMORY_FOLDER;
   if (options.expected) await runExpectedFailures(options);
-  else await (options.steps ? replay(options) : search(options));
+  else await (options.steps ? runSteps(options) : search(options));
   if (options.pairs)
-    console.log(`${coverage.describePairs()}\nnever applied: ${coverage.unreachedActions.join(', ') || 'none'}`);
+    console.log(`${coverage.describePairs()}\nnever succeeded: ${coverage.unreachedActions.join(', ') || 'none'}`);
   for (const name of coverage.expectedFailures) console.log(`expected failure: ${name}`);
+  for (const name of coverage.futileActions) {
+    totals.failed++;
+    console.log(`✖ ${name} has never succeeded, so nothing has checked it`);
+  }
   const seconds = process.uptime();
   const rate = (coverage.steps / seconds).toFixed(0);
   console.log(`${coverage.steps} steps in ${coverage.runs} runs and ${seconds.toFixed(0)} s: ${rate} a second`);

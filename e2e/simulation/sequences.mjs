@@ -7,11 +7,13 @@
 import * as fc from 'fast-check';
 import { DISTURBANCES } from './disturbances/index.mjs';
 import { ACTIONS, FEATURES } from './features/index.mjs';
-import { COMMON_ARGUMENTS } from './steps.mjs';
+import { COMMON_ARGUMENTS, canBeginWithin } from './steps.mjs';
 
 /** The others need people who have logged in, and time. */
 const ALWAYS = ['logins', 'time'];
 const DEFAULT_WEIGHT = 2;
+/** A second cluster takes as long as dozens of actions, so it surrounds so many more than one. */
+const FURTHER_ACTIONS = 8;
 
 const oneOf = (values) => fc.constantFrom(...values);
 const argumentsOf = (args = {}) =>
@@ -29,42 +31,52 @@ const stepWith =
   (name, { args }) =>
     fc.record({ name: fc.constant(name), ...argumentsOf(args), ...more }).map(withoutEmpty);
 
-function sequencesOf({ features, common, slow, peers, namespaces }, { length, isAvailable }) {
-  const hasPeers = peers.length > 0;
-  const isChosen = ([, row]) => [...ALWAYS, ...features].includes(row.feature) && isAvailable(row);
-  const actions = Object.entries(ACTIONS).filter(isChosen);
-  const disturbances = [...common, ...slow, ...peers].map((name) => [name, DISTURBANCES[name]]);
-  const { node, at, lasts } = argumentsOf(COMMON_ARGUMENTS);
-  const place = { namespace: oneOf(namespaces), ...(hasPeers && { node }) };
+/** Draws each feature equally often, however many actions it has. @param {[string, {feature: string}][]} rows of actions */
+function byFeature(rows, arbitraryOf) {
+  const features = Object.values(Object.groupBy(rows, ([, { feature }]) => feature));
+  return fc.oneof(...features.map((own) => fc.oneof(...choicesOf(own, arbitraryOf))));
+}
 
+/** @returns {fc.Arbitrary<Step[]>} a disturbance, and an action right after its start */
+function followed(name, row, { actions, place }) {
+  const concerned = actions.filter(([, { feature }]) => row.concerns?.includes(feature));
+  const sources = concerned.length > 0 ? [actions, concerned] : [actions];
+  const action = fc.oneof(...sources.map((rows) => byFeature(rows, stepWith(place))));
+  return fc.tuple(stepWith({ lasts: oneOf(COMMON_ARGUMENTS.lasts) })(name, row), action);
+}
+
+/** @returns {fc.Arbitrary<Step[]>} an action within which the disturbance begins, and those that it also surrounds */
+function interrupted(name, row, { actions, place }) {
+  const rows = actions.filter(([action]) => canBeginWithin(name, action));
+  const { at, lasts } = argumentsOf(COMMON_ARGUMENTS);
+  const during = { ...place, during: fc.constant(name), ...(!row.around && { at, lasts }) };
   // An action that calls another system has the most to lose from an interruption.
-  const interruptible = actions
-    .filter(([, { isAtomic }]) => !isAtomic)
-    .map(([name, row]) => [name, { ...row, weight: row.callsOut ? 8 : 1 }]);
-  const actionsFor = ({ within }) => interruptible.filter(([name]) => within?.includes(name) ?? true);
-  const interrupted = (during, row) =>
-    fc.oneof(
-      ...choicesOf(
-        actionsFor(row),
-        stepWith({ ...place, during: fc.constant(during), ...(!row.around && { at, lasts }) }),
-      ),
-    );
-  const steps = fc.oneof(
-    ...choicesOf(actions, stepWith(place)),
-    ...choicesOf(
-      disturbances.filter(([name, row]) => COMMON_ARGUMENTS.during.includes(name) && actionsFor(row).length > 0),
-      interrupted,
-    ),
-    ...choicesOf(
-      disturbances.filter(([, { start }]) => start),
-      stepWith({ lasts }),
-    ),
+  const weighted = rows.map(([action, own]) => [action, { ...own, weight: own.callsOut ? 8 : 1 }]);
+  const byCalls = (more) => fc.oneof(...choicesOf(weighted, stepWith(more)));
+  if (speedOf(name) !== 'slow')
+    return fc.tuple(fc.oneof({ weight: 3, arbitrary: byCalls(during) }, byFeature(rows, stepWith(during))));
+  if (row.within) return fc.tuple(byFeature(rows, stepWith(during)));
+  const first = byCalls({ ...during, lasts: fc.constant(String(FURTHER_ACTIONS)) });
+  return fc.tuple(first, ...Array(FURTHER_ACTIONS).fill(byFeature(rows, stepWith(place))));
+}
+
+function sequencesOf({ features, common, slow, peers, namespaces }, { length, isAvailable }) {
+  const disturbances = [...common, ...slow, ...peers].map((name) => [name, DISTURBANCES[name]]);
+  const chosen = [...ALWAYS, ...features, ...disturbances.flatMap(([, { concerns = [] }]) => concerns)];
+  const actions = Object.entries(ACTIONS).filter(([, row]) => chosen.includes(row.feature) && isAvailable(row));
+  const place = { namespace: oneOf(namespaces), ...(peers.length > 0 && { node: oneOf(COMMON_ARGUMENTS.node) }) };
+  const starting = disturbances.filter(([, { start }]) => start);
+  const interrupting = disturbances.filter(([name]) => actions.some(([action]) => canBeginWithin(name, action)));
+  const group = fc.oneof(
+    ...choicesOf(actions, (name, row) => fc.tuple(stepWith(place)(name, row))),
+    ...choicesOf(interrupting, (name, row) => interrupted(name, row, { actions, place })),
+    ...choicesOf(starting, (name, row) => followed(name, row, { actions, place })),
   );
-  return fc.array(steps, { minLength: length, maxLength: length });
+  return fc.array(group, { minLength: length, maxLength: length }).map((groups) => groups.flat().slice(0, length));
 }
 
 /** Three nodes are slow, and so are the disturbances with the lowest weights. @param {string} name */
-function speedOf(name) {
+export function speedOf(name) {
   const { needsPeers, weight = DEFAULT_WEIGHT } = DISTURBANCES[name];
   if (needsPeers) return 'peers';
   return weight < 1 ? 'slow' : 'common';
@@ -95,7 +107,7 @@ function* plainerThan(steps) {
 /** The shrinker of `fc.array` removes one element at a time, which would take thousands of runs. */
 export class Sequences extends fc.Arbitrary {
   #source;
-  #started = new WeakMap();
+  #replays = new WeakMap();
 
   /** @param {{length: number, isReal: boolean}} options */
   constructor({ length, isReal }) {
@@ -105,9 +117,9 @@ export class Sequences extends fc.Arbitrary {
     const { peers, slow, common } = Object.groupBy(available, speedOf);
     const features = FEATURES.map(({ name }) => name).filter((name) => !ALWAYS.includes(name));
     const choice = fc.record({
-      features: fc.shuffledSubarray(features, { minLength: 5, maxLength: 10 }),
+      features: fc.shuffledSubarray(features, { minLength: 5, maxLength: 9 }),
       common: fc.shuffledSubarray(common, { minLength: 3, maxLength: 6 }),
-      slow: fc.shuffledSubarray(slow, { maxLength: 2 }),
+      slow: fc.shuffledSubarray(slow, { minLength: 1, maxLength: 2 }),
       peers: fc.oneof({ weight: 3, arbitrary: fc.constant([]) }, fc.shuffledSubarray(peers, { minLength: 2 })),
       namespaces: oneOf([[''], [''], ['red'], ['red'], ['', 'red']]),
     });
@@ -122,14 +134,14 @@ export class Sequences extends fc.Arbitrary {
     return Array.isArray(value);
   }
 
-  /** Tells that a sequence failed after so many steps, so that the rest goes first. @param {Step[]} steps */
-  failedAfter(steps, count) {
-    this.#started.set(steps, count);
+  /** Tells which steps of a sequence its failure needs, so that the rest goes first. @param {Step[]} steps */
+  failedWith(steps, replay) {
+    this.#replays.set(steps, replay);
   }
 
   /** @param {Step[]} failed @param {number} [from] the candidate that has led here. Those before it passed last time */
   *shrink(failed, from = 0) {
-    const steps = failed.slice(0, this.#started.get(failed));
+    const steps = this.#replays.get(failed) ?? failed;
     const candidates = [...plainerThan(steps), ...shorterThan(steps)].filter(({ length }) => length > 0);
     for (const offset of candidates.keys()) {
       const index = (from + offset) % candidates.length;

@@ -4,13 +4,13 @@
  * @import {Step} from './steps.mjs'
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { check, converge, finish, forEachFeature } from './checks.mjs';
+import { canConverge, check, checkWithdrawals, converge, finish, forEachFeature } from './checks.mjs';
 import { failBack } from './disturbances/failback.mjs';
 import { DISTURBANCES } from './disturbances/index.mjs';
 import { saveSnapshot } from './disturbances/restores.mjs';
 import { ACTIONS, KINDS, featuresFor } from './features/index.mjs';
 import { unlock } from './features/namespaces.mjs';
-import { requireRealSteps } from './steps.mjs';
+import { canBeginWithin, requireRealSteps } from './steps.mjs';
 import { World } from './world/world.mjs';
 
 /** Background work that lagged for longer could be hidden by an expiry. */
@@ -21,17 +21,17 @@ const INTERRUPTION_MS = 300;
 /**
  * @typedef {object} Result
  * @property {Error} [error]
- * @property {number} steps how many were started
+ * @property {Step[]} replay the steps that bring about the same failure
  * @property {string[]} folders with the logs of a failed run, if they were asked for
  */
 
 /** @param {World} world @param {string} name @param {Step} step */
 async function disturb(world, name, step, coverage) {
-  const { start, excludes = [], rollsBack } = DISTURBANCES[name];
+  const { start, excludes = [], endsWithStep } = DISTURBANCES[name];
   await world.heal([name, ...excludes]);
   world.isSettled = false;
-  if (rollsBack) coverage.rolledBack(name);
   const end = await start(world, step);
+  if (end === undefined || endsWithStep) coverage.happened(name);
   if (end)
     world.disturbances.set(name, { end, stepsLeft: Number(step.lasts ?? 0), startMs: world.clock.monotonicMs() });
 }
@@ -62,31 +62,41 @@ async function interrupt(world, { at = 'turn-0' }, work, start) {
   return wasWithin;
 }
 
-/** @param {World} world @param {Step} step */
-async function act(world, step, coverage) {
-  const { run, feature, worksWhileLocked } = ACTIONS[step.name];
-  const tenant = world.tenants.get(step.namespace ?? '');
-  if (!worksWhileLocked) await unlock(tenant);
-  tenant.turn = Number(step.node ?? 0);
-  const met = [...world.disturbances.keys()];
-  let applied;
-  const work = async () => void (applied = (await run(tenant, step)) !== false);
-  const during = DISTURBANCES[step.during];
-  if (!during) await work();
-  else if (during.around) {
-    await during.around(world, work);
-    met.push(step.during);
-  } else {
-    await world.heal([step.during, ...(during.excludes ?? [])]);
-    if (await interrupt(world, step, work, () => disturb(world, step.during, step, coverage))) met.push(step.during);
-  }
-  if (applied) coverage.applied(step.name, feature, met);
+/** @param {World} world @param {Step} step @returns {Promise<import('./tenant.mjs').Tenant>} ready for the action */
+async function tenantFor(world, { name, namespace = '', node = 0 }) {
+  const tenant = world.tenants.get(namespace);
+  if (!ACTIONS[name].worksWhileLocked) await unlock(tenant);
+  tenant.turn = Number(node);
+  return tenant;
 }
 
-/** @param {World} world @param {Step} step */
-async function runStep(world, step, coverage) {
+/** @param {World} world @param {Step[]} steps an action, and those that its disturbance surrounds too */
+async function act(world, [step, ...further], coverage) {
+  const tenant = await tenantFor(world, step);
+  const during = DISTURBANCES[step.during];
+  if (during?.start) await world.heal([step.during, ...(during.excludes ?? [])]);
+  const outcomes = [];
+  const perform = async (action, client) => {
+    const lasting = [...world.disturbances.keys()];
+    outcomes.push({ name: action.name, lasting, outcome: await ACTIONS[action.name].run(client, action) });
+  };
+  const work = async () => {
+    await perform(step, tenant);
+    for (const action of further) await perform(action, await tenantFor(world, action));
+  };
+  let wasWithin = during !== undefined;
+  if (!during) await work();
+  else if (during.around) await during.around(world, work);
+  else wasWithin = await interrupt(world, step, work, () => disturb(world, step.during, step, coverage));
+  for (const { name, lasting, outcome } of outcomes)
+    coverage.acted(name, outcome, wasWithin ? [...lasting, step.during] : lasting);
+}
+
+/** @param {World} world @param {Step[]} group */
+async function runGroup(world, group, coverage) {
+  const [step] = group;
   const lasting = [...world.disturbances];
-  if (Object.hasOwn(ACTIONS, step.name)) await act(world, step, coverage);
+  if (Object.hasOwn(ACTIONS, step.name)) await act(world, group, coverage);
   else await disturb(world, step.name, step, coverage);
   const begun = step.during ?? step.name;
   if (DISTURBANCES[begun]?.endsWithStep) await world.heal([begun]);
@@ -94,14 +104,48 @@ async function runStep(world, step, coverage) {
   await check(world, world.ledger.takeChanged());
   const expired = lasting.filter(([, disturbance]) => --disturbance.stepsLeft <= 0);
   if (expired.length > 0) await world.heal(expired.map(([name]) => name));
+  const met = [...lasting.map(([name]) => name), ...(DISTURBANCES[begun]?.start ? [begun] : [])];
+  if (met.some((name) => !world.disturbances.has(name))) await checkWithdrawals(world);
 }
 
-/** One node is several times as fast as three. @param {Step[]} steps @returns {{nodes: number, namespaces: string[]}} */
+/**
+ * A disturbance that surrounds an action, such as a copy, also surrounds the plain actions for which it `lasts`.
+ *
+ * @param {Step[]} steps those that are left
+ * @returns {Step[]} the first, with those that run together with it
+ */
+function firstGroupOf([step, ...rest]) {
+  const further = DISTURBANCES[step.during]?.around ? rest.slice(0, Number(step.lasts ?? 0)) : [];
+  const end = further.findIndex(({ name, during }) => during || !canBeginWithin(step.during, name));
+  return [step, ...(end === -1 ? further : further.slice(0, end))];
+}
+
+/**
+ * One node is several times as fast as three.
+ *
+ * @param {Step[]} steps
+ * @returns {{nodes: number, namespaces: string[]}}
+ */
 function placesOf(steps) {
   const needsPeers = ({ name, node, during }) => node !== undefined || DISTURBANCES[during ?? name]?.needsPeers;
   const actions = steps.filter(({ name }) => Object.hasOwn(ACTIONS, name));
-  const namespaces = new Set(actions.map(({ namespace = '' }) => namespace));
+  const namespaces = new Set(actions.length > 0 ? actions.map(({ namespace = '' }) => namespace) : ['']);
   return { nodes: steps.some(needsPeers) ? 3 : 1, namespaces: [...namespaces].sort() };
+}
+
+/**
+ * The set-up depends on all steps, also on those after a failure.
+ *
+ * @param {Step[]} steps
+ * @param {number} started how many
+ * @returns {Step[]} those that were started, and the later ones without which the set-up would differ
+ */
+export function replayOf(steps, started) {
+  const setUpOf = (some) => JSON.stringify([placesOf(some), featuresFor(some).map(({ name }) => name)]);
+  const replay = steps.slice(0, Math.max(started, 1));
+  for (const step of steps.slice(replay.length)) if (setUpOf([...replay, step]) !== setUpOf(replay)) replay.push(step);
+  // A disturbance alone implies the root namespace, which hides that an action there is needed.
+  return setUpOf(replay) === setUpOf(steps) ? replay : steps;
 }
 
 /**
@@ -126,7 +170,8 @@ export async function simulate(steps, { seed, coverage, isReal = false, rejectsE
     expectedFailures,
     rejectsExpectedFailures,
   });
-  const result = { steps: 0, folders: [] };
+  const result = { replay: steps, folders: [] };
+  let started = 0;
   coverage.beginRun();
   try {
     await world.start(placesOf(steps));
@@ -134,19 +179,23 @@ export async function simulate(steps, { seed, coverage, isReal = false, rejectsE
     await forEachFeature(world, 'setUp');
     await saveSnapshot(world);
     await check(world, world.ledger.takeChanged());
-    for (const step of steps) {
-      onStep?.(step);
-      result.steps++;
-      await runStep(world, step, coverage);
-      if (result.steps % STEPS_BETWEEN_WAITS === 0) await converge(world);
+    let convergedAfter = 0;
+    while (started < steps.length) {
+      const group = firstGroupOf(steps.slice(started));
+      for (const step of group) onStep?.(step);
+      started += group.length;
+      await runGroup(world, group, coverage);
+      if (started - convergedAfter < STEPS_BETWEEN_WAITS || !canConverge(world)) continue;
+      await converge(world);
+      convergedAfter = started;
     }
     await failBack(world);
     await finish(world);
   } catch (error) {
-    result.error = error;
+    Object.assign(result, { error, replay: replayOf(steps, started) });
   }
-  await world.stop();
-  coverage.steps += result.steps;
+  await world.stop().catch((error) => (result.error ??= error));
+  coverage.steps += started;
   if (result.error && keepsLogs) result.folders = [world.folder, ...world.sites.map(({ cluster }) => cluster.folder)];
   else world.removeFiles();
   return result;

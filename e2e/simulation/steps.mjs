@@ -23,6 +23,13 @@ export const COMMON_ARGUMENTS = {
   lasts: ['1', '3', '8', '20'],
 };
 
+/** @param {string} disturbance @param {string} action */
+export function canBeginWithin(disturbance, action) {
+  const { within = [action] } = DISTURBANCES[disturbance];
+  const isDivisible = Object.hasOwn(ACTIONS, action) && !ACTIONS[action].isAtomic;
+  return isDivisible && WITHIN.includes(disturbance) && within.includes(action);
+}
+
 /** @param {Step} step */
 export const formatStep = ({ name, ...values }) =>
   [name, ...Object.entries(values).map(([key, value]) => `${key}=${value}`)].join(' ');
@@ -42,6 +49,9 @@ export function parseStep(line) {
   }
   const { within = [name] } = DISTURBANCES[values.during] ?? {};
   if (!within.includes(name)) throw new Error(`"${line}": ${values.during} begins only within ${within.join(', ')}`);
+  if (values.during && !canBeginWithin(values.during, name))
+    throw new Error(`"${line}": nothing begins within ${name}`);
+  if (values.at && !values.during) throw new Error(`"${line}": at needs during`);
   return { name, ...values };
 }
 

@@ -4,9 +4,12 @@ import { it } from 'node:test';
 import * as fc from 'fast-check';
 import { PLUGINS } from '../../apps/server/dist/plugins.js';
 import { CORE_PARTS } from '../../libs/parts/dist/core-parts.js';
+import { Coverage, PAIRED, canMeet } from './coverage.mjs';
+import { DISTURBANCES } from './disturbances/index.mjs';
 import { EXPECTED_FAILURES } from './expected-failures.mjs';
 import { ACTIONS, FEATURES } from './features/index.mjs';
-import { Sequences } from './sequences.mjs';
+import { Sequences, speedOf } from './sequences.mjs';
+import { replayOf } from './simulation.mjs';
 import { formatStep, parseStep, parseSteps, requireRealSteps } from './steps.mjs';
 
 const words = (text) => text.trim().split(/\s+/);
@@ -26,6 +29,7 @@ const WITHOUT_ACTIONS = {
 };
 
 const sequences = new Sequences({ length: 200, isReal: false });
+const sample = await fc.sample(sequences, { seed: 1, numRuns: 400 });
 
 it('has an action for each part and plugin that stores records', () => {
   const all = [...CORE_PARTS.map(({ name }) => name), ...PLUGINS.map(({ kind, names }) => `${kind}/${names[0]}`)];
@@ -35,11 +39,42 @@ it('has an action for each part and plugin that stores records', () => {
 });
 
 it('draws every action, and reads each step as it was printed', async () => {
-  const steps = (await fc.sample(sequences, { seed: 1, numRuns: 40 })).flat();
+  const steps = sample.slice(0, 40).flat();
   const drawn = new Set(steps.map(({ name }) => name));
   assert.deepEqual([...new Set(Object.keys(ACTIONS)).difference(drawn)], []);
   assert.deepEqual(parseSteps(steps.map(formatStep).join('\n')), steps);
   for (const expected of EXPECTED_FAILURES) assert.equal(expected.steps.map(parseStep).length, expected.steps.length);
+});
+
+/** @returns {string[]} the features that the disturbance of a step meets, each with the disturbance */
+function pairsAt(steps, index) {
+  const { name, during, lasts = 0 } = steps[index];
+  const pairsWith = (disturbance, some) => some.map((step) => `${ACTIONS[step.name]?.feature} ${disturbance}`);
+  if (during) return pairsWith(during, steps.slice(index, index + 1 + (DISTURBANCES[during].around ? +lasts : 0)));
+  if (!Object.hasOwn(DISTURBANCES, name)) return [];
+  // The slow ones are events, which meet what has acted before them.
+  return pairsWith(name, speedOf(name) === 'slow' ? steps.slice(0, index) : steps.slice(index + 1, index + 2));
+}
+
+it('draws every pair of feature and disturbance that can occur', async () => {
+  const drawn = new Set(sample.flatMap((steps) => [...steps.keys()].flatMap((index) => pairsAt(steps, index))));
+  const possible = FEATURES.flatMap((feature) =>
+    PAIRED.filter((name) => canMeet(feature, name)).map((name) => `${feature.name} ${name}`),
+  );
+  assert.deepEqual([...new Set(possible).difference(drawn)], []);
+});
+
+it('keeps the later steps in a replay on which the set-up depends', () => {
+  const steps = parseSteps('work user=ann; export; encrypt; encrypt; export namespace=red; step-down; export');
+  assert.deepEqual(replayOf(steps, 1), parseSteps('work user=ann; encrypt; export namespace=red; step-down'));
+});
+
+it('reports an action that is always rejected', () => {
+  const coverage = new Coverage();
+  coverage.acted('encrypt', undefined, []);
+  for (let count = 0; count < 100; count++)
+    for (const name of ['encrypt', 'export']) coverage.acted(name, 'rejected', []);
+  assert.deepEqual(coverage.futileActions, ['export']);
 });
 
 it('draws the same sequence for a seed', async () => {
@@ -56,8 +91,8 @@ it('shrinks a sequence to the two steps that fail it, in few runs', async () => 
     const names = steps.map(({ name }) => name);
     const last = names.indexOf('work', names.indexOf('wait'));
     if (!names.includes('wait') || last === -1) return true;
-    sequences.failedAfter(steps, last + 1);
     shortest = steps.slice(0, last + 1);
+    sequences.failedWith(steps, shortest);
     return false;
   });
   await fc.assert(property, { seed: 3, numRuns: 1, noDefaultPlugins: true });
@@ -77,6 +112,9 @@ for (const [line, message] of [
   ['log-in user=ann color=red', /unknown argument "color"/],
   ['log-in user=ann during=disaster', /during: expected one of/],
   ['log-in user=ann during=restore', /restore begins only within rotate-root/],
+  ['kill-all during=copy', /nothing begins within kill-all/],
+  ['settle during=kill-all', /nothing begins within settle/],
+  ['export at=turn-1', /at needs during/],
 ])
   it(`rejects the step "${line}"`, () => assert.throws(() => parseStep(line), message));
 

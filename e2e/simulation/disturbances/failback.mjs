@@ -66,10 +66,10 @@ async function recordRepetition(world, changes) {
   for (const { record } of others) await record?.();
 }
 
-/** The lost site becomes the secondary. Without such a site, nothing happens. @param {World} world */
+/** The lost site becomes the secondary. Without such a site, it returns false. @param {World} world */
 export async function failBack(world) {
   const { loss } = world;
-  if (!loss) return;
+  if (!loss) return false;
   world.loss = undefined;
   await world.heal();
   for (const tenant of world.tenants.values()) await unlock(tenant);

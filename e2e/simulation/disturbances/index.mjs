@@ -5,14 +5,15 @@
  *
  * @typedef {object} Disturbance
  * @property {Record<string, string[]>} [args]
- * @property {(world: World, args: object) => Promise<(() => unknown) | void>} [start] returns what ends it, if it lasts
+ * @property {(world: World, args: object) => Promise<(() => unknown) | false | void>} [start] returns what ends it if
+ *   it lasts, and false if it had nothing to act on
  * @property {(world: World, action: () => Promise<void>) => Promise<void>} [around] in the place of `start`
  * @property {boolean} [canInterrupt] it may begin within an action
  * @property {string[]} [within] the only actions that it may interrupt or surround
  * @property {boolean} [endsWithStep] it ends before the step's checks, whatever `lasts` says
  * @property {string[]} [excludes] those that end before it begins
  * @property {boolean} [needsPeers] it needs a cluster of three nodes
- * @property {boolean} [rollsBack]
+ * @property {string[]} [concerns] the features that depend most on what it disturbs. A seed that draws it has them too
  * @property {boolean} [isRoutine] it harms nothing, and is left out of the table of pairs
  * @property {boolean} [isSimulatedOnly] it cannot run with real processes
  * @property {number} [weight] how often it is drawn, by default 2

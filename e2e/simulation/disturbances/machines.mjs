@@ -6,8 +6,9 @@ const JUMP_MS = 2 * DAY;
 /** Nodes check their clock and their free space within this time. */
 const NOTICE_MS = 2 * SECOND;
 
-/** @param {string} system @returns {import('./index.mjs').Disturbance} */
-const outageOf = (system) => ({
+/** @param {string} system @param {string[]} concerns @returns {import('./index.mjs').Disturbance} */
+const outageOf = (system, concerns) => ({
+  concerns,
   canInterrupt: true,
   weight: 3,
   isSimulatedOnly: system === 'database',
@@ -31,6 +32,7 @@ export const MACHINE_FAULTS = {
   'jump-clock': {
     isSimulatedOnly: true,
     weight: 4,
+    concerns: ['logins', 'leases'],
     async start({ clock }) {
       const setTo = async (jumpMs) => {
         await clock.skip(NOTICE_MS);
@@ -46,6 +48,7 @@ export const MACHINE_FAULTS = {
     canInterrupt: true,
     isSimulatedOnly: true,
     weight: 2,
+    concerns: ['quotas'],
     async start({ volumes, clock }) {
       const setTo = async (isNearlyFull) => {
         volumes.isNearlyFull = isNearlyFull;
@@ -55,7 +58,7 @@ export const MACHINE_FAULTS = {
       return () => setTo(false);
     },
   },
-  'fail-database': outageOf('database'),
-  'fail-vendor': outageOf('vendor'),
-  'fail-destination': outageOf('destination'),
+  'fail-database': outageOf('database', ['leases', 'static-roles']),
+  'fail-vendor': outageOf('vendor', ['rotations']),
+  'fail-destination': outageOf('destination', ['sync']),
 };

@@ -79,6 +79,7 @@ const FAULTS = {
   'kill-standby': { weight: 1, start: killing(aStandby) },
   'kill-all': {
     needsPeers: false,
+    weight: 1,
     async start(world) {
       await kill(world, world.site.nodes);
       await world.clock.withoutSkips(world.site.restart());

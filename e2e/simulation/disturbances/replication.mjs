@@ -167,11 +167,11 @@ export async function followRestoredPrimary({ site, secondary }) {
 /** @type {Record<string, import('./index.mjs').Disturbance>} */
 export const REPLICATION_EVENTS = {
   'cut-link': { weight: 1, start: cutLink },
-  'switch-over': { weight: 0.5, rollsBack: true, start: switchOver },
+  'switch-over': { weight: 0.5, start: switchOver },
   'abort-switch-over': { args: { link: ['up', 'cut-before', 'cut-after'] }, weight: 0.5, start: abortSwitchOver },
-  disaster: { args: { 'lost-site': ['revoked', 'returns'] }, weight: 0.5, rollsBack: true, start: disaster },
+  disaster: { args: { 'lost-site': ['revoked', 'returns'] }, weight: 0.5, start: disaster },
   'strict-disaster': { weight: 0.5, within: WAITING_ACTIONS, around: strictDisaster },
-  failback: { weight: 0.5, rollsBack: true, start: failBack },
+  failback: { weight: 0.5, start: failBack },
   'lose-writes': { weight: 0.5, around: loseWrites },
   drill: { weight: 0.5, around: runInDrill },
 };

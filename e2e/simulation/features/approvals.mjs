@@ -1,5 +1,5 @@
 /** Changes of a protected secret, each of which waits for a second person. */
-import { describeResponse, isSuccess } from '../client.mjs';
+import { REJECTED, describeResponse, isSuccess, outcomeOf } from '../client.mjs';
 import { expiryIn } from '../model/expiry.mjs';
 import { USERS } from '../model/people.mjs';
 import { ensure } from '../violation.mjs';
@@ -7,7 +7,7 @@ import { writeNewValue } from './kv.mjs';
 import { isLogin, tokenOf } from './logins.mjs';
 import { ASKING, approve, isSecondPerson } from './projects.mjs';
 
-const SECRET = 'shop/prod/db';
+export const SECRET = 'shop/prod/db';
 
 /** @param {import('../tenant.mjs').Tenant} tenant @param {string} user @param {object} data */
 export async function requestChange(tenant, user, data) {
@@ -19,7 +19,7 @@ export async function requestChange(tenant, user, data) {
     { data },
     { token: token.token, headers: ASKING },
   );
-  if (!isSuccess(response)) return false;
+  if (!isSuccess(response)) return REJECTED;
   const held = response.body.wrap_info;
   ensure(held, 'ended', 'approval', `${token.person} changed prod alone: ${describeResponse(response)}`);
   const change = { accessor: held.accessor, data, token: token.name, person: token.person, isPending: true };
@@ -70,10 +70,14 @@ export const approvals = {
           `${change.person} changed prod alone`,
         );
         const secret = tenant.get('secret', SECRET);
-        if (!change.mayBeApproved) return void tenant.update(secret, {});
+        if (!change.mayBeApproved) {
+          tenant.update(secret, {});
+          return REJECTED;
+        }
         tenant.update(change, { isPending: false });
         if (isSuccess(response)) tenant.update(secret, { versions: [change.data] });
         else if (response.isRepeated) tenant.update(secret, { versions: [...secret.versions, change.data] });
+        return outcomeOf(response);
       },
     },
   },

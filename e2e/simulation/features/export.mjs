@@ -1,6 +1,7 @@
 /** The export of the configuration, whose files are searched for secrets with the other outputs. */
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { REJECTED } from '../client.mjs';
 import { ensure } from '../violation.mjs';
 
 /** @param {import('../tenant.mjs').Tenant} tenant */
@@ -11,7 +12,7 @@ async function runExport(tenant) {
   const texts = globSync('**/*.json', { cwd: folder }).map((file) => readFileSync(join(folder, file), 'utf8'));
   const text = texts.join('\n');
   world.outputs.push({ source: 'the export', text });
-  if (code !== 0) return false;
+  if (code !== 0) return REJECTED;
   const users = tenant.all('person').filter(({ isDeleted }) => !isDeleted);
   const missing = users.filter(({ name }) => !text.includes(`auth/userpass/users/${name}"`));
   ensure(missing.length === 0, 'verdict', 'export', `it lacks ${missing.map(({ name }) => name).join(', ')}`);

@@ -54,6 +54,7 @@ export const grants = {
         const name = tenant.world.newName();
         const expiry = expiryIn(tenant.world, TTL_SECONDS);
         const handle = await ACCESS[way].grant(tenant.asRoot, name);
+        for (const secret of [handle.token, handle.secret_id]) if (secret) tenant.world.secrets.add(secret);
         tenant.record('grant', name, { status: VALID, way, handle, expiry });
       },
     },

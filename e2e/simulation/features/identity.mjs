@@ -3,7 +3,7 @@
  *
  * @import {Tenant} from '../tenant.mjs'
  */
-import { isSuccess } from '../client.mjs';
+import { REJECTED, isSuccess } from '../client.mjs';
 import { ENDING, UNKNOWN, VALID } from '../ledger.mjs';
 import { USERS, personOf } from '../model/people.mjs';
 import { endLeases, leasesOf } from '../model/tokens.mjs';
@@ -76,7 +76,8 @@ export const identity = {
         const merge = { from_entity_ids: [person.entity], to_entity_id: id };
         const response = await tenant.insist('POST', 'identity/entity/merge', merge);
         const hasMerged = isSuccess(response) || (await tenant.read(`identity/entity/id/${id}`)).aliases.length > 0;
-        if (hasMerged) tenant.update(person, { entity: id });
+        if (!hasMerged) return REJECTED;
+        tenant.update(person, { entity: id });
       }),
     },
   },

@@ -8,7 +8,7 @@ import { hasExpired } from '../model/expiry.mjs';
 import { USERS } from '../model/people.mjs';
 import { descendantsOf, endTokens, isAlive } from '../model/tokens.mjs';
 import { ensure } from '../violation.mjs';
-import { requestChange } from './approvals.mjs';
+import { SECRET as PROTECTED_SECRET, requestChange } from './approvals.mjs';
 import { SECRETS, dataOf, writeNewValue, writeSecret } from './kv.mjs';
 import { CREATION } from './leases.mjs';
 import { endPasswords, expectReplacement } from './static-roles.mjs';
@@ -21,36 +21,53 @@ const PASTES = {
   async role(tenant, value) {
     const statements = `${CREATION}; ALTER ROLE "{{name}}" SET app.api_key = '${value}'`;
     await tenant.write('database/roles/pasted', { db_name: 'main', creation_statements: statements });
-    tenant.record('holder', 'role', { value });
+    tenant.record('holder', 'database/roles/pasted', { value });
   },
   async metadata(tenant, value) {
     await tenant.write('identity/entity/name/pasted', { metadata: { db_password_prod: value } });
-    tenant.record('holder', 'metadata', { value });
+    tenant.record('holder', 'identity/entity/name/pasted', { value });
   },
 };
 
-/** @param {Tenant} tenant @returns {string[]} the objects from which Coffer would still serve the value */
+/** @param {Tenant} tenant @returns {string[]} the ends of the paths at which Coffer would still serve the value */
 function holdersOf(tenant, value) {
   const isIn = (data) => JSON.stringify(data ?? {}).includes(value);
   const isPending = ({ expiry, token }) =>
     hasExpired(tenant.world, expiry) === false && isAlive(tenant, tenant.get('token', token));
   const secrets = tenant.all('secret').filter(({ name }) => isIn(dataOf(tenant, name)));
   const changes = tenant.all('change', { isPending: true }).filter((change) => isIn(change.data) && isPending(change));
-  return [...secrets, ...changes, ...tenant.all('holder', { value })].map(({ kind, name }) => `${kind} ${name}`);
+  const names = [...secrets, ...tenant.all('holder', { value })].map(({ name }) => name);
+  return changes.length > 0 ? [...names, PROTECTED_SECRET] : names;
 }
 
-/** A response may replace both passwords of a static role, and revoke API keys that have copies. @param {Tenant} tenant */
-async function respond(tenant, subject) {
+/** One holder keeps a report from being contained, and would hide that it misses another. @param {Tenant} tenant */
+function checkHolders(tenant, value, { contained, complete, copies }) {
+  const holders = holdersOf(tenant, value);
+  ensure(!contained || holders.length === 0, 'verdict', 'value', `it is contained, and still in ${holders.join(', ')}`);
+  if (!complete && !tenant.world.isUndisturbed) return;
+  const paths = copies.map(({ path }) => path);
+  const missed = holders.filter((holder) => !paths.some((path) => path.endsWith(holder)));
+  ensure(missed.length === 0, 'verdict', 'value', `${missed.join(', ')} is not among its copies ${paths.join(', ')}`);
+}
+
+/**
+ * A response replaces both passwords of a static role that has leaked, and revokes leaked API keys that have copies.
+ *
+ * @param {Tenant} tenant
+ * @param {object} subject
+ * @param {string[]} kinds of credential that may have leaked
+ */
+async function respond(tenant, subject, kinds) {
   const affected = [...tenant.world.tenants.values()].filter((each) => each === tenant || tenant.namespace === '');
-  for (const each of affected) expectReplacement(each);
+  if (kinds.includes('static-password')) for (const each of affected) expectReplacement(each);
   const { data } = await tenant.write('sys/incidents/respond', subject);
-  for (const each of affected) each.vendor?.sacrificeAll();
+  if (kinds.includes('api-key')) for (const each of affected) each.vendor?.sacrificeAll();
   return data;
 }
 
 /** @param {Tenant} tenant @param {import('../model/tokens.mjs').Token} leaked */
 async function respondToToken(tenant, leaked) {
-  const report = await respond(tenant, { token: leaked.token });
+  const report = await respond(tenant, { token: leaked.token }, ['static-password', 'api-key']);
   const tokens = descendantsOf(tenant, leaked, 'creator');
   const obtained = (kind) => tokens.flatMap(({ name }) => tenant.all(kind, { token: name }));
   // Only the audit log shows an orphan's batch tokens, and what a token has obtained without a lease.
@@ -98,6 +115,8 @@ const LEAKS = {
 export const incidents = {
   name: 'incidents',
   covers: ['incidents'],
+  // Its pending writes are those of the project.
+  needs: ['projects'],
   actions: {
     'paste-value': {
       args: { into: Object.keys(PASTES) },
@@ -120,7 +139,7 @@ export const incidents = {
     'respond-to-value': {
       callsOut: true,
       args: { of: Object.keys(LEAKS), which: WHICH },
-      weight: 4,
+      weight: 6,
       async run(tenant, { of: kind, which }) {
         const { valueOf, matters = () => true } = LEAKS[kind];
         const entry = pick(
@@ -131,13 +150,12 @@ export const incidents = {
         const value = valueOf(entry);
         // The operator has replaced it where they know it to be.
         for (const name of SECRETS) if (dataOf(tenant, name)?.password === value) await writeNewValue(tenant, name);
-        const report = await respond(tenant, { value });
+        const report = await respond(tenant, { value }, [kind]);
+        checkHolders(tenant, value, report);
         if (!report.contained) {
           if (kind === 'lease' && entry.status === VALID) tenant.update(entry, { status: UNKNOWN });
           return;
         }
-        const holders = holdersOf(tenant, value);
-        ensure(holders.length === 0, 'verdict', 'value', `it is contained, and still in ${holders.join(', ')}`);
         LEAKS[kind].end(tenant, entry);
       },
     },

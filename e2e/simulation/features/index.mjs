@@ -6,7 +6,8 @@
  *
  * @typedef {object} Action
  * @property {Record<string, string[]>} [args] the values of each argument
- * @property {(tenant: Tenant, args: object) => Promise<false | void>} run returns false if it had nothing to act on
+ * @property {(tenant: Tenant, args: object) => Promise<false | 'rejected' | void>} run returns false if it had nothing
+ *   to act on, and `REJECTED` if Coffer has rejected it
  * @property {number} [weight] how often it is drawn, by default 2
  * @property {boolean} [callsOut] it changes another system, so disturbances interrupt it more often
  * @property {boolean} [isAtomic] no disturbance begins within it

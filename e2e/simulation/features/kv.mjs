@@ -10,7 +10,7 @@
  */
 import { randomUUID } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
-import { describeResponse, isSuccess, tookEffect } from '../client.mjs';
+import { REJECTED, describeResponse, isSuccess, tookEffect } from '../client.mjs';
 import { PROBES } from '../model/probes.mjs';
 import { ensure } from '../violation.mjs';
 
@@ -25,8 +25,8 @@ export function dataOf(tenant, name) {
 /** @param {Tenant} tenant @param {string} name @param {object} data @param {object} [fields] of its entry */
 export async function writeSecret(tenant, name, data, fields = {}) {
   const headers = { 'Idempotency-Key': randomUUID() };
-  const response = await tenant.request('POST', `secret/data/${name}`, { data }, { headers });
-  if (!isSuccess(response)) return false;
+  const response = await tenant.attempt('POST', `secret/data/${name}`, { data }, { headers });
+  if (!isSuccess(response)) return REJECTED;
   tenant.record('secret', name, { versions: [data], hasMetadata: true, ...fields });
 }
 
@@ -89,7 +89,7 @@ export const kv = {
       async run(tenant, { secret: from }) {
         const to = SECRETS.find((name) => name !== from);
         if (!dataOf(tenant, from) || tenant.get('secret', to).hasMetadata) return false;
-        if (!(await moveSecret(tenant, from, to))) return false;
+        if (!(await moveSecret(tenant, from, to))) return REJECTED;
         tenant.record('secret', to, tenant.get('secret', from));
         tenant.record('secret', from, { versions: [undefined], hasMetadata: false });
         for (const association of tenant.all('association', { secret: from }))

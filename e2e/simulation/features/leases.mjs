@@ -11,7 +11,7 @@
  * @property {import('../world/database.mjs').Session} session which the client opened at once
  * @property {import('../model/expiry.mjs').Expiry} expiry
  */
-import { describeResponse, isSuccess } from '../client.mjs';
+import { REJECTED, describeResponse, isSuccess, outcomeOf } from '../client.mjs';
 import { ENDED, UNKNOWN, VALID, inDoubt } from '../ledger.mjs';
 import { expiryIn } from '../model/expiry.mjs';
 import { USERS, tokenMay } from '../model/people.mjs';
@@ -23,6 +23,7 @@ import { leftoversOf } from './outputs.mjs';
 import { WHICH, pick } from './tokens.mjs';
 
 const ROLES = ['app', 'shop-dev', 'shop-prod'];
+const TTL_SECONDS = 6 * 3600;
 export const CREATION = `CREATE ROLE "{{name}}" LOGIN PASSWORD '{{password}}'`;
 
 /** The tenants share the database. @param {Tenant} tenant @param {string} name */
@@ -60,9 +61,10 @@ async function getCredentials(tenant, token, role) {
   const path = `database/creds/${role}`;
   const subject = role === 'app' ? 'token' : 'member';
   const response = await requestAs(tenant, token, { path, subject, needs: 'database', mayBeLimited: role === 'app' });
-  if (!isSuccess(response)) return false;
+  if (!isSuccess(response)) return REJECTED;
   const { lease_id: leaseId, lease_duration: ttl, data: credentials } = response.body;
   world.secrets.add(credentials.password);
+  ensure(ttl <= TTL_SECONDS, 'ended', 'lease', `a new one lasts for ${ttl} s`);
   const session = await world.database.connect(credentials);
   ensure(session, 'served', 'lease', `the new user ${credentials.username} cannot log in`);
   const lease = { status: VALID, leaseId, path, credentials, session, token: token.name };
@@ -74,6 +76,7 @@ async function checkRootPassword(tenant) {
   const response = await tenant.request('POST', 'database/check/main', {}, { needs: 'database' });
   const isRejected = /password authentication failed/.test(describeResponse(response));
   ensure(!isRejected, 'served', 'root-password', describeResponse(response));
+  tenant.ensureServed('database/check/main', response);
 }
 
 /** @type {import('./index.mjs').Feature} */
@@ -94,7 +97,7 @@ export const leases = {
       allowed_roles: '*',
       ...root,
     });
-    const role = { db_name: 'main', creation_statements: CREATION, default_ttl: '6h', max_ttl: '72h' };
+    const role = { db_name: 'main', creation_statements: CREATION, default_ttl: TTL_SECONDS, max_ttl: '72h' };
     for (const name of ROLES) await tenant.write(`database/roles/${name}`, role);
     tenant.record('root-password', 'main', {});
   },
@@ -127,7 +130,7 @@ export const leases = {
         const response = await tenant.request('POST', 'sys/leases/renew', { lease_id: lease.leaseId }, options);
         if (!isSuccess(response)) {
           if (response.isRepeated) tenant.update(lease, { status: UNKNOWN });
-          return;
+          return REJECTED;
         }
         tenant.update(lease, { expiry: expiryIn(tenant.world, response.body.lease_duration) });
       },
@@ -139,7 +142,7 @@ export const leases = {
         const lease = heldLease(tenant, which);
         if (!lease) return false;
         const body = { lease_id: lease.leaseId, sync: sync === 'true' };
-        const response = await tenant.request('POST', 'sys/leases/revoke', body, { needs: 'database' });
+        const response = await tenant.attempt('POST', 'sys/leases/revoke', body, { needs: 'database' });
         if (isSuccess(response)) endLeases(tenant, [lease], { isReported: body.sync });
         else tenant.update(lease, { status: UNKNOWN });
       },
@@ -147,8 +150,9 @@ export const leases = {
     'rotate-root': {
       callsOut: true,
       async run(tenant) {
-        await tenant.request('POST', 'database/rotate-root/main', {}, { needs: 'database' });
+        const response = await tenant.attempt('POST', 'database/rotate-root/main', {}, { needs: 'database' });
         tenant.record('root-password', 'main', {});
+        return outcomeOf(response);
       },
     },
   },

@@ -15,6 +15,8 @@ import { NO_LOCKOUT, hashOf } from './password-hash.mjs';
 
 const POLICIES = { all: ['creator', 'reader'], fewer: ['creator'] };
 
+const TTL_SECONDS = 24 * 3600;
+
 const userPath = (person) => `auth/userpass/users/${person.name}`;
 
 /** @param {Tenant} tenant @param {Person} person */
@@ -39,7 +41,8 @@ async function logIn(tenant, person) {
   if (person.isDisabled) return undefined;
   const { auth } = response.body;
   if (!person.entity) tenant.update(person, { entity: auth.entity_id });
-  return recordToken(tenant, auth, { person: person.name, password: name });
+  const rights = { policies: person.policies, hasEntity: true, ttlSecondsMax: TTL_SECONDS };
+  return recordToken(tenant, auth, { ...rights, person: person.name, password: name });
 }
 
 /** @param {Tenant} tenant @param {string} user @returns {Promise<Token | undefined>} their newest token, or a new one */
@@ -60,7 +63,7 @@ export const isLogin = (token) => token.password !== undefined;
 /** @param {Tenant} tenant @param {string} user */
 async function createUser(tenant, user) {
   const name = tenant.world.newName(user);
-  await setPassword(tenant, { name }, { token_policies: POLICIES.all, token_ttl: '24h' });
+  await setPassword(tenant, { name }, { token_policies: POLICIES.all, token_ttl: TTL_SECONDS });
   await logIn(tenant, tenant.record('person', name, { user, policies: POLICIES.all, groups: [] }));
 }
 
@@ -71,17 +74,21 @@ export function recordDeletion(tenant, person, how) {
   endTokens(tenant, tokens.filter(isLogin), how);
 }
 
-/** @param {(tenant: Tenant, person: Person, args: object) => Promise<false | void>} run for a user who exists */
+/**
+ * An action on a user who exists. The user is logged in first, since the checks judge a person's rights by a login.
+ *
+ * @param {(tenant: Tenant, person: Person, args: object) => Promise<false | 'rejected' | void>} run
+ */
 export const onPerson = (run) => async (tenant, args) => {
   const person = personOf(tenant, args.user);
-  return person.isDeleted ? false : run(tenant, person, args);
+  if (person.isDeleted) return false;
+  if (!person.isDisabled) await tokenOf(tenant, args.user, isLogin);
+  return run(tenant, person, args);
 };
 
 /** @param {Tenant} tenant */
 async function checkPassword(tenant, { person: name, password, status }) {
-  const person = tenant.get('person', name);
-  // The login of an unknown user takes as long as a hash of the default cost.
-  if (status !== ENDED || person.isDeleted) return;
+  if (status !== ENDED) return;
   const isAcceptedAgain = await tenant.accepts('POST', `auth/userpass/login/${name}`, { password });
   ensure(!isAcceptedAgain, 'ended', 'password', `a former password of ${name} logs in`);
   await probePerson(tenant, name);
@@ -91,6 +98,11 @@ async function checkPassword(tenant, { person: name, password, status }) {
 async function checkPerson(tenant, person) {
   const { status } = await tenant.request('GET', userPath(person));
   ensure((status === 404) === Boolean(person.isDeleted), 'durable', 'person', `the user ${person.name}: ${status}`);
+  const held = person.isDeleted && passwordOf(tenant, person);
+  if (held) {
+    const logsIn = await tenant.accepts('POST', `auth/userpass/login/${person.name}`, { password: held.password });
+    ensure(!logsIn, 'ended', 'person', `the deleted user ${person.name} logs in`);
+  }
   await probePerson(tenant, person.name);
 }
 

@@ -6,6 +6,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { describeResponse } from '../client.mjs';
 import { ensure } from '../violation.mjs';
 import { startEndpoint } from '../world/endpoint.mjs';
 
@@ -15,13 +16,17 @@ const auditLogOf = (world) => join(world.folder, 'audit.log');
 
 /** @param {World} world @returns {Promise<string>} what restores have left in other systems, as JSON */
 export async function leftoversOf({ operator }) {
-  return JSON.stringify((await operator.request('GET', 'sys/storage/raft/restore-leftovers?list=true')).body);
+  const response = await operator.request('GET', 'sys/storage/raft/restore-leftovers?list=true');
+  ensure([200, 404].includes(response.status), 'available', 'leftovers', describeResponse(response));
+  return JSON.stringify(response.body);
 }
 
 /** @param {World} world */
 function searchOutputs(world) {
   const logs = world.sites.map(({ name, cluster }) => ({ source: `a log of ${name}`, text: cluster.logs(Infinity) }));
   const audit = { source: 'the audit log', text: readFileSync(auditLogOf(world), 'latin1') };
+  const hasEvents = world.outputs.some(({ source }) => source === 'an event');
+  ensure(hasEvents, 'available', 'events', 'the webhook has received none');
   const anySecret = new RegExp([...world.secrets].map(RegExp.escape).join('|'));
   for (const { source, text = '' } of [...world.outputs, ...logs, audit]) {
     const found = anySecret.exec(text);
@@ -31,10 +36,11 @@ function searchOutputs(world) {
 }
 
 /** Kills and restores may leave gaps in the audit log, but nothing changes a line. @param {World} world */
-async function verifyAuditLog({ operator }) {
+async function verifyAuditLog(world) {
   let result = {};
-  do result = (await operator.write('sys/internal/audit/verify', { cursor: result.cursor })).data;
+  do result = (await world.operator.write('sys/internal/audit/verify', { cursor: result.cursor })).data;
   while (result.cursor);
+  ensure(result.entries > 0 || !world.isUndisturbed, 'available', 'audit-log', 'no entry was verified');
   const alarms = result.problems.filter(({ type }) => TAMPERING.includes(type));
   ensure(alarms.length === 0, 'verdict', 'audit-log', `nobody has changed it: ${JSON.stringify(alarms)}`);
 }

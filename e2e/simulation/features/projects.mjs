@@ -4,7 +4,7 @@
  * @import {Person} from '../model/people.mjs'
  * @import {Tenant} from '../tenant.mjs'
  */
-import { describeResponse, isSuccess } from '../client.mjs';
+import { REJECTED, describeResponse, isSuccess } from '../client.mjs';
 import { ENDED, VALID } from '../ledger.mjs';
 import { PROJECT_ROLES, USERS, personOf, rolesOf, tokenMay } from '../model/people.mjs';
 import { probePerson } from '../model/probes.mjs';
@@ -14,6 +14,7 @@ import { isLogin, obtainAll, onPerson, tokenOf } from './logins.mjs';
 import { WHICH, pick } from './tokens.mjs';
 
 const ROLES = Object.keys(PROJECT_ROLES);
+const ON_CALL_SECONDS = 3600;
 const SETTINGS =
   '-environments=dev,prod -on-call=prod=1h -credentials=dev=database/creds/shop-dev -credentials=prod=database/creds/shop-prod';
 
@@ -121,16 +122,17 @@ export const projects = {
         if (!login) return false;
         const options = { token: login.token, headers: ASKING };
         const held = await tenant.request('POST', 'auth/token/create/project.shop.prod.on-call', {}, options);
-        if (!isSuccess(held)) return false;
+        if (!isSuccess(held)) return REJECTED;
         ensure(held.body.wrap_info, 'ended', 'approval', `${person.name} needed none: ${describeResponse(held)}`);
         const { accessor } = held.body.wrap_info;
         await approve(tenant, approver === 'self' ? user : approver, accessor);
         const response = await tenant.request('POST', 'sys/control-group/run', { accessor }, { token: login.token });
-        if (!isSuccess(response)) return;
+        if (!isSuccess(response)) return REJECTED;
         const isEntitled = approver !== 'self' && rolesOf(tenant, person).includes('on-call');
         ensure(isEntitled, 'ended', 'approval', `${person.name} got access to prod`);
         const links = { person: person.name, parent: login.name, creator: login.name };
-        await obtainAll(tenant, recordToken(tenant, response.body.auth, { ...links, isTemporary: true }));
+        const rights = { isTemporary: true, ttlSecondsMax: ON_CALL_SECONDS };
+        await obtainAll(tenant, recordToken(tenant, response.body.auth, { ...links, ...rights }));
       }),
     },
     'end-access': {
@@ -141,6 +143,7 @@ export const projects = {
         const { code } = await tenant.command(`access end shop ${token.accessor}`);
         if (code !== 0) await tenant.write('auth/token/revoke', { token: token.token });
         endTokens(tenant, [token], { isReported: code === 0 });
+        if (code !== 0) return REJECTED;
       },
     },
   },

@@ -3,7 +3,7 @@
  *
  * @import {Tenant} from '../tenant.mjs'
  */
-import { describeResponse, isSuccess } from '../client.mjs';
+import { REJECTED, describeResponse, isSuccess, outcomeOf } from '../client.mjs';
 import { ENDED, UNKNOWN } from '../ledger.mjs';
 import { USERS, tokenMay } from '../model/people.mjs';
 import { requestAs } from '../model/tokens.mjs';
@@ -87,7 +87,7 @@ export const rotations = {
         await resume(tenant);
         const response = await tenant.request('POST', routeOf(tenant, 'rotate'), {}, NEEDS_VENDOR);
         tenant.update(rotationOf(tenant), {});
-        return isSuccess(response) ? undefined : false;
+        return outcomeOf(response);
       },
     },
     'revoke-former-api-keys': {
@@ -96,7 +96,7 @@ export const rotations = {
         const { key: current } = await servedKey(tenant);
         const former = tenant.all('api-key').filter(({ key }) => key !== current);
         const response = await tenant.request('POST', routeOf(tenant, 'revoke-former'), {}, NEEDS_VENDOR);
-        if (!isSuccess(response)) return false;
+        if (!isSuccess(response)) return REJECTED;
         for (const copy of former.filter(({ lostTo }) => !lostTo)) tenant.update(copy, { status: ENDED });
         for (const entry of tenant.world.ledger.all({ kind: 'secret' })) tenant.update(entry, {});
       },
@@ -119,8 +119,9 @@ export const rotations = {
         const { version } = await servedKey(tenant);
         const data = (await tenant.request('GET', `${path}?version=${version - 1}`)).body.data?.data;
         if (!data?.MAIL_KEY || tenant.vendor.sacrificed.has(data.MAIL_KEY)) return false;
-        await tenant.request('POST', path, { data });
+        const response = await tenant.request('POST', path, { data });
         tenant.update(rotationOf(tenant), {});
+        return outcomeOf(response);
       },
     },
     'move-rotated-secret': {
@@ -128,7 +129,7 @@ export const rotations = {
       async run(tenant) {
         const from = rotationOf(tenant).secret;
         const to = PATHS.find((path) => path !== from);
-        if (!(await moveSecret(tenant, from, to))) return false;
+        if (!(await moveSecret(tenant, from, to))) return REJECTED;
         tenant.update(rotationOf(tenant), { secret: to });
       },
     },

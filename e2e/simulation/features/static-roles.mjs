@@ -3,7 +3,7 @@
  *
  * @import {Tenant} from '../tenant.mjs'
  */
-import { isSuccess } from '../client.mjs';
+import { isSuccess, outcomeOf } from '../client.mjs';
 import { ENDED, UNKNOWN } from '../ledger.mjs';
 import { tokenMay } from '../model/people.mjs';
 import { requestAs } from '../model/tokens.mjs';
@@ -99,7 +99,7 @@ export const staticRoles = {
         const { database } = tenant.world;
         const inUse = await served(tenant, role);
         const worked = await database.accepts(inUse);
-        await tenant.request('POST', `database/rotate-role/${role}`, {}, { needs: 'database' });
+        const response = await tenant.request('POST', `database/rotate-role/${role}`, {}, { needs: 'database' });
         const { mayBeReplaced } = tenant.update(tenant.get('static-role', role), {});
         if (worked && !mayBeReplaced)
           ensure(
@@ -108,6 +108,7 @@ export const staticRoles = {
             'static-role',
             `one rotation ended the password of ${inUse.username}`,
           );
+        return outcomeOf(response);
       },
     },
     'revoke-former-passwords': {
@@ -122,6 +123,7 @@ export const staticRoles = {
         );
         if (isSuccess(response))
           endPasswords(tenant, tenant.all('static-password', { role: 'pair' }), { endsSessions: false });
+        return outcomeOf(response);
       },
     },
     /** As a cleanup of idle accounts would. */

@@ -32,7 +32,8 @@ export const time = {
       async run({ world }, { time: duration }) {
         if (world.clock.monotonicMs() > RUN_MS_MAX) return false;
         const ms = DURATIONS_MS[duration];
-        const strides = ms > HOUR ? [ms - 2 * OVERLAP_MS, OVERLAP_MS, OVERLAP_MS] : [ms];
+        const hasOverlaps = ms > HOUR && world.ledger.all({ kind: 'rotation' }).length > 0;
+        const strides = hasOverlaps ? [ms - 2 * OVERLAP_MS, OVERLAP_MS, OVERLAP_MS] : [ms];
         for (const stride of strides) await passTime(world, stride);
       },
     },

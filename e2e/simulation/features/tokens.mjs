@@ -4,7 +4,7 @@
  * @import {Token} from '../model/tokens.mjs'
  * @import {Tenant} from '../tenant.mjs'
  */
-import { isSuccess } from '../client.mjs';
+import { REJECTED, isSuccess } from '../client.mjs';
 import { UNKNOWN, inDoubt, keepRevocation } from '../ledger.mjs';
 import { expiryIn } from '../model/expiry.mjs';
 import { USERS, personOf } from '../model/people.mjs';
@@ -12,6 +12,8 @@ import { endTokens, hasOutdatedLogin, isAccepted, recordToken, requestAs } from 
 import { PROBES, probe } from '../model/probes.mjs';
 import { ensure } from '../violation.mjs';
 import { tokenOf } from './logins.mjs';
+
+const CHILD_TTL_SECONDS = 2 * 3600;
 
 export const WHICH = ['newest', 'oldest'];
 
@@ -52,11 +54,13 @@ export const tokens = {
         if (!creator) return false;
         const isOrphan = type === 'orphan';
         const path = `auth/token/${isOrphan ? 'create-orphan' : 'create'}`;
-        const body = { ttl: '2h', type: type === 'batch' ? 'batch' : 'service' };
+        const body = { ttl: CHILD_TTL_SECONDS, type: type === 'batch' ? 'batch' : 'service' };
         const response = await requestAs(tenant, creator, { path, body });
-        if (!isSuccess(response)) return false;
+        if (!isSuccess(response)) return REJECTED;
         const parent = isOrphan ? undefined : creator.name;
-        recordToken(tenant, response.body.auth, { person: creator.person, creator: creator.name, parent, isOrphan });
+        const links = { person: creator.person, creator: creator.name, parent, isOrphan };
+        const rights = { policies: creator.policies, ttlSecondsMax: CHILD_TTL_SECONDS };
+        recordToken(tenant, response.body.auth, { ...links, ...rights });
       },
     },
     'renew-token': {
@@ -68,7 +72,7 @@ export const tokens = {
         const response = await tenant.request('POST', 'auth/token/renew-self', {}, { token: token.token });
         if (!isSuccess(response)) {
           if (response.isRepeated) tenant.update(token, { status: UNKNOWN });
-          return;
+          return REJECTED;
         }
         tenant.update(token, { expiry: expiryIn(tenant.world, response.body.auth.lease_duration) });
       },

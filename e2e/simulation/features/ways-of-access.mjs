@@ -82,10 +82,7 @@ const user = (withdraw) => ({
     return { password: 'first' };
   },
   withdraw,
-  // The login of an unknown user takes as long as a hash of the default cost.
-  works: async (tenant, handle, name) =>
-    (await tenant.request('GET', `auth/guests/users/${name}`)).status !== 404 &&
-    tenant.accepts('POST', `auth/guests/login/${name}`, handle),
+  works: (tenant, handle, name) => tenant.accepts('POST', `auth/guests/login/${name}`, handle),
 });
 
 const secretId = (withdraw) => ({

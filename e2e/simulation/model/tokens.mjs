@@ -24,15 +24,21 @@ import { ensure } from '../violation.mjs';
 import { expiryIn, hasExpired } from './expiry.mjs';
 import { tokenMay } from './people.mjs';
 
-/** @param {Tenant} tenant @param {object} auth of a response @param {Partial<Token>} fields @returns {Token} */
-export function recordToken(tenant, auth, fields) {
+/**
+ * @param {Tenant} tenant
+ * @param {object} auth of a response
+ * @param {Partial<Token> & {ttlSecondsMax?: number}} fields the policies are the model's, and not the response's
+ * @returns {Token}
+ */
+export function recordToken(tenant, auth, { ttlSecondsMax = Infinity, ...fields }) {
   const { world } = tenant;
+  ensure(auth.lease_duration <= ttlSecondsMax, 'ended', 'token', `a new one lasts for ${auth.lease_duration} s`);
   world.secrets.add(auth.client_token);
   return tenant.record('token', world.newName('token'), {
     status: VALID,
     token: auth.client_token,
     accessor: auth.accessor,
-    policies: auth.token_policies,
+    policies: [],
     hasEntity: Boolean(auth.entity_id),
     isBatch: auth.token_type === 'batch',
     expiry: expiryIn(world, auth.lease_duration),
@@ -112,7 +118,10 @@ export async function requestAs(tenant, token, { path, body, subject = 'token', 
   const response = await tenant.request(body ? 'POST' : 'GET', path, body, { ...options, token: token.token });
   if (expectation() !== before) return response;
   const detail = `${token.name} of ${token.person} at ${path}: ${describeResponse(response).slice(0, 200)}`;
-  if (before === true) ensure(response.status !== 403, 'durable', 'token', detail);
+  if (before === true) {
+    ensure(response.status !== 403, 'durable', 'token', detail);
+    tenant.ensureServed(path, response);
+  }
   const hasEnded = isAccepted(tenant, token) === false;
   if (before === false)
     ensure(!isSuccess(response), token.isReported ? 'verdict' : 'ended', hasEnded ? 'token' : subject, detail);

@@ -2,7 +2,6 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { withCheapPasswords } from '../../../apps/server/dist/cheap-passwords.fixture.js';
 import { SeededRandom } from '../../../libs/testing/dist/sim/seeded-random.js';
 import { Site } from '../../harness/sites.mjs';
 import { Ledger } from '../ledger.mjs';
@@ -12,10 +11,8 @@ import { connectEngineTo } from './database-driver.mjs';
 import { Database } from './database.mjs';
 import { Network } from './network.mjs';
 import { OutsideCalls } from './outside-calls.mjs';
+import { replaceWorkOf } from './thread-work.mjs';
 import { Volumes } from './volumes.mjs';
-
-/** A thread takes longer to start than its work does here. */
-const replaceWork = (work) => ({ ...withCheapPasswords(work), effort: () => 'instant' });
 
 export class World {
   /** It has the audit log and the exports. */
@@ -94,11 +91,17 @@ export class World {
 
   /** @param {number} nodes @param {string} [sealKey] without one, the seal is Shamir */
   async startSite(nodes, sealKey) {
-    const runtime = this.isReal ? undefined : () => ({ clock: this.clock, random: this.random.fork(), replaceWork });
+    const simulated = (node) => ({ clock: this.clock, random: this.random.fork(), replaceWork: replaceWorkOf(node) });
+    const runtime = this.isReal ? undefined : simulated;
     const site = await Site.start({ nodes, balanced: true, sealKey, auditFolder: this.folder, runtime });
     Object.assign(site, { name: `site-${this.sites.push(site)}`, sealKey });
     this.secrets.add(site.cluster.token).add(site.cluster.keys[0]);
     return site;
+  }
+
+  /** Whether nothing excuses the failure of a valid request. */
+  get isUndisturbed() {
+    return this.isSettled && this.disturbances.size === 0 && !this.losesResponses && !this.loss;
   }
 
   /** @template {{stop(): unknown}} T @param {T} resource @returns {T} it is stopped with the world */
