@@ -14,6 +14,8 @@ const ALWAYS = ['logins', 'time'];
 const DEFAULT_WEIGHT = 2;
 /** A second cluster takes as long as dozens of actions, so it surrounds so many more than one. */
 const FURTHER_ACTIONS = 8;
+/** Of a slow disturbance that can surround only one action. */
+const REPETITIONS = 3;
 
 const oneOf = (values) => fc.constantFrom(...values);
 const argumentsOf = (args = {}) =>
@@ -55,7 +57,7 @@ function interrupted(name, row, { actions, place }) {
   const byCalls = (more) => fc.oneof(...choicesOf(weighted, stepWith(more)));
   if (speedOf(name) !== 'slow')
     return fc.tuple(fc.oneof({ weight: 3, arbitrary: byCalls(during) }, byFeature(rows, stepWith(during))));
-  if (row.within) return fc.tuple(byFeature(rows, stepWith(during)));
+  if (row.within) return fc.tuple(...Array(REPETITIONS).fill(byFeature(rows, stepWith(during))));
   const first = byCalls({ ...during, lasts: fc.constant(String(FURTHER_ACTIONS)) });
   return fc.tuple(first, ...Array(FURTHER_ACTIONS).fill(byFeature(rows, stepWith(place))));
 }
