@@ -5,15 +5,14 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { DR, Site, caughtUp, link, switchOver } from '../harness/sites.mjs';
 import { eventually } from '../harness/program.mjs';
-import { restore, save } from '../harness/snapshots.mjs';
 import { buildPlugins, pluginDirectory, processesOf, register, removeDirectory, skipWithoutGo } from './programs.mjs';
 
 buildPlugins();
 
-async function startSite(options) {
-  const directory = pluginDirectory('secrets', 'auth', 'database');
+async function startSite() {
+  const directory = pluginDirectory('secrets', 'database');
   const settings = `plugin_directory = "${directory}"\nplugin_tmpdir = "${directory}"\n`;
-  return Object.assign(await Site.start({ settings, ...options }), { directory });
+  return Object.assign(await Site.start({ settings }), { directory });
 }
 
 describe('plugins under DR replication', { skip: skipWithoutGo }, () => {
@@ -91,34 +90,4 @@ describe('plugins under DR replication', { skip: skipWithoutGo }, () => {
     // Revocation is at least once: this request can meet the background retry of the rejected one.
     assert.deepEqual([...new Set(databaseCalls())], ['create', 'delete']);
   });
-});
-
-it('a restored copy lets no plugin change what the original uses', { skip: skipWithoutGo }, async (t) => {
-  const sealKey = 'a'.repeat(64);
-  const [original, copy] = await Promise.all([startSite({ sealKey }), startSite({ sealKey })]);
-  t.after(async () => {
-    await Promise.all([original.stop(), copy.stop()]);
-    for (const site of [original, copy]) removeDirectory(site.directory);
-  });
-  const server = { url: original.nodes[0].url, token: original.cluster.token };
-  await register(server, original.directory, 'secret', 'app', 'secrets');
-  await register(server, original.directory, 'auth', 'people', 'auth');
-  await original.must('POST', 'sys/mounts/app', { type: 'app' });
-  await original.must('POST', 'app/items/a', { color: 'red' });
-  await original.must('POST', 'sys/auth/people', { type: 'people' });
-  await original.must('POST', 'auth/people/users/ann', { password: 'right' });
-  await restore(copy.cluster, copy.nodes[0], await save(original.cluster, original.nodes[0]), { force: true });
-  copy.cluster.token = original.cluster.token;
-  await eventually("the original's token works", () => copy.must('GET', 'auth/token/lookup-self'));
-
-  await copy.refuses('GET', 'app/items/a', undefined, 400, /release-hold/);
-  assert.deepEqual(processesOf(copy.directory), []);
-  await copy.must('POST', 'auth/people/login', { name: 'ann', password: 'right' });
-  await copy.refuses('POST', 'auth/people/users/ann', { password: 'new' }, 400, /release-hold/);
-  await copy.must('POST', 'sys/mounts/own', { type: 'app' });
-  await copy.must('POST', 'sys/leases/revoke', { lease_id: (await copy.must('GET', 'own/pass')).lease_id });
-
-  await copy.must('DELETE', 'sys/storage/raft/restore-hold');
-  assert.equal((await copy.must('GET', 'app/items/a')).data.color, 'red');
-  await copy.must('POST', 'auth/people/users/ann', { password: 'new' });
 });

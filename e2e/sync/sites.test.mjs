@@ -182,16 +182,15 @@ it('pauses after a restore in place, also through a restart', async (t) => {
 });
 
 for (const hold of [false, true])
-  it(`pauses after a restore into another cluster${hold ? ', on hold and after its release' : ''}`, async (t) => {
+  it(`pauses after a restore into another cluster${hold ? ' on hold' : ''}, also after its takeover`, async (t) => {
     const [{ primary, store }, copy] = [await startPrimary(t), await startSite(t)];
     const archive = await save(primary.cluster, primary.nodes[0]);
     await syncNewer(primary, store);
     await assertSilent(store, async () => {
       await restoreInto(copy, primary, archive, hold);
-      if (hold) {
-        await assertPaused(copy, /restore quarantine/);
-        await copy.must('DELETE', 'sys/storage/raft/restore-hold');
-      }
+      await assertPaused(copy, hold ? /restore quarantine/ : /restored/);
+      await copy.refuses('POST', 'sys/sync/resume', {}, 400, /release-hold/);
+      await copy.must('DELETE', 'sys/storage/raft/restore-hold');
       await assertPaused(copy, /restored/);
     });
     await assertResumes(copy, store);

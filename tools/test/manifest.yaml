@@ -800,6 +800,7 @@ tasks:
   plugins/google: { tier: rotating, seconds: 28, needs: [google-plugin, netns] }
   plugins/key-pairs: { tier: rotating, seconds: 18, needs: [go-plugins, netns] }
   plugins/published: { tier: rotating, seconds: 12, needs: [go-plugins, redis] }
+  plugins/restored-copy: { tier: rotating, seconds: 15 }
   plugins/soak: { tier: rotating, seconds: 150, cores: 0.75, needs: [go-plugins], run: e2e/plugins/soak.mjs }
 
   releases/changed-objects: { tier: rotating, seconds: 16, needs: [netns, openssl, releases, vault] }
