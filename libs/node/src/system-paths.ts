@@ -1,3 +1,4 @@
+import type { CorePath } from '@coffer/core-api';
 import { wellKnownLabels } from '@coffer/core-mounts';
 import { pathsOfParts } from '@coffer/core-parts';
 import { recoverPaths } from '@coffer/core-secrets';
@@ -39,7 +40,6 @@ import {
 } from '@coffer/core-system';
 import type { Counters, Introspection, NodeOperations } from '@coffer/core-system';
 import { withEffect } from '@coffer/sdk';
-import type { PathDeclaration } from '@coffer/sdk';
 import type { DecryptionCheck } from './integrity/decryption-check.ts';
 import { nameRecords } from './integrity/name-records.ts';
 import type { NodeParts } from './node-parts.ts';
@@ -97,7 +97,7 @@ export function systemPaths(
   node: NodeOperations,
   services: () => NodeServices,
   parts: SystemParts,
-): readonly PathDeclaration<unknown>[] {
+): readonly CorePath<unknown>[] {
   const { systemTtl } = parts;
   const mounts = (): NodeServices['mounts'] => services().mounts;
   const hasServingSites = (): boolean => node.performanceMode?.() === 'primary';
@@ -150,10 +150,10 @@ export function systemPaths(
     ...routingPaths({ ...readers, wellKnownLabels: () => wellKnownLabels(services().router, services().barrier) }),
     ...partPaths(node, parts),
     ...pathsOfParts(services),
-  ].map((path) => ({ ...path, rootNamespaceOnly: path.rootNamespaceOnly ?? true }));
+  ].map((path: CorePath<unknown>) => ({ ...path, rootNamespaceOnly: path.rootNamespaceOnly ?? true }));
 }
 
-function storagePaths(services: () => NodeServices, parts: SystemParts): readonly PathDeclaration<unknown>[] {
+function storagePaths(services: () => NodeServices, parts: SystemParts): readonly CorePath<unknown>[] {
   const { raft } = parts;
   if (!raft) return [];
   const decryption = (): DecryptionCheck['status'] => parts.decryptionCheck?.status;
@@ -165,7 +165,7 @@ function storagePaths(services: () => NodeServices, parts: SystemParts): readonl
   ]);
 }
 
-function snapshotPaths(services: () => NodeServices, parts: SystemParts): readonly PathDeclaration<unknown>[] {
+function snapshotPaths(services: () => NodeServices, parts: SystemParts): readonly CorePath<unknown>[] {
   const { snapshots, replication, decryptionCheck } = parts;
   if (!snapshots) return [];
   return [
@@ -179,7 +179,7 @@ function snapshotPaths(services: () => NodeServices, parts: SystemParts): readon
   ];
 }
 
-function partPaths(node: NodeOperations, parts: SystemParts): readonly PathDeclaration<unknown>[] {
+function partPaths(node: NodeOperations, parts: SystemParts): readonly CorePath<unknown>[] {
   return [
     ...withEffect(
       'ordinary',

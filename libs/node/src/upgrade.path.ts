@@ -1,4 +1,5 @@
-import { definePath, returns, schema } from '@coffer/sdk';
+import { defineCorePath } from '@coffer/core-define-part';
+import { returns, schema } from '@coffer/sdk';
 import type { PathDeclaration } from '@coffer/sdk';
 import type { FormatKeeper } from './format-keeper.ts';
 import type { NodeParts } from './node-parts.ts';
@@ -22,7 +23,7 @@ export function upgradePaths(
   markedFormat: NodeParts['markedFormat'],
 ): readonly PathDeclaration<unknown>[] {
   return [
-    definePath('upgrade/status', {
+    defineCorePath('upgrade/status', {
       fields: {},
       help: { synopsis: 'Reports the data format in use, and the nodes and sites that keep it from being raised.' },
       onSecondary: 'serve',
@@ -46,7 +47,7 @@ export function upgradePaths(
         },
       },
     }),
-    definePath('upgrade/finalize', {
+    defineCorePath('upgrade/finalize', {
       fields: {},
       help: {
         synopsis: 'Raises the data format to that of this release. Earlier releases cannot use the data afterwards.',

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import type { Express } from 'express';
 import { effectOf, isServedWhileLocked } from '@coffer/core-authorizer';
-import type { LiveMount } from '@coffer/core-api';
+import type { CorePath, LiveMount } from '@coffer/core-api';
 import { WELL_KNOWN } from '@coffer/gateway';
 import { assert, silentLog } from '@coffer/kernel';
-import type { NamespaceRef, Operation, PathDeclaration, ServerTraits } from '@coffer/sdk';
+import type { NamespaceRef, Operation } from '@coffer/sdk';
 import { builtInterface } from '../interface/built-interface.ts';
 import { SESSION_API } from '../interface/session-front.ts';
 import { pageApplication } from '../pages/page-application.ts';
@@ -18,7 +18,7 @@ export interface Route {
   readonly operation: Operation;
   /** With `x` for each parameter. */
   readonly path: string;
-  readonly declared: PathDeclaration<unknown>;
+  readonly declared: CorePath<unknown>;
 }
 
 /** The class of each route by its name, from route-table.txt. */
@@ -39,12 +39,7 @@ export function declaredEffectOf({ declared, operation }: Route): string | undef
 /** The words that begin with `+` in route-table.txt, by the name of the route. */
 export const readRouteProperties = (): ReadonlyMap<string, string> => parseRouteTable().properties;
 
-const WORDS: Readonly<
-  Record<
-    Exclude<keyof ServerTraits, 'sinceFormat' | 'toleratedParameters' | 'protocolParameters' | 'alsoNeeds'>,
-    string
-  >
-> = {
+const WORDS = {
   publicOperations: '+public',
   onSecondary: '+secondary',
   awaitsServingSites: '+awaits-serving-sites',
@@ -52,7 +47,7 @@ const WORDS: Readonly<
   namespaceOf: '+namespace-of',
   harmless: '+harmless',
   checksOtherPaths: '+other-paths',
-};
+} satisfies { readonly [Trait in keyof CorePath]?: string };
 
 /** What those words must be, by the route's declarations. */
 export function declaredPropertiesOf({ declared, path }: Route): string {

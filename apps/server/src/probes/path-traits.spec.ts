@@ -1,9 +1,11 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { CorePathTraits } from '@coffer/core-api';
+import { defineCorePath } from '@coffer/core-define-part';
 import { jest } from '@jest/globals';
-import { ROOT_NAMESPACE, definePath, field } from '@coffer/sdk';
-import type { EngineType, PathDeclaration, PathTraits, Request, RequestContext, Response } from '@coffer/sdk';
+import { ROOT_NAMESPACE, field } from '@coffer/sdk';
+import type { EngineType, PathDeclaration, Request, RequestContext, Response } from '@coffer/sdk';
 import type { DelegatedLogin, ServerTraits } from '@coffer/sdk';
 import { NEVER_ABORTED, RequestError } from '@coffer/sdk';
 import { Secret, systemClock } from '@coffer/kernel';
@@ -26,8 +28,8 @@ const answer = (_: null, _fields: unknown, context: RequestContext): Response =>
 };
 
 /** A path that is like `plain`, but for its traits. */
-const pathWith = (pattern: string, traits: PathTraits): PathDeclaration<null> =>
-  definePath(pattern, {
+const pathWith = (pattern: string, traits: CorePathTraits): PathDeclaration<null> =>
+  defineCorePath(pattern, {
     fields: { note: field.string('A note.') },
     help: { synopsis: `Has the trait ${pattern}.` },
     ...traits,
@@ -38,8 +40,8 @@ const pathWith = (pattern: string, traits: PathTraits): PathDeclaration<null> =>
 
 const logIn = (): Response => ({ login: PROBED_LOGIN });
 
-const loginPath = (pattern: string, traits: PathTraits): PathDeclaration<null> =>
-  definePath(pattern, {
+const loginPath = (pattern: string, traits: CorePathTraits): PathDeclaration<null> =>
+  defineCorePath(pattern, {
     fields: {},
     help: { synopsis: 'Logs in.' },
     unauthenticated: true,
@@ -47,7 +49,7 @@ const loginPath = (pattern: string, traits: PathTraits): PathDeclaration<null> =
     update: { summary: 'Log in', handler: logIn },
   });
 
-const streamed = definePath('streamed-body', {
+const streamed = defineCorePath('streamed-body', {
   fields: {},
   help: { synopsis: 'Counts the bytes that it gets.' },
   streamedBody: true,
@@ -129,8 +131,18 @@ async function both(trait: string, ask: (path: string) => Promise<{ readonly sta
 
 const nobody = { token: '' } as const;
 
-/** Each trait is seen to do something. The compiler refuses one that has no probe, but for `ServerTraits`. */
-const PROBES: Readonly<Record<Exclude<keyof PathTraits, keyof ServerTraits>, () => Promise<void>>> = {
+/** `routes.spec.ts` compares these with the route table, and the specs of their features probe them. */
+type ProbedElsewhere =
+  | keyof ServerTraits
+  | 'onSecondary'
+  | 'awaitsServingSites'
+  | 'namespaceOf'
+  | 'harmless'
+  | 'checksOtherPaths'
+  | 'alsoNeeds';
+
+/** Each other trait is seen to do something. The compiler refuses one that has no probe. */
+const PROBES: Readonly<Record<Exclude<keyof CorePathTraits, ProbedElsewhere>, () => Promise<void>>> = {
   async effect() {
     const gate = jest.spyOn(node.node, 'replicationGate').mockReturnValue({
       isSecondary: false,

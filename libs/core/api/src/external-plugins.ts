@@ -8,6 +8,7 @@ import type {
   Response,
   SystemView,
 } from '@coffer/sdk';
+import type { CorePath } from './core-path.ts';
 import type { MountEntry } from './mount-table.ts';
 import type { PluginProcessCount } from './tenant-quotas.ts';
 
@@ -71,6 +72,7 @@ export interface ExternalHooks<E = unknown> {
 
 /** The type of any mount. A secrets engine has none of the members that auth methods add. */
 export interface MountType<E = unknown> extends AuthMethodType<E> {
+  readonly paths: readonly CorePath<E>[];
   readonly external?: ExternalHooks<E>;
 }
 

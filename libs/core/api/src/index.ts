@@ -5,6 +5,7 @@ export * from './other-nodes.ts';
 export * from './size-limits.ts';
 export * from './leases.ts';
 export * from './mount-table.ts';
+export type * from './core-path.ts';
 export * from './decision.ts';
 export * from './events.ts';
 export * from './plugin-source.ts';

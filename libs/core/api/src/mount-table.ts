@@ -1,5 +1,6 @@
 import type { MaybePromise } from '@coffer/kernel';
-import type { FoldedPlaces, MountContext, NamespaceRef, PathDeclaration } from '@coffer/sdk';
+import type { FoldedPlaces, MountContext, NamespaceRef } from '@coffer/sdk';
+import type { CorePath } from './core-path.ts';
 import type { BuiltInTraits } from './built-in-mount.ts';
 import type { Transaction } from '@coffer/storage';
 import type { ExternalPlugin, MountType } from './external-plugins.ts';
@@ -131,7 +132,7 @@ export interface Route {
   /** The same path, below the mount. */
   readonly relativePath: string;
   /** Undefined where the mount declares no such path. */
-  readonly path?: PathDeclaration<unknown>;
+  readonly path?: CorePath<unknown>;
   /** The parts of the path, by parameter name. */
   readonly captures: Readonly<Record<string, string>>;
 }

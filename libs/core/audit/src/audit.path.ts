@@ -1,4 +1,5 @@
-import { badRequest, checkHeaderName, definePath, field, returns } from '@coffer/sdk';
+import { defineCorePath } from '@coffer/core-define-part';
+import { badRequest, checkHeaderName, field, returns } from '@coffer/sdk';
 import type { Infer, PathDeclaration, Response } from '@coffer/sdk';
 import type { AuditDeviceRecord } from '@coffer/core-api';
 import type { AuditService } from './audit-service.ts';
@@ -11,7 +12,7 @@ function describe({ path, type, description, local, options }: AuditDeviceRecord
 
 /** `sys/audit`, `sys/audit-hash` and `sys/config/auditing/request-headers`. */
 export const auditPaths: readonly PathDeclaration<AuditService>[] = [
-  definePath('audit', {
+  defineCorePath('audit', {
     fields: {},
     help: { synopsis: 'Lists the audit devices.' },
     sudo: true,
@@ -25,7 +26,7 @@ export const auditPaths: readonly PathDeclaration<AuditService>[] = [
       }),
     },
   }),
-  definePath('audit/:path+', {
+  defineCorePath('audit/:path+', {
     fields: {
       path: field.name('Name of the device.'),
       type: field.string("Type of the device, such as 'file'."),
@@ -66,7 +67,7 @@ export const auditPaths: readonly PathDeclaration<AuditService>[] = [
       },
     },
   }),
-  definePath('audit-hash/:path+', {
+  defineCorePath('audit-hash/:path+', {
     fields: { path: field.name('Name of the device.'), input: field.string('The string to hash.', { secret: true }) },
     help: { synopsis: 'Returns the HMAC of a string as an audit device logs it.' },
     update: {
@@ -79,7 +80,7 @@ export const auditPaths: readonly PathDeclaration<AuditService>[] = [
       },
     },
   }),
-  definePath('config/auditing/request-headers', {
+  defineCorePath('config/auditing/request-headers', {
     fields: {},
     help: { synopsis: 'Lists the request headers that are audited.' },
     sudo: true,
@@ -88,7 +89,7 @@ export const auditPaths: readonly PathDeclaration<AuditService>[] = [
       handler: (audit: AuditService): Response => ({ alsoAtTopLevel: true, data: { headers: audit.headers() } }),
     },
   }),
-  definePath('config/auditing/request-headers/:header', {
+  defineCorePath('config/auditing/request-headers/:header', {
     fields: {
       header: field.name('Name of the header.', { spelling: 'folded', asWritten: true }),
       hmac: field.bool('Log the HMAC of the header values instead of the plaintext.', { default: false }),

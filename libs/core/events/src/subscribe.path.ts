@@ -1,11 +1,12 @@
 import { coreContext, reauthorize } from '@coffer/core-authorizer';
-import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
+import { defineCorePath } from '@coffer/core-define-part';
+import { RequestError, badRequest, field } from '@coffer/sdk';
 import type { Response } from '@coffer/sdk';
 import type { EventService } from './event-service.ts';
 import { Selection } from './selection.ts';
 
 /** `sys/events/subscribe/:event_type`. */
-export const subscribePath = definePath('events/subscribe/:event_type+', {
+export const subscribePath = defineCorePath('events/subscribe/:event_type+', {
   fields: {
     event_type: field.name('Event type, with `*` as a wildcard: `kv-v2/data-write`, `kv*`.'),
     json: field.bool('Send events as CloudEvents JSON instead of Protocol Buffers.', {

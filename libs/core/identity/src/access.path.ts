@@ -1,4 +1,5 @@
-import { definePath, field, returns, schema } from '@coffer/sdk';
+import { defineCorePath } from '@coffer/core-define-part';
+import { field, returns, schema } from '@coffer/sdk';
 import type { Infer, PathDeclaration, ResponseOf } from '@coffer/sdk';
 import { entityById } from './entities.ts';
 import { groupById } from './group/groups.ts';
@@ -97,7 +98,7 @@ async function describeAccess(
 /** `identity/entity/id/ID/access` and `identity/group/id/ID/access`. */
 export function accessPaths({ service }: IdentityPathDeps): readonly PathDeclaration<null>[] {
   return [
-    definePath('entity/id/:id/access', {
+    defineCorePath('entity/id/:id/access', {
       fields: { id: field.name('ID of the entity.') },
       help: {
         synopsis: "Reads an entity's groups and effective policies with their sources, and its MFA enrollment.",
@@ -118,7 +119,7 @@ export function accessPaths({ service }: IdentityPathDeps): readonly PathDeclara
         },
       },
     }),
-    definePath('group/id/:id/access', {
+    defineCorePath('group/id/:id/access', {
       fields: { id: field.name('ID of the group.') },
       help: { synopsis: "Reads a group's parent groups and the policies that its members get, with their sources." },
       storedPaths: async ({ id }, lookup) => asOperation('read', await pathsOfGroups([id], lookup)),

@@ -1,11 +1,12 @@
 import { coreContext, needRootToken } from '@coffer/core-authorizer';
+import { defineCorePath } from '@coffer/core-define-part';
 import { Secret } from '@coffer/kernel';
-import { badRequest, definePath, field, returns } from '@coffer/sdk';
+import { badRequest, field, returns } from '@coffer/sdk';
 import type { PathDeclaration } from '@coffer/sdk';
 import type { LeaseService } from './lease-service.ts';
 
 /** What another server gave out is renewed and revoked here from then on. */
-export const importPath: PathDeclaration<LeaseService> = definePath('leases/import', {
+export const importPath: PathDeclaration<LeaseService> = defineCorePath('leases/import', {
   fields: {
     lease_id: field.string('Its id, which begins with the path that gave it out.', { default: '' }),
     token: field.string('The token that got it: it ends with that.', { secret: true, default: '' }),
@@ -49,7 +50,7 @@ export const importPath: PathDeclaration<LeaseService> = definePath('leases/impo
   },
 });
 
-export const forgetPath: PathDeclaration<LeaseService> = definePath('leases/import/:lease_id+', {
+export const forgetPath: PathDeclaration<LeaseService> = defineCorePath('leases/import/:lease_id+', {
   fields: { lease_id: field.name('ID of the lease.') },
   help: {
     synopsis: 'Deletes an imported lease that the source server has revoked.',

@@ -1,10 +1,10 @@
 import { coreContext } from '@coffer/core-authorizer';
+import { defineCorePath } from '@coffer/core-define-part';
 import { withoutEndSlashes } from '@coffer/kernel';
 import {
   RequestError,
   accessMayRemain,
   badRequest,
-  definePath,
   field,
   listResponse,
   returns,
@@ -126,7 +126,7 @@ const pathsOfAction =
   };
 
 const renewPath = (pattern: string): PathDeclaration<LeaseService> =>
-  definePath(pattern, {
+  defineCorePath(pattern, {
     fields: { ...leaseFields, sync: { ...leaseFields.sync, usedBy: [] } },
     help: { synopsis: 'Renews a lease.' },
     otherPaths: pathsOfAction('renew'),
@@ -143,7 +143,7 @@ const renewPath = (pattern: string): PathDeclaration<LeaseService> =>
   });
 
 const revokePath = (pattern: string): PathDeclaration<LeaseService> =>
-  definePath(pattern, {
+  defineCorePath(pattern, {
     fields: { ...leaseFields, increment: { ...leaseFields.increment, usedBy: [] } },
     help: { synopsis: 'Revokes a lease.' },
     otherPaths: pathsOfAction('revoke'),
@@ -158,7 +158,7 @@ const revokePath = (pattern: string): PathDeclaration<LeaseService> =>
   });
 
 const prefixPath = (pattern: string, force: boolean): PathDeclaration<LeaseService> =>
-  definePath(pattern, {
+  defineCorePath(pattern, {
     fields: { prefix: field.name('Lease ID prefix.', { spelling: 'folder' }), sync: leaseFields.sync },
     help: {
       synopsis: force
@@ -182,7 +182,7 @@ export const leasePaths: readonly PathDeclaration<LeaseService>[] = [
   ...both('revoke').flatMap((name) => [revokePath(name), revokePath(`${name}/:url_lease_id+`)]),
   ...both('revoke-prefix').map((name) => prefixPath(`${name}/:prefix+`, false)),
   ...both('revoke-force').map((name) => prefixPath(`${name}/:prefix+`, true)),
-  definePath('leases/lookup', {
+  defineCorePath('leases/lookup', {
     fields: { lease_id: leaseFields.lease_id, url_lease_id: leaseFields.url_lease_id },
     help: { synopsis: 'Looks up a lease, or lists leases.' },
     sudo: ['list'],
@@ -212,7 +212,7 @@ export const leasePaths: readonly PathDeclaration<LeaseService>[] = [
         listResponse(await leases.list(request.namespace, '')),
     },
   }),
-  definePath('leases/lookup/:prefix+', {
+  defineCorePath('leases/lookup/:prefix+', {
     fields: { prefix: field.name('Lease ID prefix.') },
     help: { synopsis: 'Lists leases.' },
     sudo: true,
@@ -225,7 +225,7 @@ export const leasePaths: readonly PathDeclaration<LeaseService>[] = [
         listResponse(await leases.list(request.namespace, prefix)),
     },
   }),
-  definePath('leases/count', {
+  defineCorePath('leases/count', {
     fields: {
       type: field.string("Type of leases: 'irrevocable'."),
       include_child_namespaces: field.bool('Include leases in child namespaces.', { default: false }),
@@ -244,7 +244,7 @@ export const leasePaths: readonly PathDeclaration<LeaseService>[] = [
       },
     },
   }),
-  definePath('leases', {
+  defineCorePath('leases', {
     fields: {
       type: field.string("Type of leases: 'irrevocable'."),
       limit: field.string("Maximum number of leases to return, or 'none'."),
@@ -273,7 +273,7 @@ export const leasePaths: readonly PathDeclaration<LeaseService>[] = [
       },
     },
   }),
-  definePath('leases/tidy', {
+  defineCorePath('leases/tidy', {
     fields: {},
     help: { synopsis: 'Checks for expired leases immediately.' },
     effect: 'ordinary',

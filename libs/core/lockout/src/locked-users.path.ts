@@ -1,10 +1,11 @@
-import { definePath, field, returns } from '@coffer/sdk';
+import { defineCorePath } from '@coffer/core-define-part';
+import { field, returns } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';
 import type { LockoutService } from './lockout-service.ts';
 
 /** `sys/locked-users`. */
 export const lockedUserPaths: readonly PathDeclaration<LockoutService>[] = [
-  definePath('locked-users', {
+  defineCorePath('locked-users', {
     fields: { mount_accessor: field.string('List only users of the auth mount with this accessor.') },
     help: { synopsis: 'Lists the users that are locked out.' },
     rootNamespaceOnly: false,
@@ -32,7 +33,7 @@ export const lockedUserPaths: readonly PathDeclaration<LockoutService>[] = [
       },
     },
   }),
-  definePath('locked-users/:mount_accessor/unlock/:alias_identifier+', {
+  defineCorePath('locked-users/:mount_accessor/unlock/:alias_identifier+', {
     fields: {
       mount_accessor: field.name('Accessor of the auth mount.'),
       alias_identifier: field.name('Alias name of the user, as shown in the list of locked users.', {

@@ -1,5 +1,6 @@
 import { coreContext } from '@coffer/core-authorizer';
-import { RequestError, badRequest, definePath, field, listResponse, returns, schema } from '@coffer/sdk';
+import { defineCorePath } from '@coffer/core-define-part';
+import { RequestError, badRequest, field, listResponse, returns, schema } from '@coffer/sdk';
 import type { ManagedKeyType, PathDeclaration, RequestContext, SigningHash, StorageView } from '@coffer/sdk';
 import { KEY_TYPES, REDACTED, optionFields } from './key-fields.ts';
 import { requireUsage } from './managed-key-service.ts';
@@ -59,7 +60,7 @@ function describe(key: KeyRecord) {
 }
 
 const listPath = (type: ManagedKeyType): Path =>
-  definePath(`managed-keys/${type}`, {
+  defineCorePath(`managed-keys/${type}`, {
     fields: {},
     help: { synopsis: `Lists the managed keys in ${KEY_TYPES[type].title}.` },
     rootNamespaceOnly: false,
@@ -72,7 +73,7 @@ const listPath = (type: ManagedKeyType): Path =>
   });
 
 const keyPath = (type: ManagedKeyType): Path =>
-  definePath(`managed-keys/${type}/:name`, {
+  defineCorePath(`managed-keys/${type}/:name`, {
     fields: { ...KEY_TYPES[type].fields, ...((type === 'pkcs11' ? retryField : {}) as object), ...optionFields, name },
     help: { synopsis: `Configures a signing key in ${KEY_TYPES[type].title}.` },
     rootNamespaceOnly: false,
@@ -110,7 +111,7 @@ const keyPath = (type: ManagedKeyType): Path =>
   });
 
 const testPath = (type: ManagedKeyType): Path =>
-  definePath(`managed-keys/${type}/:name/test/sign`, {
+  defineCorePath(`managed-keys/${type}/:name/test/sign`, {
     fields: {
       name,
       use_pss: field.bool('Use PSS padding, for an RSA key.', { default: false }),

@@ -1,7 +1,8 @@
 import { coreContext, needRootToken } from '@coffer/core-authorizer';
+import { defineCorePath } from '@coffer/core-define-part';
 import { idIn } from '@coffer/core-records';
 import { UUID } from '@coffer/kernel';
-import { badRequest, definePath, field, returns } from '@coffer/sdk';
+import { badRequest, field, returns } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext } from '@coffer/sdk';
 import { decodeBase32 } from '@coffer/totp';
 import type { MfaService } from './mfa-service.ts';
@@ -50,7 +51,7 @@ async function importMethod(
 
 /** Takes over second factors of another server: clients name the ids of methods, and authenticators have the keys. */
 export const importPaths: readonly PathDeclaration<MfaService>[] = [
-  definePath('mfa/import/totp/:method_id', {
+  defineCorePath('mfa/import/totp/:method_id', {
     fields: { ...totpFields, method_id: idField, replace },
     help: { synopsis: 'Imports a TOTP method with its ID.', description },
     sudo: true,
@@ -62,7 +63,7 @@ export const importPaths: readonly PathDeclaration<MfaService>[] = [
     },
   }),
   ...PROVIDERS.map((provider) =>
-    definePath(`mfa/import/${provider.type}/:method_id`, {
+    defineCorePath(`mfa/import/${provider.type}/:method_id`, {
       fields: { ...fieldsOf(provider), method_id: idField, replace },
       help: { synopsis: `Imports an MFA method of ${provider.title} with its ID.`, description },
       sudo: true,
@@ -76,7 +77,7 @@ export const importPaths: readonly PathDeclaration<MfaService>[] = [
       },
     }),
   ),
-  definePath('mfa/import/totp-key', {
+  defineCorePath('mfa/import/totp-key', {
     fields: {
       ...totpFields,
       method_id: field.string('ID of the method.', { default: '' }),

@@ -1,5 +1,6 @@
 import { coreContext, permits } from '@coffer/core-authorizer';
-import { RequestError, badRequest, definePath, field, listResponse, returns } from '@coffer/sdk';
+import { defineCorePath } from '@coffer/core-define-part';
+import { RequestError, badRequest, field, listResponse, returns } from '@coffer/sdk';
 import type { FieldValues, Fields, Operation, PathDeclaration, RequestContext } from '@coffer/sdk';
 import { OTPAUTH_TYPE } from '@coffer/totp';
 import { pathsOfEntity } from './admin-paths.ts';
@@ -65,7 +66,7 @@ function methodPath<F extends Fields>(
   ) => Method,
 ): PathDeclaration<MfaService> {
   const named: { readonly name: typeof nameField } = { ...fields, name: nameField };
-  return definePath(`mfa/method/${type}/:name`, {
+  return defineCorePath(`mfa/method/${type}/:name`, {
     fields: named,
     help: {
       synopsis: `Reads, writes or deletes a named ${title} method for step-up MFA.`,
@@ -155,7 +156,7 @@ const generateOwn = {
 
 /** `sys/mfa/method/{totp,duo,okta,pingid}`: the methods of `identity/mfa/method`, by name. */
 export const namedMethodPaths: readonly PathDeclaration<MfaService>[] = [
-  definePath('mfa/method', {
+  defineCorePath('mfa/method', {
     fields: {},
     help: { synopsis: 'Lists the names of MFA methods.' },
     rootNamespaceOnly: false,
@@ -176,7 +177,7 @@ export const namedMethodPaths: readonly PathDeclaration<MfaService>[] = [
     return totpMethodOf(sent, id, name);
   }),
   ...PROVIDERS.map(providerPath),
-  definePath('mfa/method/totp/:name/generate', {
+  defineCorePath('mfa/method/totp/:name/generate', {
     fields: { name: nameField },
     help: { synopsis: "Generates a TOTP secret for the caller's entity, unless it has one." },
     secretAnswer: true,
@@ -185,7 +186,7 @@ export const namedMethodPaths: readonly PathDeclaration<MfaService>[] = [
     read: generateOwn,
     update: generateOwn,
   }),
-  definePath('mfa/method/totp/:name/admin-generate', {
+  defineCorePath('mfa/method/totp/:name/admin-generate', {
     fields: { name: nameField, entity_id: entityField },
     help: { synopsis: 'Generates a TOTP secret for an entity, unless it has one.' },
     storedPaths: pathsOfEntity,
@@ -199,7 +200,7 @@ export const namedMethodPaths: readonly PathDeclaration<MfaService>[] = [
         generate(service, (await totpMethod(service, name, 'admin-generate', context)).id, entityId, context),
     },
   }),
-  definePath('mfa/method/totp/:name/admin-destroy', {
+  defineCorePath('mfa/method/totp/:name/admin-destroy', {
     fields: { name: nameField, entity_id: entityField },
     help: { synopsis: 'Deletes the TOTP secret of an entity, so that it can enroll again.' },
     storedPaths: pathsOfEntity,

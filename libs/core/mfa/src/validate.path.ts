@@ -1,10 +1,11 @@
-import { badRequest, definePath, field, returns } from '@coffer/sdk';
+import { defineCorePath } from '@coffer/core-define-part';
+import { badRequest, field, returns } from '@coffer/sdk';
 import type { PathDeclaration } from '@coffer/sdk';
 import type { MfaService } from './mfa-service.ts';
 import { codesOfPayload } from './shown-codes.ts';
 
 /** `sys/mfa/validate`. */
-export const validatePath: PathDeclaration<MfaService> = definePath('mfa/validate', {
+export const validatePath: PathDeclaration<MfaService> = defineCorePath('mfa/validate', {
   fields: {
     mfa_request_id: field.string('MFA request ID of the pending login.', { required: true }),
     mfa_payload: field.map(

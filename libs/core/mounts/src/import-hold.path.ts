@@ -1,6 +1,7 @@
 import { coreContext, hasRootToken, needRootToken } from '@coffer/core-authorizer';
+import { defineCorePath } from '@coffer/core-define-part';
 import { checkSourceId } from '@coffer/core-records';
-import { badRequest, definePath, field, returns, schema } from '@coffer/sdk';
+import { badRequest, field, returns, schema } from '@coffer/sdk';
 import type { Infer, PathDeclaration } from '@coffer/sdk';
 import type { HeldMount } from './import-hold.ts';
 import { acceptLeftBehind, recordLeftBehind } from './import-left-behind.ts';
@@ -48,7 +49,7 @@ const shown = ({ path, type, accessor, source }: HeldMount): Infer<typeof mountS
 
 /** The status of imports, and their cut-over. */
 export const importHoldPaths: readonly PathDeclaration<MountService>[] = [
-  definePath('import-hold', {
+  defineCorePath('import-hold', {
     fields: {},
     help: { synopsis: 'Shows which imported mounts are staged, and which sources were cut over.' },
     rootNamespaceOnly: true,
@@ -75,7 +76,7 @@ export const importHoldPaths: readonly PathDeclaration<MountService>[] = [
       },
     },
   }),
-  definePath('import-cut-over', {
+  defineCorePath('import-cut-over', {
     fields: {
       source: field.string('ID of the source to cut over from. Default: all sources with staged mounts.', {
         protection: 'safety-option',
@@ -102,7 +103,7 @@ export const importHoldPaths: readonly PathDeclaration<MountService>[] = [
       },
     },
   }),
-  definePath('import-check', {
+  defineCorePath('import-check', {
     fields: {
       source: field.string('ID of the source. Default: all.'),
       plugins: field.commaStrings('Check only these plugins, each given as type/name[@version[@namespace]].'),
@@ -127,7 +128,7 @@ export const importHoldPaths: readonly PathDeclaration<MountService>[] = [
       },
     },
   }),
-  definePath('import-left-behind/:source', {
+  defineCorePath('import-left-behind/:source', {
     fields: {
       source: field.name('ID of the source.'),
       accept: field.string('A component whose objects may stay behind at the cut-over. They can still be imported.'),

@@ -1,6 +1,7 @@
 import { coreContext, isHiddenFromScan } from '@coffer/core-authorizer';
+import { defineCorePath } from '@coffer/core-define-part';
 import { withoutEndSlashes } from '@coffer/kernel';
-import { definePath, field, listResponse, pageFields, pageOf } from '@coffer/sdk';
+import { field, listResponse, pageFields, pageOf } from '@coffer/sdk';
 import type { FieldValues, Infer, NamespaceRef, PathDeclaration, ResponseOf } from '@coffer/sdk';
 import type { NamespaceService } from './namespace-service.ts';
 import { describeNamespace } from './records.ts';
@@ -43,7 +44,7 @@ async function listed(
 }
 
 /** `sys/namespaces`. Lists take long where there are many: they are read from the store, not in a transaction. */
-export const namespaceListPath: PathDeclaration<NamespaceService> = definePath('namespaces', {
+export const namespaceListPath: PathDeclaration<NamespaceService> = defineCorePath('namespaces', {
   fields: listFields,
   help: { synopsis: 'Lists child namespaces.' },
   rootNamespaceOnly: false,

@@ -1,6 +1,7 @@
 import type { CoreRemoval } from '@coffer/core-api';
 import { coreContext, sudoDecision } from '@coffer/core-authorizer';
-import { badRequest, definePath, field, returns, wantsConfirmation } from '@coffer/sdk';
+import { defineCorePath } from '@coffer/core-define-part';
+import { badRequest, field, returns, wantsConfirmation } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext } from '@coffer/sdk';
 import { awaitDeletion } from './await-deletion.ts';
 import { namespaceListPath } from './namespace-list.path.ts';
@@ -35,7 +36,7 @@ async function auditedName(context: RequestContext, sent: string): Promise<strin
   return name;
 }
 
-const onePath: PathDeclaration<NamespaceService> = definePath('namespaces/:path+', {
+const onePath: PathDeclaration<NamespaceService> = defineCorePath('namespaces/:path+', {
   fields: { path, custom_metadata: customMetadata },
   help: {
     synopsis: 'Creates, reads, updates or deletes a namespace.',
@@ -122,7 +123,7 @@ function lockPaths(pattern: '' | '/:path+'): readonly PathDeclaration<NamespaceS
   const fields = pattern === '' ? {} : { path: field.name('Path of a descendant namespace.', { spelling: 'folder' }) };
   const below = (sent: object): string | undefined => (sent as { readonly path?: string }).path;
   return [
-    definePath(`namespaces/api-lock/lock${pattern}`, {
+    defineCorePath(`namespaces/api-lock/lock${pattern}`, {
       fields,
       help: { synopsis: 'Blocks API access to a namespace and its descendants until it is unlocked.' },
       effect: 'revocation',
@@ -138,7 +139,7 @@ function lockPaths(pattern: '' | '/:path+'): readonly PathDeclaration<NamespaceS
         },
       },
     }),
-    definePath(`namespaces/api-lock/unlock${pattern}`, {
+    defineCorePath(`namespaces/api-lock/unlock${pattern}`, {
       fields: {
         ...fields,
         unlock_key: field.string(

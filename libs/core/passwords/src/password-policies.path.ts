@@ -1,5 +1,6 @@
 import { coreContext } from '@coffer/core-authorizer';
-import { RequestError, badRequest, definePath, field, listResponse, policyText, returns } from '@coffer/sdk';
+import { defineCorePath } from '@coffer/core-define-part';
+import { RequestError, badRequest, field, listResponse, policyText, returns } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';
 import type { PasswordPolicyService } from './password-policy-service.ts';
 
@@ -12,7 +13,7 @@ const missing = (): RequestError => new RequestError('not-found', 'policy does n
 
 /** `sys/policies/password`. */
 export const passwordPolicyPaths: readonly PathDeclaration<PasswordPolicyService>[] = [
-  definePath('policies/password', {
+  defineCorePath('policies/password', {
     fields: {},
     help: { synopsis: 'Lists the password policies.' },
     rootNamespaceOnly: false,
@@ -23,7 +24,7 @@ export const passwordPolicyPaths: readonly PathDeclaration<PasswordPolicyService
         listResponse(await policies.list(request.namespace)),
     },
   }),
-  definePath('policies/password/:name+/generate', {
+  defineCorePath('policies/password/:name+/generate', {
     fields: { name },
     help: { synopsis: 'Generates a password from a password policy.' },
     rootNamespaceOnly: false,
@@ -35,7 +36,7 @@ export const passwordPolicyPaths: readonly PathDeclaration<PasswordPolicyService
       },
     },
   }),
-  definePath('policies/password/:name+', {
+  defineCorePath('policies/password/:name+', {
     fields: {
       name,
       policy: field.string('The policy in HCL or JSON, optionally base64-encoded.', {

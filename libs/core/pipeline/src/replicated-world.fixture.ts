@@ -1,4 +1,4 @@
-import { definePath } from '@coffer/sdk';
+import { defineCorePath } from '@coffer/core-define-part';
 import type { RequestContext, WriteEffect } from '@coffer/sdk';
 import type { ReplicationGate } from './node-status.ts';
 import { world } from './pipeline-world.fixture.ts';
@@ -24,11 +24,11 @@ export function replicatedWorld(overrides: Partial<ReplicationGate> = {}) {
   };
   const write = { summary: 'Write', handler };
   const paths = EFFECTS.map((effect) =>
-    definePath(effect, { fields: {}, help: { synopsis: 'Writes.' }, effect, update: write, delete: write }),
+    defineCorePath(effect, { fields: {}, help: { synopsis: 'Writes.' }, effect, update: write, delete: write }),
   );
   base.router.add(base.mountOf('effect/', 'effect', paths));
   const rules = (['serve', 'serve-reads', 'reject', 'forward'] as const).map((onSecondary) =>
-    definePath(onSecondary, {
+    defineCorePath(onSecondary, {
       fields: {},
       help: { synopsis: 'About the site.' },
       effect: onSecondary === 'reject' ? 'ordinary' : 'site',

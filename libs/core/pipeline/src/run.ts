@@ -1,6 +1,7 @@
 import type {
   Access,
   Authorization,
+  CorePath,
   Decision,
   HeldRequest,
   Inspector,
@@ -16,7 +17,6 @@ import type {
   Fields,
   Operation,
   OperationDeclaration,
-  PathDeclaration,
   Request,
   RequestContext,
   RequestError,
@@ -78,7 +78,7 @@ export interface LocatedRun extends Run {
   /** The path ended with a slash as it came. */
   readonly isFolder: boolean;
   route: Route | undefined;
-  readonly path: PathDeclaration<unknown> | undefined;
+  readonly path: CorePath<unknown> | undefined;
   readonly declared: OperationDeclaration<unknown, Fields> | undefined;
   /** A path about the node itself: it is served sealed or not, and however old the node's state is. */
   readonly aboutNode: boolean;
@@ -127,7 +127,7 @@ export interface CallerRun extends UnsealedRun {
 /** Its path exists and its fields are valid: engine code may be called, such as `exists`. */
 export interface RoutedRun extends CallerRun {
   route: Route;
-  readonly path: PathDeclaration<unknown>;
+  readonly path: CorePath<unknown>;
   fields: FieldValues<Fields>;
   /** The token that its login has created. */
   auth?: TokenAuth | undefined;

@@ -1,16 +1,17 @@
-import { definePath, field } from '@coffer/sdk';
+import { defineCorePath } from '@coffer/core-define-part';
+import { field } from '@coffer/sdk';
 import type { Fields, Handler } from '@coffer/sdk';
 
 /** Paths with all traits that stages look at, for the two mounts of `world`. @param run answers all of them */
 export function worldPaths(run: Handler<unknown, Fields>) {
-  const login = definePath('login/:name', {
+  const login = defineCorePath('login/:name', {
     fields: { name: field.name('Name.'), password: field.string('Password.', { secret: true }) },
     help: { synopsis: 'Logs in.' },
     unauthenticated: true,
     login: true,
     update: { summary: 'Log in', onlyStores: true, handler: run },
   });
-  const item = definePath('item/:name', {
+  const item = defineCorePath('item/:name', {
     fields: {
       name: field.name('Name.'),
       value: field.string('Value.'),
@@ -24,45 +25,45 @@ export function worldPaths(run: Handler<unknown, Fields>) {
     patch: { summary: 'Change', onlyStores: true, handler: run },
     delete: { summary: 'Delete', handler: run },
   });
-  const root = definePath('root', {
+  const root = defineCorePath('root', {
     fields: {},
     help: { synopsis: 'Needs sudo.' },
     sudo: true,
     read: { summary: 'Read', handler: run },
   });
-  const creds = definePath('creds', {
+  const creds = defineCorePath('creds', {
     fields: {},
     help: { synopsis: 'Makes a user.' },
     read: { summary: 'Make a user', runs: 'active', handler: run },
   });
-  const shares = definePath('shares', {
+  const shares = defineCorePath('shares', {
     fields: {},
     help: { synopsis: 'Its answer must not be lost.' },
     answerDespiteAuditFailure: true,
     update: { summary: 'Write', handler: run },
   });
-  const figures = definePath('figures', {
+  const figures = defineCorePath('figures', {
     fields: {},
     help: { synopsis: 'Helps to see what is wrong.' },
     serveDespiteAuditFailure: true,
     read: { summary: 'Read', runs: 'local', handler: run },
     update: { summary: 'Change', runs: 'local', handler: run },
   });
-  const health = definePath('health', {
+  const health = defineCorePath('health', {
     fields: {},
     help: { synopsis: 'Health.' },
     unauthenticated: true,
     whileSealed: true,
     read: { summary: 'Health', runs: 'local', handler: run },
   });
-  const opened = definePath('opened', {
+  const opened = defineCorePath('opened', {
     fields: {},
     help: { synopsis: 'Some listeners serve it without a token.' },
     sudo: true,
     enabledByListener: 'unauthenticated-rekey',
     read: { summary: 'Read', handler: run },
   });
-  const rest = definePath('rest', {
+  const rest = defineCorePath('rest', {
     fields: {},
     help: { synopsis: 'Seals.' },
     noopWhileSealed: true,

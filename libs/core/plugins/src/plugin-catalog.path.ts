@@ -1,6 +1,7 @@
+import { defineCorePath } from '@coffer/core-define-part';
 import { isBuiltInVersion, runningVersion } from '@coffer/core-engine-host';
 import { shortList } from '@coffer/kernel';
-import { ROOT_NAMESPACE, RequestError, badRequest, definePath, failedWith, field, returns } from '@coffer/sdk';
+import { ROOT_NAMESPACE, RequestError, badRequest, failedWith, field, returns } from '@coffer/sdk';
 import type { DataOf, FieldValues, Infer, RequestContext, Response, ResponseWith } from '@coffer/sdk';
 import { PLUGIN_KINDS, catalogView, findRunnable, findVersion, isAllowedIn, isPluginKind } from './catalog.ts';
 import { putRegistration, readEntries, readEntry, withoutVersion, writeEntry } from './catalog.ts';
@@ -125,7 +126,7 @@ async function deregister(
   }
 }
 
-const catalogPath = definePath('plugins/catalog', {
+const catalogPath = defineCorePath('plugins/catalog', {
   fields: {},
   help: { synopsis: 'The secrets engines, auth methods and database plugins that can be used.' },
   rootNamespaceOnly: false,
@@ -143,7 +144,7 @@ const catalogPath = definePath('plugins/catalog', {
 });
 
 /** Older clients name a plugin here, without its type. */
-const typePath = definePath('plugins/catalog/:type', {
+const typePath = defineCorePath('plugins/catalog/:type', {
   fields: {
     type: pluginFields.type,
     ...registrationFields,
@@ -212,7 +213,7 @@ async function describe(
   };
 }
 
-const pluginPath = definePath('plugins/catalog/:type/:name+', {
+const pluginPath = defineCorePath('plugins/catalog/:type/:name+', {
   fields: { ...pluginFields, ...registrationFields, create_only: createOnlyField, force: forceField },
   help: { synopsis: 'Registers, reads or deregisters a plugin in the catalog.' },
   sudo: true,

@@ -1,11 +1,12 @@
 import { coreContext, needRootToken } from '@coffer/core-authorizer';
+import { defineCorePath } from '@coffer/core-define-part';
 import { MountView, pauseOf } from '@coffer/core-records';
 import { parseBase64 } from '@coffer/kernel';
-import { badRequest, definePath, field, returns } from '@coffer/sdk';
+import { badRequest, field, returns } from '@coffer/sdk';
 import type { PluginService } from './plugin-service.ts';
 
 /** `sys/plugins/import`. No process runs for a mount on hold, so no cache or lock of a plugin is bypassed. */
-export const importPath = definePath('plugins/import', {
+export const importPath = defineCorePath('plugins/import', {
   fields: {
     mount: field.string('Path of the mount, such as "gcp/" or "auth/azure/".', { default: '' }),
     key: field.string("Key within the mount's storage.", { default: '' }),

@@ -1,5 +1,6 @@
+import { defineCorePath } from '@coffer/core-define-part';
 import { isBuiltInVersion } from '@coffer/core-engine-host';
-import { RequestError, badRequest, definePath, field, returns } from '@coffer/sdk';
+import { RequestError, badRequest, field, returns } from '@coffer/sdk';
 import type { RequestContext } from '@coffer/sdk';
 import { PLUGIN_KINDS, catalogView, findVersion, isAllowedIn, readEntries, readEntry, writeEntry } from './catalog.ts';
 import type { CatalogEntry } from './catalog.ts';
@@ -15,7 +16,7 @@ function visiblePin(entry: CatalogEntry, { request }: RequestContext): string | 
   return found && isAllowedIn(found, request.namespace) ? found.version : undefined;
 }
 
-const pinsPath = definePath('plugins/pins', {
+const pinsPath = defineCorePath('plugins/pins', {
   fields: {},
   help: { synopsis: 'Lists pinned plugin versions.' },
   rootNamespaceOnly: false,
@@ -36,7 +37,7 @@ const pinsPath = definePath('plugins/pins', {
   },
 });
 
-const pinPath = definePath('plugins/pins/:type/:name', {
+const pinPath = defineCorePath('plugins/pins/:type/:name', {
   fields: {
     ...pluginFields,
     version: field.string('The semantic version to pin.', { default: '' }),

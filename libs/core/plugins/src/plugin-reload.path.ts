@@ -1,7 +1,8 @@
+import { defineCorePath } from '@coffer/core-define-part';
 import { prefixOf } from '@coffer/core-router';
 import type { MountEntry, Mounts } from '@coffer/core-api';
 import { asFolder } from '@coffer/kernel';
-import { ROOT_NAMESPACE, badRequest, definePath, field, wantsConfirmation } from '@coffer/sdk';
+import { ROOT_NAMESPACE, badRequest, field, wantsConfirmation } from '@coffer/sdk';
 import type { NamespaceRef, OtherPath, PathLookup, RequestContext, ResponseOf } from '@coffer/sdk';
 import { DATABASE_KIND, catalogView, readEntry, runnableVersions } from './catalog.ts';
 import { kindOf, pluginFields } from './plugin-catalog.path.ts';
@@ -109,7 +110,7 @@ async function reloadPlugin(
 const scopeField = field.string('"global" asks for all nodes, but only the active one reloads.', { default: '' });
 const description = 'Runs on the active node. Requests to the mounts wait until the reload finishes.';
 
-const backendPath = definePath('plugins/reload/backend', {
+const backendPath = defineCorePath('plugins/reload/backend', {
   fields: {
     plugin: field.string('Plugin whose mounts to reload.', { default: '' }),
     mounts: field.commaStrings('Paths of the mounts to reload, as an alternative to plugin.', {
@@ -139,7 +140,7 @@ const backendPath = definePath('plugins/reload/backend', {
   },
 });
 
-const pluginPath = definePath('plugins/reload/:type/:name', {
+const pluginPath = defineCorePath('plugins/reload/:type/:name', {
   fields: {
     type: field.name(`"secret", "auth", "database", or "${ANY_TYPE}" for all three.`),
     name: pluginFields.name,

@@ -1,5 +1,6 @@
+import { defineCorePath } from '@coffer/core-define-part';
 import { Secret, equalInConstantTime, loopShare } from '@coffer/kernel';
-import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
+import { RequestError, badRequest, field } from '@coffer/sdk';
 import type { NamespaceRef, PathDeclaration, RequestContext, ResponseOf } from '@coffer/sdk';
 import { capabilitiesOf, conditionsOn, coreContext } from '@coffer/core-authorizer';
 import { isWithin } from '@coffer/core-router';
@@ -21,7 +22,7 @@ const pathFields = {
 
 /** `sys/capabilities…`: what a token may do on some paths. */
 export const capabilityPaths: readonly PathDeclaration<Judges>[] = [
-  definePath('capabilities-self', {
+  defineCorePath('capabilities-self', {
     fields: {
       ...pathFields,
       token: field.string('Ignored: the calling token is checked.', { secret: true }),
@@ -48,7 +49,7 @@ export const capabilityPaths: readonly PathDeclaration<Judges>[] = [
       },
     },
   }),
-  definePath('capabilities', {
+  defineCorePath('capabilities', {
     fields: { ...pathFields, token: field.string('The token to check.', { secret: true }) },
     help: { synopsis: 'Returns the capabilities of a token on the given paths.' },
     rootNamespaceOnly: false,
@@ -71,7 +72,7 @@ export const capabilityPaths: readonly PathDeclaration<Judges>[] = [
       },
     },
   }),
-  definePath('capabilities-accessor', {
+  defineCorePath('capabilities-accessor', {
     fields: { ...pathFields, accessor: field.string('Accessor of the token to check.') },
     help: { synopsis: 'Returns the capabilities of a token on the given paths, given its accessor.' },
     rootNamespaceOnly: false,

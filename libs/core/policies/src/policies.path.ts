@@ -1,5 +1,6 @@
+import { defineCorePath } from '@coffer/core-define-part';
 import { withEndSlash } from '@coffer/kernel';
-import { badRequest, definePath, field, foldName, listResponse, policyText, returns, samePaths } from '@coffer/sdk';
+import { badRequest, field, foldName, listResponse, policyText, returns, samePaths } from '@coffer/sdk';
 import type {
   FieldValues,
   NamespaceRef,
@@ -167,7 +168,7 @@ const ordinaryList: OtherPaths = ({ captures: { name } }) => [
 
 /** `sys/policies/acl`, and the older `sys/policy`. */
 export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
-  definePath('policies/acl', {
+  defineCorePath('policies/acl', {
     fields: {},
     help: { synopsis: 'Lists the ACL policies.' },
     otherPaths: listByEitherPath,
@@ -180,7 +181,7 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
       }),
     },
   }),
-  definePath('policies/detailed/acl', {
+  defineCorePath('policies/detailed/acl', {
     fields: {},
     help: { synopsis: 'Lists the ACL policies with their rules.' },
     otherPaths: ordinaryList,
@@ -190,7 +191,7 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
       handler: (policies: PolicyService, _fields, context) => detailed(policies, context, ''),
     },
   }),
-  definePath('policies/detailed/acl/:name+', {
+  defineCorePath('policies/detailed/acl/:name+', {
     fields: { name: policyFields.name },
     help: { synopsis: 'Lists the ACL policies under a name prefix, with their rules.' },
     otherPaths: ordinaryList,
@@ -200,7 +201,7 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
       handler: (policies: PolicyService, { name }, context) => detailed(policies, context, withEndSlash(name)),
     },
   }),
-  definePath('policies/acl/:name+', {
+  defineCorePath('policies/acl/:name+', {
     fields: { ...policyFields, rules: { ...policyFields.rules, usedBy: [] } },
     help: { synopsis: 'Reads, writes and deletes an ACL policy.' },
     otherPaths: policyByEitherPath,
@@ -255,7 +256,7 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
       handler: (policies: PolicyService, { name }, context) => remove(policies, context, name),
     },
   }),
-  definePath('policy', {
+  defineCorePath('policy', {
     fields: {},
     help: { synopsis: 'Lists the ACL policies (legacy path).' },
     otherPaths: listByEitherPath,
@@ -270,7 +271,7 @@ export const policyPaths: readonly PathDeclaration<PolicyService>[] = [
       handler: async (policies: PolicyService, _fields, { request }) => older(await policies.list(request.namespace)),
     },
   }),
-  definePath('policy/:name+', {
+  defineCorePath('policy/:name+', {
     fields: policyFields,
     help: { synopsis: 'Reads, writes and deletes an ACL policy (legacy path).' },
     otherPaths: policyByEitherPath,

@@ -1,5 +1,6 @@
 import { coreContext, detailedList, detailedListFields } from '@coffer/core-authorizer';
-import { badRequest, definePath, field, returns } from '@coffer/sdk';
+import { defineCorePath } from '@coffer/core-define-part';
+import { badRequest, field, returns } from '@coffer/sdk';
 import type { Infer, PathDeclaration, ResponseWith } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { LeaseLimit } from './lease-limit.ts';
@@ -42,7 +43,7 @@ const describe = async (
 
 /** `sys/quotas/lease-count`. */
 export const leaseCountPaths: readonly PathDeclaration<QuotaService>[] = [
-  definePath('quotas/lease-count', {
+  defineCorePath('quotas/lease-count', {
     fields: detailedListFields,
     help: { synopsis: 'Lists the lease count quotas of all namespaces.' },
     list: {
@@ -59,7 +60,7 @@ export const leaseCountPaths: readonly PathDeclaration<QuotaService>[] = [
       },
     },
   }),
-  definePath('quotas/lease-count/:name', {
+  defineCorePath('quotas/lease-count/:name', {
     fields: {
       name: field.name('Name of the quota.', { word: true }),
       type: field.string('Type of the quota. Always "lease-count".'),

@@ -1,11 +1,12 @@
 import { coreContext } from '@coffer/core-authorizer';
-import { definePath, field, returns } from '@coffer/sdk';
+import { defineCorePath } from '@coffer/core-define-part';
+import { field, returns } from '@coffer/sdk';
 import type { PathDeclaration } from '@coffer/sdk';
 import type { QuotaService } from './quota-service.ts';
 import { configResponse } from './responses.ts';
 
 /** `sys/quotas/config`. A write replaces all settings, as in Vault: what is left out is off or empty afterwards. */
-export const quotaConfigPath: PathDeclaration<QuotaService> = definePath('quotas/config', {
+export const quotaConfigPath: PathDeclaration<QuotaService> = defineCorePath('quotas/config', {
   fields: {
     enable_rate_limit_audit_logging: field.bool(
       'Audit every request that a rate limit rejects. If false, one per quota is audited every 10 s.',

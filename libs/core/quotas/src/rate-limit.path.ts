@@ -1,5 +1,6 @@
 import { coreContext, detailedList, detailedListFields } from '@coffer/core-authorizer';
-import { badRequest, definePath, field, keptSettings, returns } from '@coffer/sdk';
+import { defineCorePath } from '@coffer/core-define-part';
+import { badRequest, field, keptSettings, returns } from '@coffer/sdk';
 import type { Infer, PathDeclaration, Request } from '@coffer/sdk';
 import { childCoverage } from './quota-place.ts';
 import { isSet, placeFields } from './quota-places.ts';
@@ -52,7 +53,7 @@ function keptFrom(before: RateLimit, request: Request, sentGrouping: string, kee
 
 /** `sys/quotas/rate-limit`. */
 export const rateLimitPaths: readonly PathDeclaration<QuotaService>[] = [
-  definePath('quotas/rate-limit', {
+  defineCorePath('quotas/rate-limit', {
     fields: detailedListFields,
     help: { synopsis: 'Lists the rate limit quotas of all namespaces.' },
     list: {
@@ -69,7 +70,7 @@ export const rateLimitPaths: readonly PathDeclaration<QuotaService>[] = [
       },
     },
   }),
-  definePath('quotas/rate-limit/:name', {
+  defineCorePath('quotas/rate-limit/:name', {
     fields: {
       name: field.name('Name of the quota.', { word: true }),
       type: field.string('Type of the quota. Always "rate-limit".'),

@@ -1,7 +1,7 @@
 import { onceForEach } from '@coffer/kernel';
 import { PathTable } from '@coffer/sdk';
-import type { EngineType, NamespaceRef, PathTraits } from '@coffer/sdk';
-import type { BodyForm, LiveMount, Route, Router } from '@coffer/core-api';
+import type { EngineType, NamespaceRef } from '@coffer/sdk';
+import type { BodyForm, CorePathTraits, LiveMount, Route, Router } from '@coffer/core-api';
 
 interface CompiledType {
   readonly table: PathTable<unknown>;
@@ -17,7 +17,7 @@ const compiled = onceForEach(({ paths }: EngineType): CompiledType => ({
   wantsCertificates: paths.some(({ clientCertificates }) => clientCertificates === true),
 }));
 
-function formOf(path: PathTraits | undefined): BodyForm {
+function formOf(path: CorePathTraits | undefined): BodyForm {
   if (path?.streamedBody) return 'streamed';
   if (path?.rawBody) return 'raw';
   return path?.anyPatch ? 'any-patch' : 'parsed';

@@ -1,4 +1,5 @@
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { defineCorePath } from '@coffer/core-define-part';
+import { badRequest, field } from '@coffer/sdk';
 import type { PathDeclaration, ReadableView, Response } from '@coffer/sdk';
 import { coreContext } from '@coffer/core-authorizer';
 import { ReadOnlyMountView } from '@coffer/core-records';
@@ -83,7 +84,7 @@ export function recoverPaths(
   service: () => SecretsService,
 ): readonly PathDeclaration<unknown>[] {
   return [
-    definePath('secrets/recover', {
+    defineCorePath('secrets/recover', {
       fields: {
         path: field.string('Path of a secret, or a prefix that ends with "/", including the mount.', { default: '' }),
         to: field.string('Destination path. Default: the original path.', { default: '', protection: 'safety-option' }),

@@ -1,4 +1,5 @@
-import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
+import { defineCorePath } from '@coffer/core-define-part';
+import { RequestError, badRequest, field } from '@coffer/sdk';
 import type { PathDeclaration } from '@coffer/sdk';
 import { coreContext } from '@coffer/core-authorizer';
 import { isWithin } from '@coffer/core-router';
@@ -9,7 +10,7 @@ import { searchResponse } from './responses.ts';
 const LIMIT_MAX = 10_000;
 
 /** `sys/secrets/search`. Whoever has a token may search: for what its own rules let it list or read. */
-export const searchPath: PathDeclaration<SecretsService> = definePath('secrets/search', {
+export const searchPath: PathDeclaration<SecretsService> = defineCorePath('secrets/search', {
   fields: {
     text: field.string("Case-insensitive substring of the secret's path, relative to `path` if set.", { default: '' }),
     custom_metadata: field.keyValues('Custom metadata to match. A key without a value matches any value.'),

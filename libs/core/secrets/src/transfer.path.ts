@@ -1,4 +1,5 @@
-import { definePath, field } from '@coffer/sdk';
+import { defineCorePath } from '@coffer/core-define-part';
+import { field } from '@coffer/sdk';
 import type { PathDeclaration } from '@coffer/sdk';
 import { coreContext } from '@coffer/core-authorizer';
 import { placeOf } from './secret-place.ts';
@@ -15,7 +16,7 @@ const RIGHTS =
   'deleting the source and its metadata. With sudo on this path, read permission is not required.';
 
 function transferPath(kind: 'copy' | 'move', summary: string): PathDeclaration<SecretsService> {
-  return definePath(`secrets/${kind}`, {
+  return defineCorePath(`secrets/${kind}`, {
     fields: {
       from: field.string('Path of a secret, or a prefix that ends with "/", including the mount.', { default: '' }),
       to: field.string('Destination path. If it ends with "/", the secret keeps its name.', { default: '' }),

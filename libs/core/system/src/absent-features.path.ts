@@ -1,8 +1,9 @@
-import { definePath } from '@coffer/sdk';
-import type { PathDeclaration, PathTraits, Response } from '@coffer/sdk';
+import type { CorePathTraits } from '@coffer/core-api';
+import { defineCorePath } from '@coffer/core-define-part';
+import type { PathDeclaration, Response } from '@coffer/sdk';
 
-const statusPath = (pattern: string, synopsis: string, traits: PathTraits, response: Response) =>
-  definePath(pattern, {
+const statusPath = (pattern: string, synopsis: string, traits: CorePathTraits, response: Response) =>
+  defineCorePath(pattern, {
     fields: {},
     help: { synopsis },
     ...traits,

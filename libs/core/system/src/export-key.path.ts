@@ -1,6 +1,7 @@
 import type { Barrier } from '@coffer/barrier';
+import { defineCorePath } from '@coffer/core-define-part';
 import { usingThenWipe } from '@coffer/kernel';
-import { definePath, returns, schema } from '@coffer/sdk';
+import { returns, schema } from '@coffer/sdk';
 import type { PathDeclaration } from '@coffer/sdk';
 
 const KEY_BYTES = 32;
@@ -12,7 +13,7 @@ const response = returns.data({ key: schema.string('An HMAC-SHA-256 key, in base
  * namespace has its own, so that a tenant can test no guesses against the files of another.
  */
 export function exportKeyPath(barrier: () => Barrier): PathDeclaration<unknown> {
-  return definePath('config/export-key', {
+  return defineCorePath('config/export-key', {
     fields: {},
     help: {
       synopsis: 'Returns the key with which "operator export" hashes the values that it hides.',

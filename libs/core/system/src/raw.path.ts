@@ -1,6 +1,7 @@
+import { defineCorePath } from '@coffer/core-define-part';
 import { decodeUtf8, parseBase64, withoutEndSlashes } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
-import { RequestError, badRequest, definePath, field, listResponse } from '@coffer/sdk';
+import { RequestError, badRequest, field, listResponse } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { coreContext, hasRootToken } from '@coffer/core-authorizer';
 
@@ -63,7 +64,7 @@ function storeOfRequest(context: RequestContext): RawStore {
 }
 
 function rawPath(traits: object, storeOf: (context: RequestContext) => RawStore): PathDeclaration<unknown> {
-  return definePath('raw/:path*', {
+  return defineCorePath('raw/:path*', {
     fields: {
       path: field.name('The storage key.'),
       value: field.string('The new value.', { secret: true, mayBeBase64: true }),

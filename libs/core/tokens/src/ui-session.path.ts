@@ -1,7 +1,8 @@
 import type { TokenEntry } from '@coffer/core-api';
 import { coreContext, requireAccess } from '@coffer/core-authorizer';
+import { defineCorePath } from '@coffer/core-define-part';
 import { loopShare } from '@coffer/kernel';
-import { RequestError, definePath, returns, schema } from '@coffer/sdk';
+import { RequestError, returns, schema } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, ResponseOf } from '@coffer/sdk';
 import { callerOf } from './engine/caller.ts';
 import type { TokenService } from './token-service.ts';
@@ -64,7 +65,7 @@ function sessionToken(context: RequestContext): TokenEntry {
 }
 
 /** `sys/internal/ui/session`. */
-export const uiSessionPath: PathDeclaration<TokenService> = definePath('internal/ui/session', {
+export const uiSessionPath: PathDeclaration<TokenService> = defineCorePath('internal/ui/session', {
   fields: {},
   help: {
     synopsis: 'The web UI session of the calling token.',

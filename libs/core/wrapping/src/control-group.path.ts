@@ -1,9 +1,10 @@
 import { coreContext, countsFor, isApproved, mfaFor } from '@coffer/core-authorizer';
+import { defineCorePath } from '@coffer/core-define-part';
 import { encodeJson } from '@coffer/core-records';
 import { isWithin } from '@coffer/core-router';
 import type { Authorization, TokenEntry, TokenStore } from '@coffer/core-api';
 import { parseDurationSeconds } from '@coffer/kernel';
-import { RequestError, badRequest, definePath, field, returns, wantsConfirmation, wantsDetails } from '@coffer/sdk';
+import { RequestError, badRequest, field, returns, wantsConfirmation, wantsDetails } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext } from '@coffer/sdk';
 import { describePeople } from './describe-people.ts';
 import { holdingLimitKey, parseHoldingLimit } from './holding-time.ts';
@@ -33,7 +34,7 @@ const accessorField = {
 
 /** `sys/control-group`: requests that wait for the approval of others. */
 export const controlGroupPaths: readonly PathDeclaration<ControlGroups>[] = [
-  definePath('control-group/authorize', {
+  defineCorePath('control-group/authorize', {
     fields: accessorField,
     help: {
       synopsis: 'Approves a control group request.',
@@ -95,7 +96,7 @@ export const controlGroupPaths: readonly PathDeclaration<ControlGroups>[] = [
       },
     },
   }),
-  definePath('control-group/request', {
+  defineCorePath('control-group/request', {
     fields: accessorField,
     help: { synopsis: 'Returns a pending control group request and its approvals.' },
     effect: 'ordinary',
@@ -120,7 +121,7 @@ export const controlGroupPaths: readonly PathDeclaration<ControlGroups>[] = [
       },
     },
   }),
-  definePath('config/control-group', {
+  defineCorePath('config/control-group', {
     fields: {
       max_ttl: field.string(
         'Maximum time that a request can wait for approval. Default: 24h. A namespace can only shorten the limit of the root namespace.',

@@ -1,5 +1,6 @@
 import { coreContext, countsFor, hasSudo, isApproved } from '@coffer/core-authorizer';
-import { definePath, listResponse, pageFields, pageOf, returns } from '@coffer/sdk';
+import { defineCorePath } from '@coffer/core-define-part';
+import { listResponse, pageFields, pageOf, returns } from '@coffer/sdk';
 import type { Infer, PathDeclaration } from '@coffer/sdk';
 import { describePeople } from './describe-people.ts';
 import { roleOf } from './participants.ts';
@@ -36,7 +37,7 @@ export async function describeRequest(deps: ApprovalDeps, { held, createdMs, ttl
 }
 
 /** `sys/control-group/requests`. */
-export const pendingRequestsPath: PathDeclaration<PendingRequestDeps> = definePath('control-group/requests', {
+export const pendingRequestsPath: PathDeclaration<PendingRequestDeps> = defineCorePath('control-group/requests', {
   fields: pageFields,
   help: {
     synopsis: 'Lists the pending control group requests of the namespace and its descendants, by accessor.',

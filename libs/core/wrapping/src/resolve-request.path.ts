@@ -7,9 +7,10 @@ import {
   mfaFor,
 } from '@coffer/core-authorizer';
 import type { Access, HeldRequest, Principal, TokenEntry } from '@coffer/core-api';
+import { defineCorePath } from '@coffer/core-define-part';
 import { MountView } from '@coffer/core-records';
 import { assert } from '@coffer/kernel';
-import { RequestError, badRequest, definePath, field, returns } from '@coffer/sdk';
+import { RequestError, badRequest, field, returns } from '@coffer/sdk';
 import type { JsonObject, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { holderOf } from './control-group.path.ts';
 import type { ControlGroups } from './control-group.path.ts';
@@ -101,7 +102,7 @@ async function takeForResend(
 
 /** `sys/control-group/reject` and `run`: they end a held request, given its accessor. */
 export const resolveRequestPaths: readonly PathDeclaration<ControlGroups & RouteDeps>[] = [
-  definePath('control-group/reject', {
+  defineCorePath('control-group/reject', {
     fields: {
       ...fields,
       reason: field.string(`Why, for the requester. At most ${String(REASON_CHARACTERS_MAX)} characters.`),
@@ -131,7 +132,7 @@ export const resolveRequestPaths: readonly PathDeclaration<ControlGroups & Route
       },
     },
   }),
-  definePath('control-group/run', {
+  defineCorePath('control-group/run', {
     fields: {
       ...fields,
       resend: field.bool('Replace an out-of-date KV patch with a new request, which needs new approvals.'),

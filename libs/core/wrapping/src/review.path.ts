@@ -1,7 +1,8 @@
 import { coreContext, mfaFor, permits } from '@coffer/core-authorizer';
 import type { NamespaceTree } from '@coffer/core-api';
+import { defineCorePath } from '@coffer/core-define-part';
 import { isWithin } from '@coffer/core-router';
-import { RequestError, badRequest, definePath, field, listResponse, pageFields, pageOf, returns } from '@coffer/sdk';
+import { RequestError, badRequest, field, listResponse, pageFields, pageOf, returns } from '@coffer/sdk';
 import type { Infer, PathDeclaration, RequestContext } from '@coffer/sdk';
 import { holderOf } from './control-group.path.ts';
 import type { ControlGroups } from './control-group.path.ts';
@@ -106,7 +107,7 @@ const REQUIRES = `Requires update on ${STATUS} or ${AUTHORIZE}.`;
 
 /** `sys/control-group/review…`: held requests as their requesters and approvers see them. */
 export const reviewPaths: readonly PathDeclaration<ReviewDeps>[] = [
-  definePath('control-group/reviews', {
+  defineCorePath('control-group/reviews', {
     fields: {
       ...pageFields,
       include_closed: field.bool('Also list the outcomes of the last 7 days.', { default: false, inQuery: true }),
@@ -142,7 +143,7 @@ export const reviewPaths: readonly PathDeclaration<ReviewDeps>[] = [
       },
     },
   }),
-  definePath('control-group/review', {
+  defineCorePath('control-group/review', {
     fields,
     help: {
       synopsis: 'Returns the reason of a request, what it changes, and its outcome.',
@@ -157,7 +158,7 @@ export const reviewPaths: readonly PathDeclaration<ReviewDeps>[] = [
       handler: (deps: ReviewDeps, { accessor }, context) => review(deps, accessor, false, context),
     },
   }),
-  definePath('control-group/review/values', {
+  defineCorePath('control-group/review/values', {
     fields,
     help: {
       synopsis: 'Returns the review of a pending KV write, with the old and new values.',

@@ -1,5 +1,6 @@
+import { defineCorePath } from '@coffer/core-define-part';
 import { Secret, assert, equalInConstantTime } from '@coffer/kernel';
-import { RequestError, badRequest, definePath, field, returns } from '@coffer/sdk';
+import { RequestError, badRequest, field, returns } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, ResponseOf } from '@coffer/sdk';
 import { coreContext } from '@coffer/core-authorizer';
 import { refuseEmptyToken } from './wrapping-service.ts';
@@ -43,7 +44,7 @@ async function lookup(
 
 /** `sys/wrapping/…`. */
 export const wrappingPaths: readonly PathDeclaration<WrappingService>[] = [
-  definePath('wrapping/wrap', {
+  defineCorePath('wrapping/wrap', {
     fields: {},
     help: { synopsis: 'Wraps the request data in a wrapping token.' },
     arbitraryFields: true,
@@ -59,7 +60,7 @@ export const wrappingPaths: readonly PathDeclaration<WrappingService>[] = [
       },
     },
   }),
-  definePath('wrapping/unwrap', {
+  defineCorePath('wrapping/unwrap', {
     fields: tokenField,
     help: { synopsis: 'Returns the wrapped response and invalidates the wrapping token.' },
     unauthenticated: true,
@@ -81,7 +82,7 @@ export const wrappingPaths: readonly PathDeclaration<WrappingService>[] = [
       },
     },
   }),
-  definePath('wrapping/rewrap', {
+  defineCorePath('wrapping/rewrap', {
     fields: tokenField,
     help: { synopsis: 'Replaces a wrapping token with a new one.' },
     unauthenticated: true,
@@ -103,7 +104,7 @@ export const wrappingPaths: readonly PathDeclaration<WrappingService>[] = [
       },
     },
   }),
-  definePath('wrapping/lookup', {
+  defineCorePath('wrapping/lookup', {
     fields: tokenField,
     help: { synopsis: 'Returns the creation time, path and TTL of a wrapping token, without using it up.' },
     unauthenticated: true,

@@ -1,10 +1,11 @@
 import { withLineFeeds } from '@coffer/byte-tools';
 import { coreContext } from '@coffer/core-authorizer';
+import { defineCorePath } from '@coffer/core-define-part';
 import { MountView } from '@coffer/core-records';
 import type { Router } from '@coffer/core-api';
 import type { ExposureMark } from '@coffer/core-records';
 import { Secret, assert } from '@coffer/kernel';
-import { badRequest, definePath, field, returns } from '@coffer/sdk';
+import { badRequest, field, returns } from '@coffer/sdk';
 import type { FieldValues, Infer, NamespaceRef, PathDeclaration, ResponseOf } from '@coffer/sdk';
 import { seesSecret } from './copies/caller-sight.ts';
 import { MAY_HIDE_PASSWORD } from './exposure-marks.ts';
@@ -83,7 +84,7 @@ function secretAt(router: Router, namespace: NamespaceRef, path: string): Stored
 
 /** `sys/incidents/…`. The subject comes in a body, since it may be a token. */
 export const incidentPaths: readonly PathDeclaration<IncidentService>[] = [
-  definePath('incidents/report', {
+  defineCorePath('incidents/report', {
     fields: reportFields,
     help: {
       synopsis: 'Reports what a token, accessor or entity and its child tokens did, or where a value is.',
@@ -102,7 +103,7 @@ export const incidentPaths: readonly PathDeclaration<IncidentService>[] = [
         rendered(await service.handle(queryOf(fields), coreContext(context)), fields.format),
     },
   }),
-  definePath('incidents/respond', {
+  defineCorePath('incidents/respond', {
     fields: {
       ...reportFields,
       revoke: field.bool('Revoke the tokens, their leases and the credentials that they issued.', {
@@ -142,7 +143,7 @@ export const incidentPaths: readonly PathDeclaration<IncidentService>[] = [
       },
     },
   }),
-  definePath('incidents/exposed', {
+  defineCorePath('incidents/exposed', {
     fields: {
       after: field.string('Return only paths after this one: the last path of the previous page.', { default: '' }),
       limit: field.int(`Maximum number of paths, up to ${String(LIMIT_MAX)}.`, { default: LIMIT_MAX }),
@@ -169,7 +170,7 @@ export const incidentPaths: readonly PathDeclaration<IncidentService>[] = [
       },
     },
   }),
-  definePath('incidents/exposed/:path+', {
+  defineCorePath('incidents/exposed/:path+', {
     fields: { path: field.name('Mount and name of the secret, such as secret/app/db.') },
     help: {
       synopsis: 'Reads or dismisses the exposure mark of a KV secret.',

@@ -1,7 +1,8 @@
 /* What an operator does to a rotation at once. None takes the approval of a write: that was given at its set-up. */
 import { coreContext } from '@coffer/core-authorizer';
+import { defineCorePath } from '@coffer/core-define-part';
 import { rejectIfPaused } from '@coffer/core-records';
-import { badRequest, definePath, field, returns, schema } from '@coffer/sdk';
+import { badRequest, field, returns, schema } from '@coffer/sdk';
 import type { PathDeclaration, ResponseOf } from '@coffer/sdk';
 import { PATH_FIELD, requireRotation } from './requested-secret.ts';
 import type { RotationService } from './rotation-service.ts';
@@ -29,7 +30,7 @@ const rotateResponse = returns.data({
   version: schema.int('The version of the secret that has them.'),
 });
 
-const rotatePath = definePath('secrets/rotate/:path+', {
+const rotatePath = defineCorePath('secrets/rotate/:path+', {
   ...ACTION_TRAITS,
   fields: { path: PATH_FIELD },
   help: { synopsis: 'Rotates a KV secret now.', description: 'The former values stay valid for the overlap.' },
@@ -69,7 +70,7 @@ async function withNamedId(service: RotationService, rotation: Rotation, id: str
 
 const revokeResponse = returns.data({ revoked: schema.strings('The IDs whose revocation the endpoint confirmed.') });
 
-const revokePath = definePath('secrets/revoke-former/:path+', {
+const revokePath = defineCorePath('secrets/revoke-former/:path+', {
   ...ACTION_TRAITS,
   fields: {
     path: PATH_FIELD,
@@ -112,7 +113,7 @@ function requireStuck({ formerValues, isUnset }: Rotation, id: string): void {
     throw badRequest('id: its revocation has not failed: wait for it, or run "coffer kv rotation revoke"');
 }
 
-const dismissPath = definePath('secrets/dismiss-former/:path+', {
+const dismissPath = defineCorePath('secrets/dismiss-former/:path+', {
   ...ACTION_TRAITS,
   fields: {
     path: PATH_FIELD,

@@ -1,11 +1,12 @@
 import { coreContext, mayRequest } from '@coffer/core-authorizer';
-import { RequestError, definePath, returns, schema } from '@coffer/sdk';
+import { defineCorePath } from '@coffer/core-define-part';
+import { RequestError, returns, schema } from '@coffer/sdk';
 import type { PathDeclaration } from '@coffer/sdk';
 import { PATH_FIELD, secretAt } from './requested-secret.ts';
 import type { RotationService } from './rotation-service.ts';
 
 /** A client that copies values must know which of them will be revoked, but may seldom read the rotation. */
-export const rotatedKeysPath: PathDeclaration<RotationService> = definePath('secrets/rotated-keys/:path+', {
+export const rotatedKeysPath: PathDeclaration<RotationService> = defineCorePath('secrets/rotated-keys/:path+', {
   fields: { path: PATH_FIELD },
   help: {
     synopsis: 'Names the keys of a KV secret that a rotation replaces.',

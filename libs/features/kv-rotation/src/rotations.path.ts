@@ -1,7 +1,8 @@
 /* The settings and the status of rotations. */
 import { coreContext, detailedList, detailedListFields } from '@coffer/core-authorizer';
+import { defineCorePath } from '@coffer/core-define-part';
 import { isoTime } from '@coffer/kernel';
-import { definePath, returns, schema } from '@coffer/sdk';
+import { returns, schema } from '@coffer/sdk';
 import type { OtherPath, PathDeclaration } from '@coffer/sdk';
 import { ROTATIONS_PATH } from './secret-rotations.ts';
 import { PATH_FIELD, findRotation, isDenied, secretAt } from './requested-secret.ts';
@@ -12,7 +13,7 @@ import { setRotation } from './set-rotation.ts';
 import { SETTINGS_FIELDS } from './settings.ts';
 import { describeRotation, rotationShape } from './status.ts';
 
-const listPath = definePath('secrets/rotations', {
+const listPath = defineCorePath('secrets/rotations', {
   fields: detailedListFields,
   help: { synopsis: 'Lists the KV secrets of the namespace that have a rotation.' },
   rootNamespaceOnly: false,
@@ -41,7 +42,7 @@ function* noticesOf({ current, formerValues }: Rotation): Iterable<string> {
     yield `The rotation stays listed until its former values are revoked or dismissed. The last overlap ends at ${isoTime(last.revokeMs)}.`;
 }
 
-const rotationPath = definePath('secrets/rotations/:path+', {
+const rotationPath = defineCorePath('secrets/rotations/:path+', {
   fields: { path: PATH_FIELD, ...SETTINGS_FIELDS },
   help: {
     synopsis: 'Reads, sets or unsets the rotation of a KV secret.',

@@ -1,18 +1,10 @@
+import { defineCorePath } from '@coffer/core-define-part';
 import { rejectIfPaused } from '@coffer/core-records';
 import { TAKE_OVER } from '@coffer/core-api';
 import type { CoreRemoval, CoreRequestContext } from '@coffer/core-api';
 import { coreContext } from '@coffer/core-authorizer';
 import { asFolder, pollUntil, trustedMs } from '@coffer/kernel';
-import {
-  ROOT_NAMESPACE,
-  RequestError,
-  badRequest,
-  definePath,
-  field,
-  returns,
-  schema,
-  wantsConfirmation,
-} from '@coffer/sdk';
+import { ROOT_NAMESPACE, RequestError, badRequest, field, returns, schema, wantsConfirmation } from '@coffer/sdk';
 import type { FieldValues, Infer, PathDeclaration, ResponseOf } from '@coffer/sdk';
 import { SecretBusy } from '@coffer/secret-store';
 import {
@@ -230,7 +222,7 @@ async function preview(
 
 /** The routes that set, preview and remove an association. */
 export const associationPaths: readonly PathDeclaration<SyncService>[] = [
-  definePath('sync/destinations/:type/:name/associations/set', {
+  defineCorePath('sync/destinations/:type/:name/associations/set', {
     ...traits,
     fields: { ...setFields, take_over: TAKE_OVER },
     help: {
@@ -267,7 +259,7 @@ export const associationPaths: readonly PathDeclaration<SyncService>[] = [
       },
     },
   }),
-  definePath('sync/destinations/:type/:name/associations/preview', {
+  defineCorePath('sync/destinations/:type/:name/associations/preview', {
     ...traits,
     fields: {
       ...setFields,
@@ -291,7 +283,7 @@ export const associationPaths: readonly PathDeclaration<SyncService>[] = [
       },
     },
   }),
-  definePath('sync/destinations/:type/:name/associations/remove', {
+  defineCorePath('sync/destinations/:type/:name/associations/remove', {
     ...traits,
     fields: removeFields,
     whileLocked: true,

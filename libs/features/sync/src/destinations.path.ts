@@ -1,9 +1,10 @@
 import { TAKE_OVER } from '@coffer/core-api';
 import type { CoreRemoval, CoreRequestContext, IndirectAccess } from '@coffer/core-api';
 import { coreContext } from '@coffer/core-authorizer';
+import { defineCorePath } from '@coffer/core-define-part';
 import { countKeys } from '@coffer/core-records';
 import { forEachSharing, loopShare } from '@coffer/kernel';
-import { RequestError, badRequest, definePath, field, returns, schema } from '@coffer/sdk';
+import { RequestError, badRequest, field, returns, schema } from '@coffer/sdk';
 import type { JsonObject, PathDeclaration, RequestContext, ResponseOf, ResponseWith } from '@coffer/sdk';
 import { DESTINATION_TYPES } from '@coffer/secret-store';
 import type { DestinationDeclaration } from '@coffer/secret-store';
@@ -197,7 +198,7 @@ function destinationPath(entry: readonly [string, DestinationDeclaration]): Path
       coreContext(context),
     );
   };
-  return definePath(`sync/destinations/${type}/:name`, {
+  return defineCorePath(`sync/destinations/${type}/:name`, {
     fields: { name: destinationFields.name, ...settingFields, ...deleteFields, take_over: TAKE_OVER },
     help: {
       synopsis: `Manages a sync destination in ${title}.`,
@@ -230,7 +231,7 @@ function destinationPath(entry: readonly [string, DestinationDeclaration]): Path
 
 /** `sys/sync/destinations`. */
 export const destinationPaths: readonly PathDeclaration<SyncService>[] = [
-  definePath('sync/destinations', {
+  defineCorePath('sync/destinations', {
     fields: {},
     help: { synopsis: 'Lists the sync destinations of the namespace, by type.' },
     rootNamespaceOnly: false,
@@ -250,7 +251,7 @@ export const destinationPaths: readonly PathDeclaration<SyncService>[] = [
       },
     },
   }),
-  definePath('sync/destinations/:type', {
+  defineCorePath('sync/destinations/:type', {
     fields: { type: destinationFields.type },
     help: { synopsis: 'Lists the sync destinations of one type.' },
     rootNamespaceOnly: false,

@@ -1,16 +1,8 @@
 import { createPrivateKey, createPublicKey, hash } from 'node:crypto';
 import { coreContext } from '@coffer/core-authorizer';
+import { defineCorePath } from '@coffer/core-define-part';
 import { normalizePem } from '@coffer/kernel';
-import {
-  RequestError,
-  badRequest,
-  credentialGuard,
-  definePath,
-  field,
-  listResponse,
-  returns,
-  schema,
-} from '@coffer/sdk';
+import { RequestError, badRequest, credentialGuard, field, listResponse, returns, schema } from '@coffer/sdk';
 import type { FieldValues, PathDeclaration, ReadableView, RequestContext, ResponseOf } from '@coffer/sdk';
 import { idPages } from './association-store.ts';
 import { MASK } from './destination-settings.ts';
@@ -86,7 +78,7 @@ async function write(
 
 /** `sys/sync/github-apps`. */
 export const githubAppPaths: readonly PathDeclaration<SyncService>[] = [
-  definePath('sync/github-apps', {
+  defineCorePath('sync/github-apps', {
     fields: {},
     help: { synopsis: 'Lists the GitHub Apps of secrets sync.' },
     rootNamespaceOnly: false,
@@ -96,7 +88,7 @@ export const githubAppPaths: readonly PathDeclaration<SyncService>[] = [
       handler: async (_: SyncService, _fields, context) => listResponse(await githubApps.list(viewOf(context))),
     },
   }),
-  definePath('sync/github-apps/:name', {
+  defineCorePath('sync/github-apps/:name', {
     fields,
     help: {
       synopsis: 'Manages a GitHub App that sync destinations authenticate as.',

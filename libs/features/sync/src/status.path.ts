@@ -1,7 +1,8 @@
 /* These reads bypass the request's transaction: attempts change associations all the time, and would conflict. */
 import { coreContext } from '@coffer/core-authorizer';
+import { defineCorePath } from '@coffer/core-define-part';
 import { loopShare } from '@coffer/kernel';
-import { badRequest, definePath, field, returns, schema } from '@coffer/sdk';
+import { badRequest, field, returns, schema } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, ResponseOf } from '@coffer/sdk';
 import { idPages, readAssociation, readConfig, targetPages } from './association-store.ts';
 import { ownerPauseOf } from './owner-pause.ts';
@@ -133,7 +134,7 @@ const ofSecretRoute = {
 
 /** The routes that show associations. */
 export const statusPaths: readonly PathDeclaration<SyncService>[] = [
-  definePath('sync/destinations/:type/:name/associations', {
+  defineCorePath('sync/destinations/:type/:name/associations', {
     ...traits,
     fields: {
       ...destinationFields,
@@ -147,14 +148,14 @@ export const statusPaths: readonly PathDeclaration<SyncService>[] = [
       handler: ofDestination,
     },
   }),
-  definePath('sync/associations', {
+  defineCorePath('sync/associations', {
     ...traits,
     fields: {},
     help: { synopsis: 'Lists the synced secrets of the namespace.' },
     list: { summary: 'List synced secrets', response: listResponse, handler: listSecrets },
   }),
-  definePath('sync/associations/destinations', { ...ofSecretRoute, fields: sourceFields }),
-  definePath('sync/associations/:mount/:secret_name+', {
+  defineCorePath('sync/associations/destinations', { ...ofSecretRoute, fields: sourceFields }),
+  defineCorePath('sync/associations/:mount/:secret_name+', {
     ...ofSecretRoute,
     fields: {
       mount: field.name('Path of the mount.'),

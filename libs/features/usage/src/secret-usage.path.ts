@@ -1,11 +1,12 @@
 import type { CoreRequestContext, LiveMount } from '@coffer/core-api';
 import { coreContext, permits } from '@coffer/core-authorizer';
+import { defineCorePath } from '@coffer/core-define-part';
 import { Sight, placeOf, search } from '@coffer/core-secrets';
 import type { Reach, Wanted } from '@coffer/core-secrets';
 import { SYNCED_COPY } from '@coffer/feature-sync';
 import type { SyncedCopy } from '@coffer/feature-sync';
 import { isoTime, loopShare, withEndSlash } from '@coffer/kernel';
-import { badRequest, definePath, field, returns, schema } from '@coffer/sdk';
+import { badRequest, field, returns, schema } from '@coffer/sdk';
 import type { Infer, PathDeclaration } from '@coffer/sdk';
 import { USAGE_COVERAGE, USAGE_FIELDS } from './usage-reports.ts';
 import type { UsageGroup, UsageScan } from './usage-reports.ts';
@@ -33,7 +34,7 @@ async function copiesOf(service: UsageService, reach: Reach, name: string): Prom
   return isOpen && new Sight(reach).reads(name) ? copies : copies.map((copy) => ({ ...copy, external_names: [] }));
 }
 
-const readersPath = definePath('internal/audit/secret-readers', {
+const readersPath = defineCorePath('internal/audit/secret-readers', {
   fields: {
     path: field.string('Mount and name of the secret, such as secret/app/db.', { default: '' }),
     ...USAGE_FIELDS,
@@ -134,7 +135,7 @@ async function unreadSecrets(
   return rows;
 }
 
-const unreadPath = definePath('internal/audit/unread-secrets', {
+const unreadPath = defineCorePath('internal/audit/unread-secrets', {
   fields: {
     path: field.string('A KV mount or a folder in it. Default: all KV mounts of the namespace.', { default: '' }),
     after: field.string('The value of "next" in the previous page.', { default: '' }),

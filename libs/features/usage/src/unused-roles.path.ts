@@ -1,8 +1,9 @@
 import type { LiveMount, Principal } from '@coffer/core-api';
 import { coreContext, isVisible } from '@coffer/core-authorizer';
+import { defineCorePath } from '@coffer/core-define-part';
 import { checkPathField } from '@coffer/core-router';
 import { withEndSlash } from '@coffer/kernel';
-import { RequestError, badRequest, definePath, field, returns, schema } from '@coffer/sdk';
+import { RequestError, badRequest, field, returns, schema } from '@coffer/sdk';
 import type { RequestContext } from '@coffer/sdk';
 import { USAGE_COVERAGE, USAGE_FIELDS } from './usage-reports.ts';
 import type { UsageDeps } from './deps.ts';
@@ -33,7 +34,7 @@ async function mountsAt(deps: UsageDeps, context: RequestContext, path: string):
   return mounts;
 }
 
-export const unusedRolesPath = definePath('internal/audit/unused-roles', {
+export const unusedRolesPath = defineCorePath('internal/audit/unused-roles', {
   fields: {
     path: field.string('A mount, such as auth/approle or database. Default: all of the namespace.', { default: '' }),
     after: field.string('The value of "next" in the previous page.', { default: '' }),

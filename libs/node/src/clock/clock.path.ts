@@ -1,4 +1,5 @@
-import { badRequest, definePath, field, returns, schema } from '@coffer/sdk';
+import { defineCorePath } from '@coffer/core-define-part';
+import { badRequest, field, returns, schema } from '@coffer/sdk';
 import type { PathDeclaration } from '@coffer/sdk';
 import type { ClockHold } from './clock-hold.ts';
 import { JUMP_MS } from './trusted-time.ts';
@@ -7,7 +8,7 @@ const timeOf = (ms: number): string => new Date(ms).toISOString();
 
 /** `sys/clock`. Each replicated site has its own hold. */
 export const clockPaths = (hold: Pick<ClockHold, 'state' | 'confirm'>): readonly PathDeclaration<unknown>[] => [
-  definePath('clock', {
+  defineCorePath('clock', {
     fields: {},
     help: { synopsis: 'Reports whether a grace period delays cleanup after a clock jump.' },
     onSecondary: 'serve',
@@ -28,7 +29,7 @@ export const clockPaths = (hold: Pick<ClockHold, 'state' | 'confirm'>): readonly
       },
     },
   }),
-  definePath('clock/confirm', {
+  defineCorePath('clock/confirm', {
     fields: {
       time: field.time("The current time. If given, the server's clock must be within a minute of it.", {
         protection: 'safety-option',

@@ -1,8 +1,9 @@
 import type { ConditionInfo } from '@coffer/core-api';
 import { checkReason, coreContext } from '@coffer/core-authorizer';
+import { defineCorePath } from '@coffer/core-define-part';
 import { conditionShape } from '@coffer/core-system';
 import { isCorrupt } from '@coffer/kernel';
-import { RequestError, badRequest, definePath, field, returns, schema } from '@coffer/sdk';
+import { RequestError, badRequest, field, returns, schema } from '@coffer/sdk';
 import type { Infer, NamespaceRef, PathDeclaration, RequestContext } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
 import { checkResult } from './check-results.ts';
@@ -83,7 +84,7 @@ async function readChecks(cluster: ClusterConditions, context: RequestContext): 
 }
 
 const acknowledgementPath = (cluster: ClusterConditions): PathDeclaration<unknown> =>
-  definePath('checks/acknowledgements/:code', {
+  defineCorePath('checks/acknowledgements/:code', {
     fields: {
       code: field.string('Code of the production check.'),
       reason: field.string('Why its findings are accepted. Required.'),
@@ -134,7 +135,7 @@ const acknowledgementPath = (cluster: ClusterConditions): PathDeclaration<unknow
 
 /** `sys/checks`, and the acknowledgements of its findings. */
 export const checkPaths = (cluster: ClusterConditions): readonly PathDeclaration<unknown>[] => [
-  definePath('checks', {
+  defineCorePath('checks', {
     fields: {},
     help: { synopsis: 'Reports whether the cluster, or a namespace with its descendants, is fit for production.' },
     sudo: true,

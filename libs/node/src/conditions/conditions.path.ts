@@ -1,6 +1,7 @@
+import { defineCorePath } from '@coffer/core-define-part';
 import { conditionShape } from '@coffer/core-system';
 import type { NodeOperations } from '@coffer/core-system';
-import { definePath, returns, schema } from '@coffer/sdk';
+import { returns, schema } from '@coffer/sdk';
 import type { PathDeclaration } from '@coffer/sdk';
 import type { ClusterConditions, NodeReport } from './cluster-conditions.ts';
 import { NODE_UNREACHABLE } from './condition-types.ts';
@@ -58,7 +59,7 @@ export const conditionsPath = (
   cluster: ClusterConditions,
   node: Pick<NodeOperations, 'replicationMode'>,
 ): PathDeclaration<unknown> =>
-  definePath('conditions', {
+  defineCorePath('conditions', {
     fields: {},
     help: { synopsis: 'Lists what is wrong with the cluster, or with a namespace and its descendants.' },
     rootNamespaceOnly: false,

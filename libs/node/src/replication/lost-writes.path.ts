@@ -1,3 +1,4 @@
+import { defineCorePath } from '@coffer/core-define-part';
 import { encodeJson, keyPages } from '@coffer/core-records';
 import { operationTokenField } from '@coffer/core-system';
 import { assert } from '@coffer/kernel';
@@ -13,7 +14,7 @@ import {
   reportResponse,
 } from '@coffer/rollback';
 import type { Assessment, Report, StoredObject } from '@coffer/rollback';
-import { RequestError, definePath, field, returns } from '@coffer/sdk';
+import { RequestError, field, returns } from '@coffer/sdk';
 import type { PathDeclaration, Response, ResponseOf } from '@coffer/sdk';
 import type { NodeReplication } from './node-replication.ts';
 import { operate, supported } from './operation-path.ts';
@@ -112,14 +113,14 @@ export function lostWritesPaths(available: NodeReplication | undefined): readonl
     handler: () => showReport(supported(available)),
   } as const;
   return [
-    definePath('replication/dr/secondary/lost-writes', {
+    defineCorePath('replication/dr/secondary/lost-writes', {
       fields: operationTokenField,
       help: { synopsis: 'Reports what this cluster had written that the primary which replaced it never got.' },
       onSecondary: 'serve',
       read,
       update: read,
     }),
-    definePath('replication/dr/secondary/lost-writes/:id', {
+    defineCorePath('replication/dr/secondary/lost-writes/:id', {
       fields: {
         ...operationTokenField,
         id: field.string('The ID of an object in the report. Deleting "all" discards the report.'),

@@ -1,12 +1,13 @@
 import { endpointOf } from '@coffer/cluster';
+import type { CorePathTraits } from '@coffer/core-api';
+import { defineCorePath } from '@coffer/core-define-part';
 import type { Site } from '@coffer/replication';
-import { badRequest, definePath, returns } from '@coffer/sdk';
+import { badRequest, returns } from '@coffer/sdk';
 import type {
   FieldValues,
   Fields,
   FollowUp,
   PathDeclaration,
-  PathTraits,
   RequestContext,
   ResponseDeclaration,
   ResponseWith,
@@ -43,7 +44,7 @@ export interface Operating {
 
 type Result<D> = Promise<(Omit<FollowUp, 'data'> & { readonly data?: D }) | void>;
 
-export interface OperationSpec<F extends Fields, D = never> extends PathTraits {
+export interface OperationSpec<F extends Fields, D = never> extends CorePathTraits {
   readonly synopsis: string;
   readonly fields: F;
   readonly run: (fields: FieldValues<F>, operating: Operating) => Result<NoInfer<D>>;
@@ -66,7 +67,7 @@ export function operationPath<const F extends Fields, D = never>(
   name: string,
   { synopsis, fields, run, response = returns.empty, ...traits }: OperationSpec<F, D>,
 ): PathDeclaration<unknown> {
-  return definePath(`replication/${name}`, {
+  return defineCorePath(`replication/${name}`, {
     fields,
     help: { synopsis },
     // The site may be a secondary by then, which stores no response.

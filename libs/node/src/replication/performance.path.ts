@@ -1,6 +1,7 @@
+import { defineCorePath } from '@coffer/core-define-part';
 import { assert } from '@coffer/kernel';
 import { DEFAULT_PERFORMANCE, performanceOf } from '@coffer/replication';
-import { RequestError, badRequest, definePath, field, returns, schema } from '@coffer/sdk';
+import { RequestError, badRequest, field, returns, schema } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext } from '@coffer/sdk';
 import type { NodeServices } from '../services.ts';
 import { authorizeDrCounterpart, isDrSite } from './dr-counterpart.ts';
@@ -106,7 +107,7 @@ const ownOperations = (available: Available): readonly Path[] => [
 ];
 
 const settingsPath = (available: Available): Path =>
-  definePath('replication/performance/primary/secondaries/:id', {
+  defineCorePath('replication/performance/primary/secondaries/:id', {
     fields: { id: field.string('ID of the site.', { default: '' }), ...settingsFields },
     help: { synopsis: 'Configures what a performance secondary serves, and for how long without the primary.' },
     sudo: true,
@@ -143,7 +144,7 @@ const rejectFilter = {
   },
 };
 
-const filterPath: Path = definePath('replication/performance/primary/paths-filter/:id', {
+const filterPath: Path = defineCorePath('replication/performance/primary/paths-filter/:id', {
   fields: { id: field.string('ID of the site.') },
   help: { synopsis: 'Rejects path filters: every site has all data and keys.' },
   onSecondary: 'serve',

@@ -1,7 +1,8 @@
+import { defineCorePath } from '@coffer/core-define-part';
 import { isInEffect } from '@coffer/core-records';
 import { DEFAULT_CONFIG, encodeActivationToken, otherSites } from '@coffer/replication';
 import type { PerformanceConfig, ReplicationConfig } from '@coffer/replication';
-import { badRequest, definePath, field, returns, wantsConfirmation } from '@coffer/sdk';
+import { badRequest, field, returns, wantsConfirmation } from '@coffer/sdk';
 import type { FieldValues, FollowUp, PathDeclaration, Response } from '@coffer/sdk';
 import { issuedActivation } from './issued-activation.ts';
 import type { NodeReplication } from './node-replication.ts';
@@ -110,7 +111,7 @@ const demotePath = (available: Available): PathDeclaration<unknown> =>
   });
 
 const configPath = (available: Available): PathDeclaration<unknown> =>
-  definePath('replication/dr/config', {
+  defineCorePath('replication/dr/config', {
     fields: {
       wait: field.string('Which writes wait for a secondary: none, keys (new keys, withdrawn access) or all.'),
       strict: field.bool('Fail a write that no secondary confirms, instead of warning.'),

@@ -1,3 +1,4 @@
+import { defineCorePath } from '@coffer/core-define-part';
 import { pauseOf } from '@coffer/core-records';
 import {
   LOST_WRITES_KEY,
@@ -9,7 +10,6 @@ import {
   unfencedPrimaries,
 } from '@coffer/replication';
 import type { SiteRecord } from '@coffer/replication';
-import { definePath } from '@coffer/sdk';
 import type { Infer, PathDeclaration, ResponseDeclaration } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
 import type { NodeReplication } from './node-replication.ts';
@@ -171,7 +171,7 @@ const statusPath = <D>(
   response: ResponseDeclaration<D>,
   data: () => NoInfer<D> | Promise<NoInfer<D>>,
 ): PathDeclaration<unknown> =>
-  definePath(`replication/${name}`, {
+  defineCorePath(`replication/${name}`, {
     fields: {},
     help: { synopsis },
     unauthenticated: true,

@@ -1,6 +1,7 @@
+import { defineCorePath } from '@coffer/core-define-part';
 import { LEFTOVERS_PREFIX, leftoverPages, leftoverShape } from '@coffer/rollback';
 import type { Leftover } from '@coffer/rollback';
-import { RequestError, definePath, field, returns } from '@coffer/sdk';
+import { RequestError, field, returns } from '@coffer/sdk';
 import type { PathDeclaration, ResponseWith } from '@coffer/sdk';
 import type { NodeReplication } from '../replication/node-replication.ts';
 import { operate, supported } from '../replication/operation-path.ts';
@@ -23,7 +24,7 @@ function dismiss(available: NodeReplication | undefined, id: string): ResponseWi
 
 /** `sys/storage/raft/restore-leftovers`, and its entries. */
 export const leftoverPaths = (replication: NodeReplication | undefined): readonly PathDeclaration<unknown>[] => [
-  definePath('storage/raft/restore-leftovers', {
+  defineCorePath('storage/raft/restore-leftovers', {
     fields: {},
     help: { synopsis: 'Lists what restores have left in other systems, such as the users of unknown leases.' },
     sudo: true,
@@ -39,7 +40,7 @@ export const leftoverPaths = (replication: NodeReplication | undefined): readonl
       },
     },
   }),
-  definePath('storage/raft/restore-leftovers/:id', {
+  defineCorePath('storage/raft/restore-leftovers/:id', {
     fields: { id: field.name('The ID of an entry, or "all".') },
     help: { synopsis: 'Dismisses what a restore has left in another system. It changes nothing there.' },
     sudo: true,

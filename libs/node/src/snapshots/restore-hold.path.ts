@@ -1,5 +1,6 @@
+import { defineCorePath } from '@coffer/core-define-part';
 import { releaseHold } from '@coffer/replication';
-import { definePath, returns, schema } from '@coffer/sdk';
+import { returns, schema } from '@coffer/sdk';
 import type { PathDeclaration } from '@coffer/sdk';
 import type { ClusterConditions } from '../conditions/cluster-conditions.ts';
 import type { NodeReplication } from '../replication/node-replication.ts';
@@ -12,7 +13,7 @@ export const restoreHoldPath = (
   replication: NodeReplication | undefined,
   cluster: ClusterConditions,
 ): PathDeclaration<unknown> =>
-  definePath('storage/raft/restore-hold', {
+  defineCorePath('storage/raft/restore-hold', {
     fields: {},
     help: {
       synopsis: 'Shows and ends the quarantine of a restored cluster, and its wait for a takeover.',

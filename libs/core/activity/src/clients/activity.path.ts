@@ -1,4 +1,5 @@
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { defineCorePath } from '@coffer/core-define-part';
+import { badRequest, field } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';
 import type { ActivityService } from '../activity-service.ts';
 import { EXPORT_FORMS } from './export-text.ts';
@@ -14,7 +15,7 @@ const period = {
 
 /** `sys/internal/counters/activity`: clients of the asking namespace, and of those below it. */
 export const activityPaths: readonly PathDeclaration<ActivityService>[] = [
-  definePath('internal/counters/activity', {
+  defineCorePath('internal/counters/activity', {
     fields: {
       ...period,
       limit_namespaces: field.int('Return only this many namespaces, those with the most clients.', { default: 0 }),
@@ -46,7 +47,7 @@ export const activityPaths: readonly PathDeclaration<ActivityService>[] = [
       },
     },
   }),
-  definePath('internal/counters/activity/monthly', {
+  defineCorePath('internal/counters/activity/monthly', {
     fields: {},
     help: { synopsis: 'Returns client counts for the current month.' },
     rootNamespaceOnly: false,
@@ -62,7 +63,7 @@ export const activityPaths: readonly PathDeclaration<ActivityService>[] = [
       },
     },
   }),
-  definePath('internal/counters/activity/export', {
+  defineCorePath('internal/counters/activity/export', {
     fields: {
       ...period,
       format: field.string('Output format: "json" (one object per line) or "csv".', { default: 'json' }),

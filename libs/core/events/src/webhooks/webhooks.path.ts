@@ -1,10 +1,11 @@
 import { TAKE_OVER } from '@coffer/core-api';
 import type { Namespaces } from '@coffer/core-api';
 import { coreContext, detailedList, detailedListFields, shownOwner } from '@coffer/core-authorizer';
+import { defineCorePath } from '@coffer/core-define-part';
 import { isNowhere } from '@coffer/core-router';
 import { checkReceiverUrl, checkSecret, newSecret } from '@coffer/http-client';
 import { withoutEndSlashes } from '@coffer/kernel';
-import { badRequest, definePath, field, parseCidr, returns } from '@coffer/sdk';
+import { badRequest, field, parseCidr, returns } from '@coffer/sdk';
 import type { Infer, NamespaceRef, PathDeclaration, ResponseOf } from '@coffer/sdk';
 import type { EventService } from '../event-service.ts';
 import { readListeners } from '../listeners.ts';
@@ -64,7 +65,7 @@ async function unknownNamespaces(tree: Namespaces, home: NamespaceRef, patterns:
 
 /** `sys/events/webhooks`. Who writes them hears of all that happens in the namespace: they take `sudo`. */
 export const webhookPaths: readonly PathDeclaration<EventService>[] = [
-  definePath('events/webhooks', {
+  defineCorePath('events/webhooks', {
     fields: detailedListFields,
     help: { synopsis: 'Lists the webhooks of the namespace.' },
     rootNamespaceOnly: false,
@@ -80,7 +81,7 @@ export const webhookPaths: readonly PathDeclaration<EventService>[] = [
       },
     },
   }),
-  definePath('events/webhooks/:name', {
+  defineCorePath('events/webhooks/:name', {
     fields: {
       name,
       url: field.string('URL to POST events to: `https://…`.', { spelling: 'url' }),
@@ -155,7 +156,7 @@ export const webhookPaths: readonly PathDeclaration<EventService>[] = [
       },
     },
   }),
-  definePath('events/webhooks/:name/deliveries', {
+  defineCorePath('events/webhooks/:name/deliveries', {
     fields: { name },
     help: {
       synopsis: 'Returns the latest delivery attempts of a webhook, newest first.',
@@ -173,7 +174,7 @@ export const webhookPaths: readonly PathDeclaration<EventService>[] = [
       },
     },
   }),
-  definePath('events/webhooks/:name/test', {
+  defineCorePath('events/webhooks/:name/test', {
     fields: { name },
     help: { synopsis: 'Sends a test message to the receiver.' },
     sudo: true,
@@ -194,7 +195,7 @@ export const webhookPaths: readonly PathDeclaration<EventService>[] = [
       },
     },
   }),
-  definePath('events/config', {
+  defineCorePath('events/config', {
     fields: {
       allowed_internal_addresses: field.commaStrings(
         'Private IP addresses or CIDR blocks that webhooks may target. Public addresses are always allowed.',

@@ -1,6 +1,7 @@
+import { defineCorePath } from '@coffer/core-define-part';
 import { SIGNING_ALGORITHMS, publicKeyOf } from '@coffer/jwt-keys';
 import { parseUrl } from '@coffer/kernel';
-import { badRequest, definePath, field, listResponse, pageFields, pageOf, returns } from '@coffer/sdk';
+import { badRequest, field, listResponse, pageFields, pageOf, returns } from '@coffer/sdk';
 import type { FieldValues, PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { transactionOf } from '../identity-paths.ts';
 import type { IdentityService } from '../identity-service.ts';
@@ -114,7 +115,7 @@ async function save(service: IdentityService, sent: Sent, context: RequestContex
 
 /** `sys/config/oauth-resource-server`: issuers whose tokens are taken without a login. */
 export const issuerProfilePaths: readonly PathDeclaration<IdentityService>[] = [
-  definePath('config/oauth-resource-server', {
+  defineCorePath('config/oauth-resource-server', {
     fields: pageFields,
     help: { synopsis: 'Lists the profiles of issuers whose tokens agents can present.' },
     rootNamespaceOnly: false,
@@ -125,7 +126,7 @@ export const issuerProfilePaths: readonly PathDeclaration<IdentityService>[] = [
         listResponse(await issuerProfiles.names(transactionOf(context), context.request.namespace.id, pageOf(page))),
     },
   }),
-  definePath('config/oauth-resource-server/id/:config_id', {
+  defineCorePath('config/oauth-resource-server/id/:config_id', {
     fields: { config_id: field.name('ID of the profile.') },
     help: { synopsis: 'Reads an issuer profile by ID.' },
     storedPaths: async ({ config_id: id }, lookup) => {
@@ -144,7 +145,7 @@ export const issuerProfilePaths: readonly PathDeclaration<IdentityService>[] = [
       },
     },
   }),
-  definePath('config/oauth-resource-server/:name', {
+  defineCorePath('config/oauth-resource-server/:name', {
     fields,
     help: { synopsis: 'Reads, creates, updates or deletes the profile of an issuer whose tokens agents can present.' },
     rootNamespaceOnly: false,

@@ -1,5 +1,6 @@
 import type { CoreRemoval } from '@coffer/core-api';
-import { IDS_MAX, badRequest, definePath, field, listResponse, pageFields, pageOf, returns } from '@coffer/sdk';
+import { defineCorePath } from '@coffer/core-define-part';
+import { IDS_MAX, badRequest, field, listResponse, pageFields, pageOf, returns } from '@coffer/sdk';
 import type {
   NamespaceRef,
   OtherPath,
@@ -143,7 +144,7 @@ async function change(
 
 function listPaths(deps: IdentityPathDeps): readonly PathDeclaration<null>[] {
   return [
-    definePath('group/id', {
+    defineCorePath('group/id', {
       fields: searchFields,
       help: { synopsis: 'Lists or searches groups. The keys are their IDs.' },
       list: {
@@ -152,7 +153,7 @@ function listPaths(deps: IdentityPathDeps): readonly PathDeclaration<null>[] {
         handler: (_: null, query, context) => searchList(searchableGroups(deps), query, context),
       },
     }),
-    definePath('group/name', {
+    defineCorePath('group/name', {
       fields: pageFields,
       help: { synopsis: 'Lists groups by their names.' },
       list: {
@@ -170,7 +171,7 @@ function listPaths(deps: IdentityPathDeps): readonly PathDeclaration<null>[] {
 
 function createAndListPaths(deps: IdentityPathDeps): readonly PathDeclaration<null>[] {
   return [
-    definePath('group', {
+    defineCorePath('group', {
       fields: { ...fields, create_only: createOnlyField },
       help: { synopsis: 'Creates or updates a group.' },
       storedPaths: groupPathsOf,
@@ -200,7 +201,7 @@ function createAndListPaths(deps: IdentityPathDeps): readonly PathDeclaration<nu
 export function groupPaths(deps: IdentityPathDeps): readonly PathDeclaration<null>[] {
   return [
     ...createAndListPaths(deps),
-    definePath('group/id/:id', {
+    defineCorePath('group/id/:id', {
       fields: { ...fields, id: field.name('ID of the group.') },
       help: { synopsis: 'Reads, updates or deletes a group.' },
       storedPaths: groupPathsOf,
@@ -225,7 +226,7 @@ export function groupPaths(deps: IdentityPathDeps): readonly PathDeclaration<nul
         handler: async (_: null, { id }, context) => remove(await byId(id, context), context),
       },
     }),
-    definePath('group/name/:name+', {
+    defineCorePath('group/name/:name+', {
       fields: { ...fields, name: field.name('Name of the group.', { spelling: 'folded', asWritten: true }) },
       help: { synopsis: 'Reads, creates, updates or deletes a group by its name.' },
       storedPaths: (sent, lookup) => groupPathsOf({ ...sent, id: undefined }, lookup),

@@ -1,4 +1,5 @@
-import { definePath, field } from '@coffer/sdk';
+import { defineCorePath } from '@coffer/core-define-part';
+import { field } from '@coffer/sdk';
 import type { Fields, FieldValues, PathDeclaration } from '@coffer/sdk';
 import type { IdentityPathDeps } from '../identity-paths.ts';
 import { selectionFields } from './attributes.ts';
@@ -29,7 +30,7 @@ export function resourcePaths<T extends Searchable, V, const F extends Fields>(
   const ownFields: object = kind.fields;
   const own = (sent: object): FieldValues<F> => sent as FieldValues<F>;
   return [
-    definePath(`scim/v2/${place}`, {
+    defineCorePath(`scim/v2/${place}`, {
       ...traits,
       fields: { ...ownFields, ...searchFields, ...selectionFields },
       help: { synopsis: `Lists or creates SCIM 2.0 ${place}.` },
@@ -43,7 +44,7 @@ export function resourcePaths<T extends Searchable, V, const F extends Fields>(
         handler: (_: null, sent, context) => answerScim(() => resources.create(own(sent), context)),
       },
     }),
-    definePath(`scim/v2/${place}/:id`, {
+    defineCorePath(`scim/v2/${place}/:id`, {
       ...traits,
       fields: {
         ...ownFields,

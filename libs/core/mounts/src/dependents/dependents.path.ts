@@ -1,8 +1,9 @@
 import { DEPENDENTS_REPORT } from '@coffer/core-api';
 import type { CoreRequestContext, DependentsReport } from '@coffer/core-api';
 import { coreContext, mayRequest, requireAccess } from '@coffer/core-authorizer';
+import { defineCorePath } from '@coffer/core-define-part';
 import { checkPathField } from '@coffer/core-router';
-import { RequestError, badRequest, definePath, field, returns } from '@coffer/sdk';
+import { RequestError, badRequest, field, returns } from '@coffer/sdk';
 import type { FieldValues, JsonObject, PathDeclaration } from '@coffer/sdk';
 import type { DependentsService } from './dependents-service.ts';
 
@@ -45,7 +46,7 @@ async function preview(
 }
 
 /** `sys/dependents`. */
-export const dependentsPath: PathDeclaration<DependentsService> = definePath('dependents', {
+export const dependentsPath: PathDeclaration<DependentsService> = defineCorePath('dependents', {
   fields,
   help: {
     synopsis: 'Shows what depends on the target of a destructive request, without running it.',

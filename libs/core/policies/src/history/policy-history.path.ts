@@ -1,7 +1,8 @@
 import type { StoredPolicy } from '@coffer/core-api';
 import { coreContext, permits, reauthorize } from '@coffer/core-authorizer';
+import { defineCorePath } from '@coffer/core-define-part';
 import { clientName, isoTime } from '@coffer/kernel';
-import { RequestError, badRequest, definePath, field, returns, schema } from '@coffer/sdk';
+import { RequestError, badRequest, field, returns, schema } from '@coffer/sdk';
 import type { Infer, NamespaceRef, PathDeclaration, RequestContext } from '@coffer/sdk';
 import { dependsOnPolicy } from '../held-policy.ts';
 import type { PolicyService, PolicyWrite } from '../policy-service.ts';
@@ -82,7 +83,7 @@ function restored(old: StoredPolicy, current: StoredPolicy | undefined): PolicyW
 
 /** `sys/policies/history` and `sys/policies/rollback`. */
 export const policyHistoryPaths: readonly PathDeclaration<PolicyService>[] = [
-  definePath('policies/history/acl/:name+', {
+  defineCorePath('policies/history/acl/:name+', {
     fields: {
       name: NAME,
       revision: field.int('The revision whose text is returned. Default: the latest.', { inQuery: true }),
@@ -136,7 +137,7 @@ export const policyHistoryPaths: readonly PathDeclaration<PolicyService>[] = [
       },
     },
   }),
-  definePath('policies/rollback/acl/:name+', {
+  defineCorePath('policies/rollback/acl/:name+', {
     fields: {
       name: NAME,
       revision: field.int('The revision to restore.'),

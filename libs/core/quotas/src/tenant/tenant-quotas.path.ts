@@ -1,9 +1,10 @@
 import { TENANT_RESOURCES } from '@coffer/core-api';
 import { coreContext, detailedList, detailedListFields } from '@coffer/core-authorizer';
+import { defineCorePath } from '@coffer/core-define-part';
 import { isNowhere } from '@coffer/core-router';
 import type { QuotaNamespace, TenantQuota } from '@coffer/core-api';
 import { loopShare, withEndSlash, withoutEndSlashes } from '@coffer/kernel';
-import { ROOT_NAMESPACE, badRequest, definePath, field, returns } from '@coffer/sdk';
+import { ROOT_NAMESPACE, badRequest, field, returns } from '@coffer/sdk';
 import type { FieldValues, Infer, PathDeclaration } from '@coffer/sdk';
 import { UNLIMITED, readDefaults, writeDefaults } from './limits.ts';
 import type { TenantQuotaService } from './tenant-quota-service.ts';
@@ -52,7 +53,7 @@ async function find(quotas: TenantQuotaService, path: string): Promise<QuotaName
   return (await quotas.lineage(namespace)).find((each) => each.path === withEndSlash(path));
 }
 
-const listPath: PathDeclaration<TenantQuotaService> = definePath('quotas/tenant', {
+const listPath: PathDeclaration<TenantQuotaService> = defineCorePath('quotas/tenant', {
   fields: detailedListFields,
   help: { synopsis: 'Lists the namespaces that have a tenant quota of their own.' },
   sudo: true,
@@ -77,7 +78,7 @@ const listPath: PathDeclaration<TenantQuotaService> = definePath('quotas/tenant'
   },
 });
 
-const quotaPath: PathDeclaration<TenantQuotaService> = definePath('quotas/tenant/:path+', {
+const quotaPath: PathDeclaration<TenantQuotaService> = defineCorePath('quotas/tenant/:path+', {
   fields: { path: field.name('Full path of the namespace.', { spelling: 'folder' }), ...limitFields },
   help: {
     synopsis: 'Reads, writes or deletes the tenant quota of a namespace.',
@@ -136,7 +137,7 @@ const quotaPath: PathDeclaration<TenantQuotaService> = definePath('quotas/tenant
   },
 });
 
-const defaultsPath: PathDeclaration<TenantQuotaService> = definePath('quotas/tenant-defaults', {
+const defaultsPath: PathDeclaration<TenantQuotaService> = defineCorePath('quotas/tenant-defaults', {
   fields: limitFields,
   help: {
     synopsis: 'Configures the tenant quota of new namespaces.',
@@ -162,7 +163,7 @@ const defaultsPath: PathDeclaration<TenantQuotaService> = definePath('quotas/ten
   },
 });
 
-const usagePath: PathDeclaration<TenantQuotaService> = definePath('quotas/usage', {
+const usagePath: PathDeclaration<TenantQuotaService> = defineCorePath('quotas/usage', {
   fields: {},
   help: {
     synopsis: 'Returns the usage of this namespace and its descendants, and the tenant quotas that apply.',

@@ -1,5 +1,6 @@
 import { JudgedTurns } from '@coffer/core-authorizer';
-import { badRequest, definePath, field, returns } from '@coffer/sdk';
+import { defineCorePath } from '@coffer/core-define-part';
+import { badRequest, field, returns } from '@coffer/sdk';
 import type { DataOf, Infer, PathDeclaration, Response } from '@coffer/sdk';
 import { formatDuration } from '@coffer/kernel';
 import type {
@@ -30,7 +31,7 @@ const DEAD_THRESHOLD_LOWEST_SECONDS = 60;
 /** `sys/storage/raft/autopilot/…`. */
 export function autopilotPaths(raft: AutopilotOperations): readonly PathDeclaration<unknown>[] {
   return [
-    definePath('storage/raft/autopilot/state', {
+    defineCorePath('storage/raft/autopilot/state', {
       fields: operationTokenField,
       help: { synopsis: 'Returns the health of the Raft cluster, as seen by the active node.' },
       onSecondary: 'serve',
@@ -52,7 +53,7 @@ export function autopilotPaths(raft: AutopilotOperations): readonly PathDeclarat
 function configurationPath(raft: AutopilotOperations): PathDeclaration<unknown> {
   // The settings are stored outside the request's transaction. A conditional write is checked again in its turn.
   const turns = new JudgedTurns();
-  return definePath('storage/raft/autopilot/configuration', {
+  return defineCorePath('storage/raft/autopilot/configuration', {
     fields: {
       cleanup_dead_servers: field.bool('Remove dead servers from the cluster automatically.'),
       last_contact_threshold: field.duration('Time without contact after which a server is unhealthy.'),

@@ -1,4 +1,5 @@
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { defineCorePath } from '@coffer/core-define-part';
+import { badRequest, field } from '@coffer/sdk';
 import type { BodyStream, PathDeclaration, Request, RequestContext, Response } from '@coffer/sdk';
 
 /** The outcome of a restore that has replaced the state. */
@@ -117,7 +118,7 @@ export function raftSnapshotPaths(
   isDamaged: () => boolean,
 ): readonly PathDeclaration<unknown>[] {
   return [
-    definePath('storage/raft/snapshot', {
+    defineCorePath('storage/raft/snapshot', {
       fields,
       help: SNAPSHOT_HELP,
       // A caller that can replace the whole state can do everything.
@@ -152,7 +153,7 @@ export function raftSnapshotPaths(
           restore(snapshots, context, false, { hold, takeOver, repeatRevocations }),
       },
     }),
-    definePath('storage/raft/snapshot-force', {
+    defineCorePath('storage/raft/snapshot-force', {
       fields: forceFields,
       help: FORCE_HELP,
       sudo: true,

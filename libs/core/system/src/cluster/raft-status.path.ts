@@ -1,4 +1,4 @@
-import { definePath } from '@coffer/sdk';
+import { defineCorePath } from '@coffer/core-define-part';
 import type { Infer, PathDeclaration } from '@coffer/sdk';
 import { raftStatusResponse } from './responses.ts';
 import type { decryptionCheckShape } from './responses.ts';
@@ -60,7 +60,7 @@ export function raftStatusPaths(
   decryptionCheck: () => DecryptionCheckStatus | undefined,
 ): readonly PathDeclaration<unknown>[] {
   return [
-    definePath('storage/raft/status', {
+    defineCorePath('storage/raft/status', {
       fields: {},
       help: { synopsis: "Returns the health and size of this node's Raft storage." },
       onSecondary: 'serve',

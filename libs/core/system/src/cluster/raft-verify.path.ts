@@ -1,4 +1,5 @@
-import { definePath, returns, schema, type DataOf, type PathDeclaration, type RequestContext } from '@coffer/sdk';
+import { defineCorePath } from '@coffer/core-define-part';
+import { returns, schema, type DataOf, type PathDeclaration, type RequestContext } from '@coffer/sdk';
 import type { ClusterVerification } from '@coffer/storage';
 import { operationTokenField } from './operation-token-field.ts';
 import type { DecryptionCheckStatus } from './raft-status.path.ts';
@@ -64,7 +65,7 @@ export function raftVerifyPaths(
     return { data: { ...data, status, undecryptable_objects: objects }, warnings: [UNDECRYPTABLE] };
   };
   return [
-    definePath('storage/raft/verify', {
+    defineCorePath('storage/raft/verify', {
       fields: operationTokenField,
       help: { synopsis: 'Scrubs the storage of all Raft members, and compares their digests.' },
       onSecondary: 'serve',

@@ -1,5 +1,6 @@
 import { JudgedTurns } from '@coffer/core-authorizer';
-import { badRequest, definePath, field, returns, wantsConfirmation } from '@coffer/sdk';
+import { defineCorePath } from '@coffer/core-define-part';
+import { badRequest, field, returns, wantsConfirmation } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { operationTokenField } from './operation-token-field.ts';
 import { raftConfigurationResponse } from './responses.ts';
@@ -85,7 +86,7 @@ function configurationPath(raft: RaftOperations): PathDeclaration<unknown> {
       return { data: { config: { index, servers: shown } } };
     },
   } as const;
-  return definePath('storage/raft/configuration', {
+  return defineCorePath('storage/raft/configuration', {
     fields: operationTokenField,
     help: { synopsis: 'Lists the servers in the Raft cluster.' },
     onSecondary: 'serve',
@@ -96,7 +97,7 @@ function configurationPath(raft: RaftOperations): PathDeclaration<unknown> {
 }
 
 function joinPath(raft: RaftOperations): PathDeclaration<unknown> {
-  return definePath('storage/raft/join', {
+  return defineCorePath('storage/raft/join', {
     fields: {
       leader_api_addr: field.string('API address of a node in the cluster to join.', { default: '' }),
       leader_ca_cert: field.string('PEM-encoded CA certificate that verifies that node.'),
@@ -147,7 +148,7 @@ function joinPath(raft: RaftOperations): PathDeclaration<unknown> {
 }
 
 function addressPath(raft: RaftOperations): PathDeclaration<unknown> {
-  return definePath('storage/raft/bootstrap/address', {
+  return defineCorePath('storage/raft/bootstrap/address', {
     fields: {},
     help: { synopsis: "Returns this node's ID and cluster address, for peer discovery." },
     unauthenticated: true,
@@ -176,7 +177,7 @@ function addressPath(raft: RaftOperations): PathDeclaration<unknown> {
 }
 
 function challengePath(raft: RaftOperations): PathDeclaration<unknown> {
-  return definePath('storage/raft/bootstrap/challenge', {
+  return defineCorePath('storage/raft/bootstrap/challenge', {
     fields: { server_id: field.string('Node ID of the joining node.', { default: '' }) },
     help: { synopsis: "Issues a join challenge that only a node with the cluster's unseal keys can decrypt." },
     unauthenticated: true,
@@ -194,7 +195,7 @@ function challengePath(raft: RaftOperations): PathDeclaration<unknown> {
 }
 
 function answerPath(raft: RaftOperations): PathDeclaration<unknown> {
-  return definePath('storage/raft/bootstrap/answer', {
+  return defineCorePath('storage/raft/bootstrap/answer', {
     fields: {
       server_id: field.string('Node ID of the joining node.', { default: '' }),
       answer: field.string('The decrypted challenge.', { default: '', secret: true }),
@@ -251,7 +252,7 @@ function changePath(
   synopsis: string,
   change: (serverId: string, context: RequestContext) => Promise<void>,
 ): PathDeclaration<unknown> {
-  return definePath(`storage/raft/${name}`, {
+  return defineCorePath(`storage/raft/${name}`, {
     fields: { server_id: field.string('ID of the node.', { default: '' }), ...operationTokenField },
     help: { synopsis },
     sudo: true,

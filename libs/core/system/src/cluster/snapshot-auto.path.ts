@@ -1,5 +1,6 @@
+import { defineCorePath } from '@coffer/core-define-part';
 import { withoutEndSlashes } from '@coffer/kernel';
-import { badRequest, credentialGuard, definePath, field, listResponse, returns, schema } from '@coffer/sdk';
+import { badRequest, credentialGuard, field, listResponse, returns, schema } from '@coffer/sdk';
 import type { CredentialGuard, DataOf, FieldValues, PathDeclaration, ResponseWith } from '@coffer/sdk';
 import { AZURE_SETTINGS, azureTarget, describeAzureTarget } from './snapshot-azure-target.ts';
 import { credentialsFor } from './snapshot-credentials.ts';
@@ -54,7 +55,7 @@ const SETTINGS = {
 
 type Sent = FieldValues<typeof SETTINGS>;
 
-const schedulesPath = definePath('storage/raft/snapshot-auto/config', {
+const schedulesPath = defineCorePath('storage/raft/snapshot-auto/config', {
   fields: {},
   help: { synopsis: 'Lists the configurations of automatic snapshots.' },
   sudo: true,
@@ -94,7 +95,7 @@ export function snapshotAutoPaths(schedules: SnapshotSchedules): readonly PathDe
   });
   return [
     schedulesPath,
-    definePath('storage/raft/snapshot-auto/config/:name', {
+    defineCorePath('storage/raft/snapshot-auto/config/:name', {
       fields: { name, ...SETTINGS },
       help: { synopsis: 'Configures automated snapshots, which are taken on a schedule, verified and pruned.' },
       sudo: true,
@@ -133,7 +134,7 @@ export function snapshotAutoPaths(schedules: SnapshotSchedules): readonly PathDe
         },
       },
     }),
-    definePath('storage/raft/snapshot-auto/status/:name', {
+    defineCorePath('storage/raft/snapshot-auto/status/:name', {
       fields: { name },
       help: { synopsis: 'Returns the status of an automated snapshot configuration.' },
       sudo: true,

@@ -1,4 +1,5 @@
-import { ROOT_NAMESPACE, definePath, field } from '@coffer/sdk';
+import { defineCorePath } from '@coffer/core-define-part';
+import { ROOT_NAMESPACE, field } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, ResponseWith } from '@coffer/sdk';
 import { coreContext, isVisible } from '@coffer/core-authorizer';
 import type { LiveMount, PluginApi, Router } from '@coffer/core-api';
@@ -71,7 +72,7 @@ export function openApiPaths(deps: OpenApiDeps): readonly PathDeclaration<unknow
     return { raw: { status: 200, contentType: 'application/json', body: await body } };
   };
   return [
-    definePath('internal/specs/openapi', {
+    defineCorePath('internal/specs/openapi', {
       fields,
       help: { synopsis: 'The API as an OpenAPI 3 document.' },
       unauthenticated: true,

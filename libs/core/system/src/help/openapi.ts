@@ -1,5 +1,5 @@
-import type { PluginApi } from '@coffer/core-api';
-import type { Field, Fields, JsonObject, OperationDeclaration, PathDeclaration } from '@coffer/sdk';
+import type { CorePath, PluginApi } from '@coffer/core-api';
+import type { Field, Fields, JsonObject, OperationDeclaration } from '@coffer/sdk';
 import { pathTemplates } from './path-text.ts';
 import type { PathTemplate } from './path-text.ts';
 import { ResponseSchemas } from './response-schemas.ts';
@@ -22,7 +22,7 @@ export interface OpenApiSource {
   /** `secret/`, or '' for paths relative to the mount. */
   readonly prefix: string;
   readonly tag: 'secrets' | 'auth' | 'system' | 'identity';
-  readonly paths: readonly PathDeclaration<unknown>[];
+  readonly paths: readonly CorePath<unknown>[];
   /** Of an external plugin. Only the schemas that its paths refer to are taken. */
   readonly plugin?: PluginApi | undefined;
 }
@@ -125,7 +125,7 @@ export class DocumentMaker {
     return { paths: sorted(this.#paths), schemas: sorted(this.#schemas) };
   }
 
-  #add(source: OpenApiSource, path: PathDeclaration<unknown>): void {
+  #add(source: OpenApiSource, path: CorePath<unknown>): void {
     if (path.hidden) return;
     for (const template of pathTemplates(path.pattern)) {
       const key = `/${source.prefix}${template.template}`;
@@ -164,7 +164,7 @@ export class DocumentMaker {
   #addOperations(
     item: Record<string, unknown>,
     source: OpenApiSource,
-    path: PathDeclaration<unknown>,
+    path: CorePath<unknown>,
     template: PathTemplate,
   ): void {
     const { read, head, update, patch, list, scan } = path.operations;
@@ -199,7 +199,7 @@ export class DocumentMaker {
   }
 
   /** One GET serves a read, a list and a scan, and returns what any of them does. An extension has each alone. */
-  #sharedGet({ operations }: PathDeclaration<unknown>, words: (verb: string) => readonly string[]): object {
+  #sharedGet({ operations }: CorePath<unknown>, words: (verb: string) => readonly string[]): object {
     const served = (['read', 'list', 'scan'] as const).flatMap((verb) => {
       const declared = operations[verb];
       return declared ? [{ verb, declared }] : [];
@@ -218,7 +218,7 @@ export class DocumentMaker {
     };
   }
 
-  #bodyOf(path: PathDeclaration<unknown>, template: PathTemplate, words: readonly string[]): object {
+  #bodyOf(path: CorePath<unknown>, template: PathTemplate, words: readonly string[]): object {
     const fields = Object.entries(path.fields).filter(
       ([name, field]) => !template.parameters.includes(name) && field.inQuery !== true,
     );
@@ -259,7 +259,7 @@ export class DocumentMaker {
   }
 }
 
-function pathItem(path: PathDeclaration<unknown>, template: PathTemplate): Record<string, unknown> {
+function pathItem(path: CorePath<unknown>, template: PathTemplate): Record<string, unknown> {
   const parameters = template.parameters.map((name) => ({
     name,
     in: 'path',
@@ -284,7 +284,7 @@ function described({ description }: Declared): object {
  * What reads and lists take from the query: their flags, and fields. Where the path has writes, these are the fields
  * that say so.
  */
-function queryOf(path: PathDeclaration<unknown>): object {
+function queryOf(path: CorePath<unknown>): object {
   const { read, update, patch, list, scan } = path.operations;
   const hasWrites = update !== undefined || patch !== undefined;
   const places = pathTemplates(path.pattern).flatMap(({ parameters: names }) => names);

@@ -1,7 +1,9 @@
+import type { CorePathTraits } from '@coffer/core-api';
 import { hasRootToken } from '@coffer/core-authorizer';
+import { defineCorePath } from '@coffer/core-define-part';
 import { Secret, parseUrl } from '@coffer/kernel';
-import { RequestError, badRequest, definePath, field, returns } from '@coffer/sdk';
-import type { DataOf, Infer, PathDeclaration, PathTraits, RequestContext, ResponseWith } from '@coffer/sdk';
+import { RequestError, badRequest, field, returns } from '@coffer/sdk';
+import type { DataOf, Infer, PathDeclaration, RequestContext, ResponseWith } from '@coffer/sdk';
 import type {
   ImportJobs,
   ImportPart,
@@ -15,7 +17,7 @@ import { jobResponse } from './responses.ts';
 import type { partShape, remainderShape } from './responses.ts';
 
 /** A root token is wanted besides: who chooses ids, accessors and tokens can become anybody. */
-const RIGHTS = { sudo: true, neverWrapped: true, rootNamespaceOnly: true } as const satisfies PathTraits;
+const RIGHTS = { sudo: true, neverWrapped: true, rootNamespaceOnly: true } as const satisfies CorePathTraits;
 
 /** @throws RequestError where the caller has no root token */
 function personOf(context: RequestContext): ImportPerson {
@@ -48,7 +50,7 @@ export function importJobPaths(jobs: ImportJobs): readonly PathDeclaration<unkno
 
 /** `GET`: how far it is. `DELETE`: ends it. */
 function statusPath(jobs: ImportJobs): PathDeclaration<unknown> {
-  return definePath('import-job', {
+  return defineCorePath('import-job', {
     ...RIGHTS,
     fields: NO_FIELDS,
     help: {
@@ -77,7 +79,7 @@ function statusPath(jobs: ImportJobs): PathDeclaration<unknown> {
 
 /** `POST` with the archive as the body: reads it. */
 function snapshotPath(jobs: ImportJobs): PathDeclaration<unknown> {
-  return definePath('import-job/snapshot', {
+  return defineCorePath('import-job/snapshot', {
     ...RIGHTS,
     fields: NO_FIELDS,
     help: { synopsis: 'Reads a Raft snapshot of another server, and changes nothing.' },
@@ -123,7 +125,7 @@ function serverOf({ address, token, ca_cert: caCert }: Record<keyof typeof SERVE
 
 /** `POST`: reads a running server. */
 function serverPath(jobs: ImportJobs): PathDeclaration<unknown> {
-  return definePath('import-job/server', {
+  return defineCorePath('import-job/server', {
     ...RIGHTS,
     fields: SERVER_FIELDS,
     help: {
@@ -143,7 +145,7 @@ function serverPath(jobs: ImportJobs): PathDeclaration<unknown> {
 
 /** `POST`: opens a snapshot. */
 function keysPath(jobs: ImportJobs): PathDeclaration<unknown> {
-  return definePath('import-job/keys', {
+  return defineCorePath('import-job/keys', {
     ...RIGHTS,
     fields: {
       keys: field.strings('Unseal keys of the other server, in base64 or hex.', { default: [], secret: true }),
@@ -163,7 +165,7 @@ function keysPath(jobs: ImportJobs): PathDeclaration<unknown> {
 
 /** `POST`: takes it over. */
 function runPath(jobs: ImportJobs): PathDeclaration<unknown> {
-  return definePath('import-job/run', {
+  return defineCorePath('import-job/run', {
     ...RIGHTS,
     fields: {
       hold: field.bool('Leaves the imported mounts staged. If false, a complete import is cut over.', {
@@ -186,7 +188,7 @@ function runPath(jobs: ImportJobs): PathDeclaration<unknown> {
 }
 
 function verifyPath(jobs: ImportJobs): PathDeclaration<unknown> {
-  return definePath('import-job/verify', {
+  return defineCorePath('import-job/verify', {
     ...RIGHTS,
     fields: SERVER_FIELDS,
     help: { synopsis: 'Compares a running server with this one, object by object, and changes neither.' },
@@ -203,7 +205,7 @@ function verifyPath(jobs: ImportJobs): PathDeclaration<unknown> {
 }
 
 function verifyAuditLogPath(jobs: ImportJobs): PathDeclaration<unknown> {
-  return definePath('import-job/verify-audit-log', {
+  return defineCorePath('import-job/verify-audit-log', {
     ...RIGHTS,
     fields: NO_FIELDS,
     help: { synopsis: 'Evaluates the requests of the Vault audit log in the request body, and executes none.' },

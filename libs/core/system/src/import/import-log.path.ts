@@ -1,4 +1,5 @@
 import { coreContext, needRootToken } from '@coffer/core-authorizer';
+import { defineCorePath } from '@coffer/core-define-part';
 import {
   IMPORT_HEADS,
   IMPORT_PAGES,
@@ -8,7 +9,7 @@ import {
   supersededError,
 } from '@coffer/core-records';
 import type { ImportHead } from '@coffer/core-records';
-import { badRequest, definePath, field, returns } from '@coffer/sdk';
+import { badRequest, field, returns } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 
 /** The log holds requests that a later import sends with a root token. */
@@ -44,7 +45,7 @@ function checkPage(source: string, page: string, context: RequestContext): void 
 
 /** An append-only log of the objects that "operator import" has imported. Only the importer interprets its pages. */
 export const importLogPaths: readonly PathDeclaration<unknown>[] = [
-  definePath('import/:source/log/:page', {
+  defineCorePath('import/:source/log/:page', {
     fields: {
       source: field.name('ID of the source cluster.'),
       page: field.name('Number of the page, from 0. Only the next page can be written.'),

@@ -1,6 +1,7 @@
 import { coreContext } from '@coffer/core-authorizer';
+import { defineCorePath } from '@coffer/core-define-part';
 import { ENTERPRISE_EDITION_RECORD, IMPORT_PENDING, encodeJson, parseFrozen } from '@coffer/core-records';
-import { IDS_MAX, badRequest, definePath, field, returns } from '@coffer/sdk';
+import { IDS_MAX, badRequest, field, returns } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, Response } from '@coffer/sdk';
 import { checkSource, importLogPaths, logStatus } from './import-log.path.ts';
 
@@ -29,7 +30,7 @@ async function pendingOf(source: string, context: RequestContext): Promise<Reado
  * would come back.
  */
 export const importPaths: readonly PathDeclaration<unknown>[] = [
-  definePath('import/:source', {
+  defineCorePath('import/:source', {
     fields: {
       source: field.name('ID of the source cluster.'),
       part: field.string('Name of a component that was imported. Later imports do not retry what was rejected of it.', {

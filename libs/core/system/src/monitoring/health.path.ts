@@ -1,5 +1,6 @@
+import { defineCorePath } from '@coffer/core-define-part';
 import { pauseOf } from '@coffer/core-records';
-import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
+import { RequestError, badRequest, field } from '@coffer/sdk';
 import type { DataOf, Infer, OperationDeclaration, PathDeclaration } from '@coffer/sdk';
 import type { SealStatus } from '@coffer/barrier';
 import type { NodeOperations, SealServices } from '../node-operations.ts';
@@ -115,7 +116,7 @@ export function healthPaths(
   conditionsOf: ConditionsOf = () => [],
 ): readonly PathDeclaration<unknown>[] {
   return [
-    definePath('health', {
+    defineCorePath('health', {
       fields: codes,
       help: { synopsis: 'Reports through the status code whether this node is initialized, unsealed and active.' },
       unauthenticated: true,
@@ -124,7 +125,7 @@ export function healthPaths(
       read: healthOf(node, conditionsOf, healthResponse),
       head: healthOf(node, conditionsOf),
     }),
-    definePath('seal-status', {
+    defineCorePath('seal-status', {
       fields: {},
       help: { synopsis: 'Returns the seal status and unseal progress of this node.' },
       unauthenticated: true,
@@ -141,7 +142,7 @@ export function healthPaths(
         },
       },
     }),
-    definePath('leader', {
+    defineCorePath('leader', {
       fields: {},
       help: { synopsis: 'Returns the active node and high availability status.' },
       unauthenticated: true,
@@ -160,7 +161,7 @@ export function healthPaths(
         },
       },
     }),
-    definePath('ha-status', {
+    defineCorePath('ha-status', {
       fields: {},
       help: { synopsis: 'Lists the nodes of this cluster.' },
       rootNamespaceOnly: false,

@@ -1,7 +1,8 @@
 import { cpus, freemem, hostname, loadavg, machine, platform, release, totalmem, uptime } from 'node:os';
 import { statfs } from 'node:fs/promises';
 import type { FailingTask } from '@coffer/core-api';
-import { RequestError, badRequest, definePath, field, returns } from '@coffer/sdk';
+import { defineCorePath } from '@coffer/core-define-part';
+import { RequestError, badRequest, field, returns } from '@coffer/sdk';
 import type { NamespaceRef, PathDeclaration, Response, ResponseWith } from '@coffer/sdk';
 import { failingTasksResponse, metricsResponse } from '../responses.ts';
 
@@ -70,7 +71,7 @@ export async function hostInfo(nowMs: number): Promise<Record<string, unknown>> 
   };
 }
 
-const hostInfoPath = definePath('host-info', {
+const hostInfoPath = defineCorePath('host-info', {
   fields: {},
   help: { synopsis: "Returns information about this node's host." },
   onSecondary: 'serve',
@@ -88,7 +89,7 @@ const hostInfoPath = definePath('host-info', {
 export function introspectionPaths(node: Introspection): readonly PathDeclaration<unknown>[] {
   return [
     hostInfoPath,
-    definePath('in-flight-req', {
+    defineCorePath('in-flight-req', {
       fields: {},
       help: { synopsis: 'Lists the requests in flight on this node.' },
       openedToAllBy: 'unauthenticated-in-flight-requests',
@@ -100,7 +101,7 @@ export function introspectionPaths(node: Introspection): readonly PathDeclaratio
         handler: (): Response => ({ bare: true, data: node.requestsInFlight() }),
       },
     }),
-    definePath('config/state/sanitized', {
+    defineCorePath('config/state/sanitized', {
       fields: {},
       help: { synopsis: "Returns this node's configuration, without sensitive values." },
       read: {
@@ -109,7 +110,7 @@ export function introspectionPaths(node: Introspection): readonly PathDeclaratio
         handler: (): Response => ({ data: node.sanitizedConfig() }),
       },
     }),
-    definePath('config/reload/:subsystem', {
+    defineCorePath('config/reload/:subsystem', {
       fields: { subsystem: field.name('Subsystem to reload: "license".') },
       help: {
         synopsis: 'Accepted for compatibility: Coffer has no license to reload.',
@@ -125,7 +126,7 @@ export function introspectionPaths(node: Introspection): readonly PathDeclaratio
         },
       },
     }),
-    definePath('metrics', {
+    defineCorePath('metrics', {
       fields: {
         format: field.string(
           'Output format: "prometheus", or "history" for the last hour by the minute. Default: JSON.',
@@ -152,7 +153,7 @@ export function introspectionPaths(node: Introspection): readonly PathDeclaratio
 const FAILING_TASKS_MAX = 100;
 
 const failingTasksPath = (node: Introspection): PathDeclaration<unknown> =>
-  definePath('tasks/failing', {
+  defineCorePath('tasks/failing', {
     fields: {},
     help: {
       synopsis: "Lists the rotations and other background tasks of this namespace's mounts whose last attempt failed.",
@@ -192,14 +193,14 @@ export function counterPaths(counters: () => Counters): readonly PathDeclaration
     throw new RequestError('unsupported-path', 'The functionality has been removed on this path');
   };
   return [
-    definePath('internal/counters/requests', {
+    defineCorePath('internal/counters/requests', {
       fields: {},
       help: { synopsis: 'Removed, as in Vault. Formerly returned monthly request counts.' },
       hidden: true,
       rootNamespaceOnly: false,
       read: { summary: 'Gone', handler: removed },
     }),
-    definePath('internal/counters/tokens', {
+    defineCorePath('internal/counters/tokens', {
       fields: {},
       help: { synopsis: 'The number of service tokens.' },
       rootNamespaceOnly: false,
@@ -210,7 +211,7 @@ export function counterPaths(counters: () => Counters): readonly PathDeclaration
         }),
       },
     }),
-    definePath('internal/counters/entities', {
+    defineCorePath('internal/counters/entities', {
       fields: {},
       help: { synopsis: 'The number of entities.' },
       rootNamespaceOnly: false,

@@ -1,5 +1,6 @@
+import { defineCorePath } from '@coffer/core-define-part';
 import type { LogLevel } from '@coffer/kernel';
-import { badRequest, definePath, field, returns } from '@coffer/sdk';
+import { badRequest, field, returns } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';
 
 /** The levels of this node's logs, by the names of their loggers. */
@@ -36,7 +37,7 @@ export function loggerPaths(levels: LogLevelControl): readonly PathDeclaration<u
   const unknown = (name: string): Error => badRequest(`logger "${name}" not found`);
   const level = field.string('"trace", "debug", "info", "warn" or "error".');
   return [
-    definePath('loggers', {
+    defineCorePath('loggers', {
       fields: { level },
       help: { synopsis: 'The log levels of this node.' },
       onSecondary: 'serve',
@@ -64,7 +65,7 @@ export function loggerPaths(levels: LogLevelControl): readonly PathDeclaration<u
         },
       },
     }),
-    definePath('loggers/:name', {
+    defineCorePath('loggers/:name', {
       fields: { name: field.name('The name of the logger.'), level },
       help: { synopsis: 'The level of one logger of this node.' },
       onSecondary: 'serve',

@@ -1,5 +1,6 @@
+import { defineCorePath } from '@coffer/core-define-part';
 import type { LogLevel } from '@coffer/kernel';
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { badRequest, field } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';
 
 /** The log of this node, as it is written. */
@@ -13,7 +14,7 @@ const LEVELS: readonly LogLevel[] = ['trace', 'debug', 'info', 'warn', 'error'];
 /** `sys/monitor`. */
 export function monitorPaths(streams: LogStreams): readonly PathDeclaration<unknown>[] {
   return [
-    definePath('monitor', {
+    defineCorePath('monitor', {
       fields: {
         log_level: field.string('Minimum log level: "trace", "debug", "info", "warn" or "error".', {
           default: 'info',

@@ -1,5 +1,6 @@
+import { defineCorePath } from '@coffer/core-define-part';
 import type { MaybePromise } from '@coffer/kernel';
-import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
+import { RequestError, badRequest, field } from '@coffer/sdk';
 import type { PathDeclaration, Response } from '@coffer/sdk';
 
 type Figures = Readonly<Record<string, unknown>>;
@@ -40,7 +41,7 @@ function timedPath(
   take: (seconds: number) => Promise<string>,
 ): PathDeclaration<unknown> {
   const range = `1 to ${String(SECONDS_MAX)}`;
-  return definePath(`pprof/${name}`, {
+  return defineCorePath(`pprof/${name}`, {
     fields: { seconds: field.int(`Sampling duration, ${range} seconds. Default: ${String(defaultSeconds)}.`) },
     help: { synopsis },
     ...traits,
@@ -57,7 +58,7 @@ function timedPath(
 }
 
 function figuresPath(name: string, synopsis: string, take: () => MaybePromise<Figures>): PathDeclaration<unknown> {
-  return definePath(`pprof/${name}`, {
+  return defineCorePath(`pprof/${name}`, {
     // `vault debug` sends it.
     fields: {
       debug: field.int("Accepted for compatibility with Go's pprof. The response is always JSON.", { usedBy: [] }),
@@ -69,7 +70,7 @@ function figuresPath(name: string, synopsis: string, take: () => MaybePromise<Fi
 }
 
 function textPath(name: string, synopsis: string, take: () => string): PathDeclaration<unknown> {
-  return definePath(`pprof/${name}`, {
+  return defineCorePath(`pprof/${name}`, {
     fields: {},
     help: { synopsis },
     ...traits,
@@ -103,7 +104,7 @@ export function profilingPaths(profiles: Profiles): readonly PathDeclaration<unk
   return [
     ...paths,
     // With a slash at its end, too.
-    definePath('pprof/:name*', {
+    defineCorePath('pprof/:name*', {
       fields: { name: field.name('Empty.') },
       help: { synopsis: 'Lists the profiles.' },
       onSecondary: 'serve',

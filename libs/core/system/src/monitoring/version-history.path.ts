@@ -1,11 +1,12 @@
-import { definePath, listResponse } from '@coffer/sdk';
+import { defineCorePath } from '@coffer/core-define-part';
+import { listResponse } from '@coffer/sdk';
 import type { PathDeclaration } from '@coffer/sdk';
 import { versionsOf } from './version-history.ts';
 import { versionsResponse } from '../responses.ts';
 
 /** `sys/version-history`. */
 export const versionHistoryPaths: readonly PathDeclaration<unknown>[] = [
-  definePath('version-history', {
+  defineCorePath('version-history', {
     fields: {},
     help: { synopsis: 'The versions that this cluster has run, oldest first.' },
     rootNamespaceOnly: false,

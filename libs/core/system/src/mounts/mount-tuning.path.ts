@@ -1,10 +1,11 @@
+import { defineCorePath } from '@coffer/core-define-part';
 import { asFolder, withEndSlash } from '@coffer/kernel';
-import { RequestError, badRequest, definePath, field, returns, samePaths, sameTokenTypes } from '@coffer/sdk';
-import type { DataOf, PathDeclaration, PathTraits, RequestContext } from '@coffer/sdk';
+import { RequestError, badRequest, field, returns, samePaths, sameTokenTypes } from '@coffer/sdk';
+import type { DataOf, PathDeclaration, RequestContext } from '@coffer/sdk';
 import { coreContext, hasSudo, requireAccess } from '@coffer/core-authorizer';
 import { runningVersion } from '@coffer/core-engine-host';
 import { prefixOf } from '@coffer/core-router';
-import type { ManagedKeyRegistry, MountEntry, Mounts } from '@coffer/core-api';
+import type { CorePathTraits, ManagedKeyRegistry, MountEntry, Mounts } from '@coffer/core-api';
 import {
   effectiveTtls,
   lockoutData,
@@ -104,7 +105,7 @@ export function tunePath(
   pattern: string,
   table: 'secret' | 'auth',
   deps: TuningDeps,
-  rights: Pick<PathTraits, 'sudo'>,
+  rights: Pick<CorePathTraits, 'sudo'>,
 ): PathDeclaration<unknown> {
   const { mounts } = deps;
   const known = (context: RequestContext, path: string): MountEntry => {
@@ -117,7 +118,7 @@ export function tunePath(
     authorizeAt(`sys/${pattern.replace(':path+/', () => entry.path)}`, context);
     return entry;
   };
-  return definePath(pattern, {
+  return defineCorePath(pattern, {
     fields: tuneFields,
     help: { synopsis: `Reads or tunes the configuration of a mounted ${NOUNS[table]}.` },
     ...(table === 'auth' && { otherPaths: samePaths('auth/:path/tune', 'mounts/auth/:path/tune') }),

@@ -1,9 +1,10 @@
 import type { Hooks, LeaseConfirmation, MountEntry, PluginSource } from '@coffer/core-api';
 import { hasRootToken } from '@coffer/core-authorizer';
+import { defineCorePath } from '@coffer/core-define-part';
 import { runningVersion } from '@coffer/core-engine-host';
 import { checkSourceId } from '@coffer/core-records';
 import { UUID, asFolder, withEndSlash } from '@coffer/kernel';
-import { badRequest, definePath, field, returns, wantsConfirmation } from '@coffer/sdk';
+import { badRequest, field, returns, wantsConfirmation } from '@coffer/sdk';
 import type { DataOf, FieldValues, PathDeclaration, PluginInfo, RequestContext } from '@coffer/sdk';
 import { mountData, readTuning, rejectProtectionsInOptions, unknownInLockout } from './mount-data.ts';
 import { mountRemoval } from './mount-removal.ts';
@@ -68,7 +69,7 @@ export function mountPaths(table: 'secret' | 'auth', deps: MountPathDeps): reado
   const at = table === 'auth' ? 'auth' : 'mounts';
   const noun = NOUNS[table];
   return [
-    definePath(at, {
+    defineCorePath(at, {
       fields: {},
       help: { synopsis: `Lists the ${noun}s that are mounted.` },
       rootNamespaceOnly: false,
@@ -94,7 +95,7 @@ export function mountPaths(table: 'secret' | 'auth', deps: MountPathDeps): reado
 
 function mountPath(pattern: string, table: 'secret' | 'auth', deps: MountPathDeps): PathDeclaration<unknown> {
   const noun = NOUNS[table];
-  return definePath(pattern, {
+  return defineCorePath(pattern, {
     fields: { ...mountFields, ...typeFields(deps.plugins.list(table).flatMap(sameTypes)) },
     help: { synopsis: `Enables, reads or disables a mounted ${noun}.` },
     rootNamespaceOnly: false,

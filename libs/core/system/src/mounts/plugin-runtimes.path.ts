@@ -1,4 +1,5 @@
-import { ROOT_NAMESPACE, RequestError, badRequest, collection, definePath, field, returns } from '@coffer/sdk';
+import { defineCorePath } from '@coffer/core-define-part';
+import { ROOT_NAMESPACE, RequestError, badRequest, collection, field, returns } from '@coffer/sdk';
 import type { OperationDeclaration, PathDeclaration, Response } from '@coffer/sdk';
 
 /** How the containers of external plugins are to run. */
@@ -46,7 +47,7 @@ const listAll: OperationDeclaration<unknown, typeof listFields> = {
   },
 };
 
-const runtimePath = definePath('plugins/runtimes/catalog/:type/:name', {
+const runtimePath = defineCorePath('plugins/runtimes/catalog/:type/:name', {
   fields: {
     type: field.name(`"${CONTAINER}".`),
     name: field.name('The name of the runtime.'),
@@ -98,7 +99,7 @@ const runtimePath = definePath('plugins/runtimes/catalog/:type/:name', {
 
 /** `sys/plugins/runtimes/catalog…`. */
 export const pluginRuntimePaths: readonly PathDeclaration<unknown>[] = [
-  definePath('plugins/runtimes/catalog', {
+  defineCorePath('plugins/runtimes/catalog', {
     fields: listFields,
     help: { synopsis: 'Lists the runtimes for containerized plugins.' },
     sudo: ['list'],

@@ -1,4 +1,5 @@
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { defineCorePath } from '@coffer/core-define-part';
+import { badRequest, field } from '@coffer/sdk';
 import type { NamespaceRef, PathDeclaration, RequestContext } from '@coffer/sdk';
 import { coreContext } from '@coffer/core-authorizer';
 import { withEndSlash, withoutEndSlashes } from '@coffer/kernel';
@@ -29,7 +30,7 @@ async function endOf(namespaces: NamespaceTree, asking: NamespaceRef, text: stri
 /** `sys/remount`: moves a mount with its data; goes on in the background and is asked for by id. */
 export function remountPaths({ mounts, namespaces }: RemountDeps): readonly PathDeclaration<unknown>[] {
   return [
-    definePath('remount', {
+    defineCorePath('remount', {
       fields: {
         from: field.string('Current path of the mount.', { default: '', spelling: 'folder', asWritten: true }),
         to: field.string('New path of the mount.', { default: '', spelling: 'folder', asWritten: true }),
@@ -62,7 +63,7 @@ export function remountPaths({ mounts, namespaces }: RemountDeps): readonly Path
         },
       },
     }),
-    definePath('remount/status/:migration_id', {
+    defineCorePath('remount/status/:migration_id', {
       fields: { migration_id: field.name('Migration ID returned by sys/remount.') },
       help: { synopsis: 'Returns the status of a remount.' },
       rootNamespaceOnly: false,

@@ -1,6 +1,8 @@
+import type { CorePathTraits } from '@coffer/core-api';
+import { defineCorePath } from '@coffer/core-define-part';
 import type { MaybePromise } from '@coffer/kernel';
-import { badRequest, definePath, field, returns, samePaths } from '@coffer/sdk';
-import type { PathDeclaration, PathTraits, Response } from '@coffer/sdk';
+import { badRequest, field, returns, samePaths } from '@coffer/sdk';
+import type { PathDeclaration, Response } from '@coffer/sdk';
 import { beginningData, participantOf } from './attempt-owner.ts';
 import { decodeToken } from './generate-root.ts';
 import type { GenerateRoot, GenerateRootStatus } from './generate-root.ts';
@@ -56,7 +58,7 @@ function attemptPath(
   traits: object,
   shape: Shape,
 ): PathDeclaration<unknown> {
-  return definePath(pattern, {
+  return defineCorePath(pattern, {
     fields: {
       otp: field.string('One-time password (OTP) that encodes the new root token. Must be as long as the token.', {
         secret: true,
@@ -101,10 +103,10 @@ function attemptPath(
 function updatePath(
   pattern: string,
   deps: GenerateRootPathDeps,
-  traits: PathTraits,
+  traits: CorePathTraits,
   shape: Shape,
 ): PathDeclaration<unknown> {
-  return definePath(pattern, {
+  return defineCorePath(pattern, {
     fields: {
       key: field.string('One share of the unseal key, in hex or base64.', { secret: true }),
       nonce: field.string('The nonce of the attempt.', { default: '' }),
@@ -168,7 +170,7 @@ export function generateRootPaths(deps: GenerateRootPathDeps): readonly PathDecl
     enabledByListener: 'unauthenticated-generate-root',
     hidden: true,
     neverWrapped: true,
-  } as const satisfies PathTraits;
+  } as const satisfies CorePathTraits;
   return [
     ...asSamePaths(
       attemptPath('generate-root-token/attempt', deps, sudo, NEWER),
@@ -179,7 +181,7 @@ export function generateRootPaths(deps: GenerateRootPathDeps): readonly PathDecl
       updatePath('generate-root-token/update', deps, sudo, NEWER),
       updatePath('generate-root/update', deps, old, OLDER),
     ),
-    definePath('decode-token', {
+    defineCorePath('decode-token', {
       fields: {
         encoded_token: field.string('The encoded token.', { secret: true }),
         otp: field.string('The one-time password (OTP) that it was encoded with.', { secret: true }),

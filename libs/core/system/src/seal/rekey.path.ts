@@ -1,7 +1,9 @@
-import { badRequest, definePath, field, returns, samePaths } from '@coffer/sdk';
+import type { CorePathTraits } from '@coffer/core-api';
+import { defineCorePath } from '@coffer/core-define-part';
+import { badRequest, field, returns, samePaths } from '@coffer/sdk';
 import { coreContext } from '@coffer/core-authorizer';
 import type { MaybePromise } from '@coffer/kernel';
-import type { Detail, PathDeclaration, PathTraits, RequestContext, Response, StorageView } from '@coffer/sdk';
+import type { Detail, PathDeclaration, RequestContext, Response, StorageView } from '@coffer/sdk';
 import { beginningData, participantOf } from './attempt-owner.ts';
 import { storedSharesField, withShare } from './seal.path.ts';
 import type { Rekey, RekeyResult, RekeyStatus, VerifyStatus } from './rekey.ts';
@@ -13,7 +15,7 @@ interface Target {
   /** Below the system mount: the shares that PGP keys were given, as they were handed out. */
   readonly backupKey: string;
   /** Of `init`, beside those of the family. */
-  readonly initTraits?: PathTraits;
+  readonly initTraits?: CorePathTraits;
 }
 
 export interface RekeyPathDeps {
@@ -162,15 +164,15 @@ async function handOut(result: RekeyResult, deps: Target, shape: Shape, context:
 }
 
 /** Of paths whose answer may hold new shares. */
-const HANDS_OUT = { answerDespiteAuditFailure: true, secretAnswer: true } as const satisfies PathTraits;
+const HANDS_OUT = { answerDespiteAuditFailure: true, secretAnswer: true } as const satisfies CorePathTraits;
 
 function required(name: string, value: string | undefined): string {
   if (value === undefined || value === '') throw badRequest(`missing required field '${name}'`);
   return value;
 }
 
-function initPath(pattern: string, deps: Target, traits: PathTraits, shape: Shape): PathDeclaration<unknown> {
-  return definePath(pattern, {
+function initPath(pattern: string, deps: Target, traits: CorePathTraits, shape: Shape): PathDeclaration<unknown> {
+  return defineCorePath(pattern, {
     fields: initFields,
     help: { synopsis: 'Starts, reads or cancels a rekey, which replaces the key shares.' },
     onSecondary: 'serve',
@@ -218,7 +220,7 @@ function initPath(pattern: string, deps: Target, traits: PathTraits, shape: Shap
 }
 
 function updatePath(pattern: string, deps: Target, traits: object, shape: Shape): PathDeclaration<unknown> {
-  return definePath(pattern, {
+  return defineCorePath(pattern, {
     fields: shareFields,
     help: { synopsis: 'Submits a current key share to authorize the rekey.' },
     onSecondary: 'serve',
@@ -254,7 +256,7 @@ function verifyPath(pattern: string, deps: Target, traits: object, shape: Shape)
     n: shares,
     progress,
   });
-  return definePath(pattern, {
+  return defineCorePath(pattern, {
     fields: shareFields,
     help: { synopsis: 'Submits a new key share to verify the rekey.' },
     onSecondary: 'serve',
@@ -292,7 +294,7 @@ function verifyPath(pattern: string, deps: Target, traits: object, shape: Shape)
 }
 
 function backupPath(pattern: string, { rekey, backupKey }: Target, traits: object): PathDeclaration<unknown> {
-  return definePath(pattern, {
+  return defineCorePath(pattern, {
     fields: {},
     help: { synopsis: 'Reads or deletes the backup of the PGP-encrypted shares from the last rekey.' },
     onSecondary: 'reject',
@@ -326,7 +328,7 @@ const OLD_TRAITS = {
   enabledByListener: 'unauthenticated-rekey',
   hidden: true,
   neverWrapped: true,
-} as const satisfies PathTraits;
+} as const satisfies CorePathTraits;
 
 /**
  * `sys/rotate/root/…` and `sys/rotate/recovery/…`, and the older `sys/rekey/…` and `sys/rekey-recovery-key/…`, which a

@@ -1,3 +1,4 @@
+import type { CorePath } from '@coffer/core-api';
 import { jest } from '@jest/globals';
 import { systemRandom } from '@coffer/kernel';
 import { combine, split } from '@coffer/barrier';
@@ -252,7 +253,8 @@ describe('sys/rekey and sys/generate-root', () => {
     const { call, paths } = world();
     expect((await call('read', 'rekey/init'))?.bare).toBe(true);
     expect(await outcome(call('read', 'generate-root/attempt'))).toMatchObject({ started: false, otp_length: 28 });
-    const opened = paths.filter(({ enabledByListener }) => enabledByListener !== undefined);
+    const all: readonly CorePath<unknown>[] = paths;
+    const opened = all.filter(({ enabledByListener }) => enabledByListener !== undefined);
     expect(opened.map(({ pattern, enabledByListener }) => `${pattern}: ${String(enabledByListener)}`)).toEqual([
       'rekey/init: unauthenticated-rekey',
       'rekey/update: unauthenticated-rekey',

@@ -1,4 +1,4 @@
-import { definePath } from '@coffer/sdk';
+import { defineCorePath } from '@coffer/core-define-part';
 import type { PathDeclaration } from '@coffer/sdk';
 import type { NodeOperations, SealBackends } from '../node-operations.ts';
 
@@ -24,7 +24,7 @@ function sealBackendData({ backends, fullyWrapped }: SealBackends): Record<strin
 /** `sys/seal-backend-status`: whether what unseals this node is there. */
 export function sealBackendPaths(node: Pick<NodeOperations, 'sealServices'>): readonly PathDeclaration<unknown>[] {
   return [
-    definePath('seal-backend-status', {
+    defineCorePath('seal-backend-status', {
       fields: {},
       help: { synopsis: 'Returns the health of each auto-unseal backend, as seen by this node.' },
       unauthenticated: true,

@@ -1,5 +1,6 @@
+import { defineCorePath } from '@coffer/core-define-part';
 import { Secret, parseBase64, wipe } from '@coffer/kernel';
-import { RequestError, badRequest, definePath, field, isFipsMode, returns } from '@coffer/sdk';
+import { RequestError, badRequest, field, isFipsMode, returns } from '@coffer/sdk';
 import type { DataOf, PathDeclaration, Request } from '@coffer/sdk';
 import type { SealStatus } from '@coffer/barrier';
 import { StorageError } from '@coffer/storage';
@@ -120,7 +121,7 @@ function refuseOthers(sent: InitFields, { type, recoverySeal }: SealStatus): voi
 }
 
 function initPath(node: NodeOperations): PathDeclaration<unknown> {
-  return definePath('init', {
+  return defineCorePath('init', {
     fields: {
       secret_shares: field.int('Number of shares to split the unseal key into.', { default: 0 }),
       secret_threshold: field.int('Number of shares required to unseal.', { default: 0 }),
@@ -169,7 +170,7 @@ function initPath(node: NodeOperations): PathDeclaration<unknown> {
 }
 
 function unsealPath(node: NodeOperations): PathDeclaration<unknown> {
-  return definePath('unseal', {
+  return defineCorePath('unseal', {
     fields: {
       key: field.string('An unseal key share, in hex or base64.', { secret: true }),
       reset: field.bool('Discard the shares submitted so far.', { default: false }),
@@ -207,7 +208,7 @@ function unsealPath(node: NodeOperations): PathDeclaration<unknown> {
 }
 
 function sealPath(node: NodeOperations): PathDeclaration<unknown> {
-  return definePath('seal', {
+  return defineCorePath('seal', {
     fields: {},
     help: { synopsis: 'Seals this node, discarding its keys from memory.' },
     sudo: true,
@@ -226,7 +227,7 @@ function sealPath(node: NodeOperations): PathDeclaration<unknown> {
 }
 
 function stepDownPath(node: NodeOperations): PathDeclaration<unknown> {
-  return definePath('step-down', {
+  return defineCorePath('step-down', {
     fields: {},
     help: { synopsis: 'Makes the active node give up leadership to a standby.' },
     sudo: true,

@@ -1,5 +1,6 @@
+import { defineCorePath } from '@coffer/core-define-part';
 import { canonicalMountType, withEndSlash } from '@coffer/kernel';
-import { RequestError, definePath, field, returns, wantsDetails } from '@coffer/sdk';
+import { RequestError, field, returns, wantsDetails } from '@coffer/sdk';
 import type { Infer, PathDeclaration } from '@coffer/sdk';
 import { coreContext, hasCapability, isVisible, resultantAclOf } from '@coffer/core-authorizer';
 import { isNowhere, prefixOf } from '@coffer/core-router';
@@ -20,7 +21,7 @@ export interface InternalUiDeps {
 /** Clients ask here before what they were called for: one use of a token must do for both. */
 const forAnybody = { unauthenticated: true, optionalToken: true, keepsUseCount: true } as const;
 
-const resultantAclPath = definePath('internal/ui/resultant-acl', {
+const resultantAclPath = defineCorePath('internal/ui/resultant-acl', {
   fields: {},
   help: { synopsis: "Returns the caller's effective ACL, merged from all its policies." },
   rootNamespaceOnly: false,
@@ -39,7 +40,7 @@ const resultantAclPath = definePath('internal/ui/resultant-acl', {
 });
 
 const namespacesPath = (deps: InternalUiDeps): PathDeclaration<unknown> =>
-  definePath('internal/ui/namespaces', {
+  defineCorePath('internal/ui/namespaces', {
     fields: {},
     help: { synopsis: 'Lists the child namespaces that the caller may see.' },
     rootNamespaceOnly: false,
@@ -63,7 +64,7 @@ const namespacesPath = (deps: InternalUiDeps): PathDeclaration<unknown> =>
 /** `sys/internal/ui/…`: what the caller may see; the CLI asks here before every KV access. */
 export function internalUiPaths(deps: InternalUiDeps): readonly PathDeclaration<unknown>[] {
   return [
-    definePath('internal/ui/mounts', {
+    defineCorePath('internal/ui/mounts', {
       fields: {},
       help: { synopsis: 'The mounts that the caller may see.' },
       rootNamespaceOnly: false,
@@ -78,7 +79,7 @@ export function internalUiPaths(deps: InternalUiDeps): readonly PathDeclaration<
         },
       },
     }),
-    definePath('internal/ui/mounts/:path+', {
+    defineCorePath('internal/ui/mounts/:path+', {
       fields: { path: field.name('A path in the mount.') },
       help: { synopsis: 'Returns the mount that contains a path, if the caller has access to it.' },
       rootNamespaceOnly: false,

@@ -1,3 +1,4 @@
+import { defineCorePath } from '@coffer/core-define-part';
 import { matchesAny } from '@coffer/glob';
 import { loginName, loginNameOf, parseDurationSeconds, withoutEndSlashes } from '@coffer/kernel';
 import {
@@ -5,7 +6,6 @@ import {
   RequestError,
   badRequest,
   commonCidrs,
-  definePath,
   field,
   foldName,
   policyNames,
@@ -425,7 +425,7 @@ async function withRole(
 
 export function createPaths(deps: TokenEngineDeps): readonly PathDeclaration<null>[] {
   return [
-    definePath('create', {
+    defineCorePath('create', {
       fields: fieldsWithoutRole,
       dependsOn,
       previewToken: (_: null, sent, context) => preview(deps, withoutRole(sent, context, false)),
@@ -439,7 +439,7 @@ export function createPaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
         handler: (_: null, sent, context) => create(deps, withoutRole(sent, context, false)),
       },
     }),
-    definePath('create-orphan', {
+    defineCorePath('create-orphan', {
       fields: fieldsWithoutRole,
       dependsOn,
       previewToken: (_: null, sent, context) => preview(deps, withoutRole(sent, context, true)),
@@ -456,7 +456,7 @@ export function createPaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
         handler: (_: null, sent, context) => create(deps, withoutRole(sent, context, true)),
       },
     }),
-    definePath('create/:role_name', {
+    defineCorePath('create/:role_name', {
       fields: {
         ...createFields,
         no_parent: { ...createFields.no_parent, usedBy: [] },

@@ -1,9 +1,10 @@
 import { coreContext, needRootToken } from '@coffer/core-authorizer';
+import { defineCorePath } from '@coffer/core-define-part';
 import { askEngine } from '@coffer/core-engine-host';
 import { MountView } from '@coffer/core-records';
 import type { TokenEntry } from '@coffer/core-api';
 import { Secret } from '@coffer/kernel';
-import { ROOT_NAMESPACE, badRequest, definePath, field, policyNames, returns } from '@coffer/sdk';
+import { ROOT_NAMESPACE, badRequest, field, policyNames, returns } from '@coffer/sdk';
 import type { FieldValues, PathDeclaration, RequestContext } from '@coffer/sdk';
 import type { TokenEngineDeps } from './deps.ts';
 import { importedResponse } from './imported-response.ts';
@@ -84,7 +85,7 @@ async function internalOf(
 }
 
 const tokenPath = (deps: TokenEngineDeps): PathDeclaration<null> =>
-  definePath('import', {
+  defineCorePath('import', {
     fields,
     help: { synopsis: 'Imports a token that another server issued.', description },
     sudo: true,
@@ -119,7 +120,7 @@ const tokenPath = (deps: TokenEngineDeps): PathDeclaration<null> =>
 
 /** The token itself cannot write its entries: that would spend its uses, and its bound CIDRs would apply. */
 const cubbyholePath = (deps: TokenEngineDeps): PathDeclaration<null> =>
-  definePath('import/cubbyhole', {
+  defineCorePath('import/cubbyhole', {
     fields: {
       id: fields.id,
       expire_time: field.time('When the token expires. After that time, nothing is imported.', { default: 0 }),

@@ -1,5 +1,6 @@
+import { defineCorePath } from '@coffer/core-define-part';
 import { clientName } from '@coffer/kernel';
-import { RequestError, badRequest, definePath, field, returns, wantsDetails } from '@coffer/sdk';
+import { RequestError, badRequest, field, returns, wantsDetails } from '@coffer/sdk';
 import type { DataOf, PathDeclaration, RequestContext, ResponseOf } from '@coffer/sdk';
 import type { TokenEntry } from '@coffer/core-api';
 import { NO_ENTITY } from '@coffer/core-authorizer';
@@ -85,7 +86,7 @@ export function lookupPaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
     handler: (_: null, _fields: object, context: RequestContext) => byText('', context),
   };
   return [
-    definePath('lookup', {
+    defineCorePath('lookup', {
       fields: lookupFields,
       help: { synopsis: 'Returns the properties of a token.' },
       namespaceOf: 'token',
@@ -93,7 +94,7 @@ export function lookupPaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
       read: lookup,
       update: lookup,
     }),
-    definePath('lookup-self', {
+    defineCorePath('lookup-self', {
       fields: { token: field.string('Ignored: the calling token is looked up.', { secret: true, usedBy: [] }) },
       help: { synopsis: 'Returns the properties of the calling token.' },
       namespaceOf: 'caller',
@@ -101,7 +102,7 @@ export function lookupPaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
       read: lookupSelf,
       update: lookupSelf,
     }),
-    definePath('lookup-accessor', {
+    defineCorePath('lookup-accessor', {
       fields: { accessor: field.string('Accessor of the token.', { default: '' }) },
       help: { synopsis: 'Returns the properties of a token, given its accessor.' },
       effect: 'ordinary',
@@ -121,7 +122,7 @@ export function lookupPaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
         },
       },
     }),
-    definePath('accessors', {
+    defineCorePath('accessors', {
       fields: {},
       help: { synopsis: 'Lists the accessors of all tokens.' },
       sudo: true,

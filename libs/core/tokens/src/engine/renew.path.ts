@@ -1,4 +1,5 @@
-import { RequestError, badRequest, definePath, field, returns } from '@coffer/sdk';
+import { defineCorePath } from '@coffer/core-define-part';
+import { RequestError, badRequest, field, returns } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, ResponseWith } from '@coffer/sdk';
 import { coreContext } from '@coffer/core-authorizer';
 import { askAgain, decideTtl } from '@coffer/core-engine-host';
@@ -112,7 +113,7 @@ export function renewPaths(deps: TokenEngineDeps): readonly PathDeclaration<null
     return renew(deps, entry, text, seconds, context);
   };
   return [
-    definePath('renew', {
+    defineCorePath('renew', {
       fields: { token: field.string('The token to renew.', { default: '', secret: true }), increment },
       help: { synopsis: 'Renews a token.' },
       effect: 'ordinary',
@@ -125,7 +126,7 @@ export function renewPaths(deps: TokenEngineDeps): readonly PathDeclaration<null
         handler: (_: null, { token, increment: seconds }, context) => byText(token, seconds, context),
       },
     }),
-    definePath('renew-self', {
+    defineCorePath('renew-self', {
       fields: {
         token: field.string('Ignored: the calling token is renewed.', { secret: true, usedBy: [] }),
         increment,
@@ -142,7 +143,7 @@ export function renewPaths(deps: TokenEngineDeps): readonly PathDeclaration<null
         handler: (_: null, { increment: seconds }, context) => byText(ownToken(context), seconds, context),
       },
     }),
-    definePath('renew-accessor', {
+    defineCorePath('renew-accessor', {
       fields: { accessor: field.string('Accessor of the token.', { default: '' }), increment },
       help: { synopsis: 'Renews a token, by its accessor.' },
       effect: 'ordinary',

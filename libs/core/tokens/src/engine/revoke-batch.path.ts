@@ -1,7 +1,8 @@
 import { coreContext, rationRevocation } from '@coffer/core-authorizer';
 import type { BatchLeaseScope } from '@coffer/core-api';
+import { defineCorePath } from '@coffer/core-define-part';
 import { namespaceIdOf } from '@coffer/core-records';
-import { RequestError, badRequest, definePath, field, returns, wantsConfirmation } from '@coffer/sdk';
+import { RequestError, badRequest, field, returns, wantsConfirmation } from '@coffer/sdk';
 import type { FieldValues, PathDeclaration, RequestContext } from '@coffer/sdk';
 import type { RunTask } from '../token-tasks.ts';
 import type { TokenEngineDeps } from './deps.ts';
@@ -88,7 +89,7 @@ async function revokeByTime(deps: TokenEngineDeps, sent: Sent, context: RequestC
 
 /** `auth/token/revoke-batch`. */
 export const revokeBatchPath = (deps: TokenEngineDeps): PathDeclaration<null> =>
-  definePath('revoke-batch', {
+  defineCorePath('revoke-batch', {
     fields,
     help: { synopsis: 'Revokes batch tokens and their leases, by ID or by entity and issue time.' },
     sudo: true,

@@ -1,8 +1,9 @@
+import { defineCorePath } from '@coffer/core-define-part';
 import { Secret } from '@coffer/kernel';
 import { coreContext, hasSudo } from '@coffer/core-authorizer';
 import { isDrawnServiceToken, namespaceIdOf } from '@coffer/core-records';
 import type { RevokedTokens, TokenEntry } from '@coffer/core-api';
-import { ROOT_NAMESPACE, RequestError, badRequest, definePath, field, returns, wantsConfirmation } from '@coffer/sdk';
+import { ROOT_NAMESPACE, RequestError, badRequest, field, returns, wantsConfirmation } from '@coffer/sdk';
 import type { PathDeclaration, RequestContext, ResponseWith } from '@coffer/sdk';
 import { BATCH_PREFIX } from '../batch-tokens.ts';
 import { isLeadLost } from '../lead-lost.ts';
@@ -123,7 +124,7 @@ async function revokeAccessor(
 
 export function revokePaths(deps: TokenEngineDeps): readonly PathDeclaration<null>[] {
   return [
-    definePath('revoke', {
+    defineCorePath('revoke', {
       fields: { token: field.string('The token to revoke.', { default: '', secret: true }), batch },
       help: { synopsis: 'Revokes a token, its child tokens and their leases.' },
       effect: 'revocation',
@@ -134,7 +135,7 @@ export function revokePaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
         handler: (_: null, sent, context) => revoke(deps, sent.token, sent.batch, context),
       },
     }),
-    definePath('revoke-self', {
+    defineCorePath('revoke-self', {
       fields: { token: field.string('Ignored: the calling token is revoked.', { secret: true, usedBy: [] }), batch },
       help: { synopsis: 'Revokes the calling token, its child tokens and their leases.' },
       effect: 'revocation',
@@ -146,7 +147,7 @@ export function revokePaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
         handler: (_: null, sent, context) => revokeSelf(deps, sent.batch, context),
       },
     }),
-    definePath('revoke-orphan', {
+    defineCorePath('revoke-orphan', {
       fields: { token: field.string('The token to revoke.', { default: '', secret: true }) },
       help: { synopsis: 'Revokes a token; its children become orphans.' },
       effect: 'revocation',
@@ -166,7 +167,7 @@ export function revokePaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
         },
       },
     }),
-    definePath('revoke-accessor', {
+    defineCorePath('revoke-accessor', {
       fields: { accessor: field.string('Accessor of the token.', { default: '' }) },
       help: { synopsis: 'Revokes a token, its child tokens and their leases, given its accessor.' },
       effect: 'revocation',

@@ -1,6 +1,7 @@
 import { coreContext } from '@coffer/core-authorizer';
+import { defineCorePath } from '@coffer/core-define-part';
 import { addressOf, askedPaths } from '@coffer/core-policies/analysis';
-import { RequestError, badRequest, definePath, field } from '@coffer/sdk';
+import { RequestError, badRequest, field } from '@coffer/sdk';
 import type { JsonObject, PathDeclaration } from '@coffer/sdk';
 import type { AccessReview } from '../review/access-review.ts';
 import type { Asked } from './explain.ts';
@@ -18,7 +19,7 @@ export interface Explanations {
 
 /** `sys/internal/explain`: why a request is allowed or refused. */
 export const explainPaths: readonly PathDeclaration<Explanations>[] = [
-  definePath('internal/explain', {
+  defineCorePath('internal/explain', {
     fields: {
       path: field.string('The path of the request.', { required: true }),
       operation: field.string('The operation. "write" means create and update.', {

@@ -1,7 +1,7 @@
-import type { PathDeclaration } from '@coffer/sdk';
+import type { CorePath } from '@coffer/core-api';
 import type { Told } from './explainer.ts';
 
-type Traits = Pick<PathDeclaration, 'alsoNeeds' | 'unauthenticated'>;
+type Traits = Pick<CorePath, 'alsoNeeds' | 'unauthenticated'>;
 
 /** Marks an explanation as uncertain if the path's handler checks more than the decision does. See `alsoNeeds`. */
 export function withUncertainty(told: Told, { alsoNeeds, unauthenticated }: Traits = {}): Told {

@@ -1,6 +1,6 @@
 /* The routes through which a client can give itself more access. */
-import type { LiveMount, Router } from '@coffer/core-api';
-import type { NamespaceRef, PathDeclaration } from '@coffer/sdk';
+import type { CorePath, LiveMount, Router } from '@coffer/core-api';
+import type { NamespaceRef } from '@coffer/sdk';
 
 /**
  * Which objects of a route matter. `access`: those of other clients that have the access. `policies`: also any whose
@@ -10,7 +10,7 @@ type Scope = 'all' | 'access' | 'policies' | 'entity' | 'policy' | 'sudo';
 
 export interface EscalationRoute {
   readonly namespace: NamespaceRef;
-  readonly declared: PathDeclaration<unknown>;
+  readonly declared: CorePath<unknown>;
   /** The path before the name of an object, or all of it. */
   readonly before: string;
   /** The path after the name. Undefined if it has none. */

@@ -1,5 +1,6 @@
 import { coreContext, reauthorize } from '@coffer/core-authorizer';
-import { badRequest, definePath, returns } from '@coffer/sdk';
+import { defineCorePath } from '@coffer/core-define-part';
+import { badRequest, returns } from '@coffer/sdk';
 import type { FieldValues, PathDeclaration, RawResponse, RequestContext } from '@coffer/sdk';
 import type { AccessReview } from './access-review.ts';
 import { accessOf } from './of.ts';
@@ -34,7 +35,7 @@ const TRAITS = {
 } as const;
 
 export const reviewPaths: readonly PathDeclaration<AccessReview>[] = [
-  definePath('access/who', {
+  defineCorePath('access/who', {
     ...TRAITS,
     fields: WHO_FIELDS,
     auditPublicFields: ['path', 'capability', 'format'],
@@ -48,7 +49,7 @@ export const reviewPaths: readonly PathDeclaration<AccessReview>[] = [
         respond(review, fields, context, (report) => who(report, fields.path ?? '')),
     },
   }),
-  definePath('access/of', {
+  defineCorePath('access/of', {
     ...TRAITS,
     fields: OF_FIELDS,
     auditPublicFields: ['path', 'capability', 'format'],

@@ -1,13 +1,14 @@
 import { accessWithOnly, coreContext } from '@coffer/core-authorizer';
+import { defineCorePath } from '@coffer/core-define-part';
 import { IMMUTABLE, addressOf, askedPaths } from '@coffer/core-policies/analysis';
-import { RequestError, badRequest, definePath, field, foldName, policyText } from '@coffer/sdk';
+import { RequestError, badRequest, field, foldName, policyText } from '@coffer/sdk';
 import type { PathDeclaration } from '@coffer/sdk';
 import type { PolicyTrial } from './policy-trial.ts';
 import { trialResponse } from './responses.ts';
 
 /** `sys/policies/trial/acl/NAME`: what a change of a policy would do. */
 export const policyTrialPaths: readonly PathDeclaration<PolicyTrial>[] = [
-  definePath('policies/trial/acl/:name+', {
+  defineCorePath('policies/trial/acl/:name+', {
     fields: {
       name: field.name('Name of the policy.', { spelling: 'folded' }),
       policy: field.string('The proposed policy. Empty simulates deleting it.', {

@@ -1,8 +1,9 @@
+import { defineCorePath } from '@coffer/core-define-part';
 import { IMMUTABLE, isDeny, parsePolicy } from '@coffer/core-policies/analysis';
 import { USAGE_COVERAGE, USAGE_FIELDS } from '@coffer/feature-usage';
 import type { UsageGroup, UsagePeriod, UsageScan } from '@coffer/feature-usage';
 import { clientName, isoTime } from '@coffer/kernel';
-import { RequestError, badRequest, definePath, field, policyText, returns, schema } from '@coffer/sdk';
+import { RequestError, badRequest, field, policyText, returns, schema } from '@coffer/sdk';
 import type { Infer, OrdinaryAccess, PathDeclaration, RequestContext } from '@coffer/sdk';
 import type { Narrowed } from './narrow-rules.ts';
 import { INCOMPLETE, doubtAboutTime } from './observation.ts';
@@ -149,7 +150,7 @@ async function report<Edit extends { readonly text: string }>(
 
 /** Whether it is safe to tighten a policy. */
 export const policyUsagePaths: readonly PathDeclaration<PolicyUsageDeps>[] = [
-  definePath('internal/audit/policy-usage/:name+', {
+  defineCorePath('internal/audit/policy-usage/:name+', {
     fields: {
       name: NAME,
       exact_paths: field.bool('Replace wildcards by the paths that were used.', { default: false }),
@@ -186,7 +187,7 @@ export const policyUsagePaths: readonly PathDeclaration<PolicyUsageDeps>[] = [
       },
     },
   }),
-  definePath('internal/audit/policy-replay/:name+', {
+  defineCorePath('internal/audit/policy-replay/:name+', {
     fields: {
       name: NAME,
       policy: field.string('The edited policy. Empty simulates deleting it.', {

@@ -1,11 +1,12 @@
 import { coreContext } from '@coffer/core-authorizer';
-import { definePath, returns } from '@coffer/sdk';
+import { defineCorePath } from '@coffer/core-define-part';
+import { returns } from '@coffer/sdk';
 import type { PathDeclaration } from '@coffer/sdk';
 import type { IncidentService } from '../incident-service.ts';
 import { Offboarding } from './offboarding.ts';
 import { REMOVAL_FIELDS, REMOVAL_REPORT } from './removal-schema.ts';
 
-export const removePath: PathDeclaration<IncidentService> = definePath('access/remove', {
+export const removePath: PathDeclaration<IncidentService> = defineCorePath('access/remove', {
   fields: REMOVAL_FIELDS,
   help: {
     synopsis: "Previews or ends a person's logins, tokens, leases, memberships and pending requests.",

@@ -1,7 +1,8 @@
 import { isIP } from 'node:net';
+import { defineCorePath } from '@coffer/core-define-part';
 import { asFolder, assert } from '@coffer/kernel';
 import { coreContext, reauthorize } from '@coffer/core-authorizer';
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { badRequest, field } from '@coffer/sdk';
 import type { Infer, PathDeclaration, ResponseOf } from '@coffer/sdk';
 import { eventsOf } from './entry-events.ts';
 import type { EntryFilter } from './entry-filter.ts';
@@ -20,7 +21,7 @@ const LIMIT_MAX = 1000;
  * that somebody found in a paste. It needs `sudo`, as the list of devices does: it tells what everybody does.
  */
 export const logSearchPaths: readonly PathDeclaration<LogSearch>[] = [
-  definePath('internal/audit/search', {
+  defineCorePath('internal/audit/search', {
     fields: {
       start_time: field.time('Start of the time range, in RFC 3339 or Unix seconds.'),
       end_time: field.time('End of the time range.'),

@@ -1,3 +1,4 @@
+import type { CorePathTraits } from '@coffer/core-api';
 import { definePath, field } from '@coffer/sdk';
 import type { AuthMethodType, PathDeclaration, PathTraits, ServerTraits } from '@coffer/sdk';
 import { checkPlugin } from './check-plugin.ts';
@@ -78,7 +79,7 @@ it.each(
     alsoNeeds: 'more',
     protocolParameters: /^state$/,
     toleratedParameters: () => [],
-  } satisfies Required<ServerTraits>),
+  } satisfies CorePathTraits & Required<ServerTraits>),
 )("rejects the server's trait %s", (name, value) => {
   expect(() => check([path('a', { [name]: value })])).toThrow(`declares ${name}, which an external plugin cannot have`);
 });

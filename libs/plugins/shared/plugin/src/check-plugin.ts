@@ -1,5 +1,6 @@
+import type { CorePathTraits } from '@coffer/core-api';
 import { PathTable } from '@coffer/sdk';
-import type { AuthMethodType, PathTraits } from '@coffer/sdk';
+import type { AuthMethodType } from '@coffer/sdk';
 import type { Plugin } from './plugin.ts';
 import { specialPaths } from './special-paths.ts';
 
@@ -8,7 +9,7 @@ const REMOVE = 'remove it';
 
 /** What to do instead of each trait. The compiler rejects a new trait that is missing here. */
 const TRAITS: Readonly<
-  Record<keyof PathTraits | 'actsAs' | 'otherPaths' | 'storedPaths' | 'preview', string | undefined>
+  Record<keyof CorePathTraits | 'actsAs' | 'otherPaths' | 'storedPaths' | 'preview', string | undefined>
 > = {
   unauthenticated: SUPPORTED,
   sudo: SUPPORTED,
@@ -84,7 +85,7 @@ export function checkPlugin<E>(plugin: Plugin<E>): void {
   for (const path of type.paths) {
     const declares = `path "${path.pattern}" declares`;
     for (const [name, remedy] of Object.entries(TRAITS))
-      if (remedy !== SUPPORTED && path[name as keyof typeof TRAITS])
+      if (remedy !== SUPPORTED && Reflect.get(path, name))
         problems.push(`${declares} ${name}, which an external plugin cannot have: ${remedy}`);
     if (Object.values(path.operations).some(({ removes }) => removes))
       problems.push(`${declares} removes, which an external plugin cannot have: ${REMOVE}`);

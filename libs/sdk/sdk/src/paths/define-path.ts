@@ -1,20 +1,13 @@
 import { assert } from '@coffer/kernel';
 import type { Fields } from '../fields/field.ts';
-import type {
-  DeclaredOperation,
-  OperationDeclaration,
-  PathDeclaration,
-  PathSpec,
-  PathTraits,
-  TypedOperation,
-} from './path.ts';
+import type { DeclaredOperation, OperationDeclaration, PathDeclaration, PathSpec, TypedOperation } from './path.ts';
 import type { Operation } from '../request.ts';
 import type { AnyData } from '../responses/returns.ts';
 
 const DECLARED: readonly DeclaredOperation[] = ['read', 'head', 'update', 'patch', 'delete', 'list', 'scan'];
 
 /** A `PathSpec` with the type of each operation's data. */
-interface TypedPathSpec<E, F extends Fields, R, U, P, D, L, S> extends Omit<PathSpec<E, F>, DeclaredOperation> {
+export interface TypedPathSpec<E, F extends Fields, R, U, P, D, L, S> extends Omit<PathSpec<E, F>, DeclaredOperation> {
   readonly read?: TypedOperation<E, F, R>;
   readonly head?: OperationDeclaration<E, F>;
   readonly update?: TypedOperation<E, F, U>;
@@ -63,74 +56,13 @@ export function definePath<E, const F extends Fields>(pattern: string, spec: Pat
     // The handler's precise field types are checked where it is declared; the table forgets them.
     if (declared) operations[operation] = declared as unknown as OperationDeclaration<E, Fields>;
   }
-  const { fields, help, exists, target, dependsOn, review, previewToken, preview, actsAs, otherPaths, storedPaths } =
-    spec;
-  const traits: PathTraits = spec;
+  // All other members stay, also the traits that only `defineCorePath` knows.
+  const members = Object.entries(spec).filter(
+    ([name, value]) => value !== undefined && !DECLARED.includes(name as DeclaredOperation),
+  );
   return Object.freeze({
-    ...pickTraits(traits),
+    ...Object.fromEntries(members),
     pattern,
-    fields,
-    help,
     operations: Object.freeze(operations),
-    ...(exists ? { exists: exists as unknown as NonNullable<PathDeclaration<E>['exists']> } : {}),
-    ...(target === undefined ? {} : { target: target as unknown as NonNullable<PathDeclaration<E>['target']> }),
-    ...(dependsOn ? { dependsOn: dependsOn as unknown as NonNullable<PathDeclaration<E>['dependsOn']> } : {}),
-    ...(review ? { review: review as unknown as NonNullable<PathDeclaration<E>['review']> } : {}),
-    ...(previewToken && { previewToken: previewToken as unknown as NonNullable<PathDeclaration<E>['previewToken']> }),
-    ...(preview ? { preview: preview as unknown as NonNullable<PathDeclaration<E>['preview']> } : {}),
-    ...(actsAs ? { actsAs: actsAs as unknown as NonNullable<PathDeclaration<E>['actsAs']> } : {}),
-    ...(otherPaths ? { otherPaths } : {}),
-    ...(storedPaths ? { storedPaths: storedPaths as unknown as NonNullable<PathDeclaration<E>['storedPaths']> } : {}),
-  });
-}
-
-/** All of them: the compiler refuses a trait that is missing here. */
-const TRAITS: Readonly<Record<keyof PathTraits, true>> = {
-  effect: true,
-  whileLocked: true,
-  unauthenticated: true,
-  bodyBytesMax: true,
-  optionalToken: true,
-  enabledByListener: true,
-  openedToAllBy: true,
-  sudo: true,
-  whileSealed: true,
-  noopWhileSealed: true,
-  clientCertificates: true,
-  login: true,
-  delegatedLogin: true,
-  rawBody: true,
-  streamedBody: true,
-  anyPatch: true,
-  headers: true,
-  answerHeaders: true,
-  work: true,
-  localLogin: true,
-  neverWrapped: true,
-  answerDespiteAuditFailure: true,
-  serveDespiteAuditFailure: true,
-  keepsUseCount: true,
-  arbitraryFields: true,
-  moreFields: true,
-  auditPublicFields: true,
-  secretAnswer: true,
-  issues: true,
-  hidden: true,
-  rootNamespaceOnly: true,
-  sinceFormat: true,
-  publicOperations: true,
-  protocolParameters: true,
-  toleratedParameters: true,
-  onSecondary: true,
-  awaitsServingSites: true,
-  onFullDisk: true,
-  namespaceOf: true,
-  harmless: true,
-  checksOtherPaths: true,
-  alsoNeeds: true,
-};
-
-function pickTraits(spec: PathTraits): PathTraits {
-  const names = Object.keys(TRAITS) as (keyof PathTraits)[];
-  return Object.fromEntries(names.flatMap((name) => (spec[name] === undefined ? [] : [[name, spec[name]]])));
+  }) as PathDeclaration<E>;
 }

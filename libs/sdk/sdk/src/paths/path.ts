@@ -3,7 +3,7 @@ import type { RequestContext } from '../context.ts';
 import type { DelegatedLogin, DelegationContext } from '../delegated-login.ts';
 import type { IssuedCredential } from './issued-credential.ts';
 import type { Fields, FieldValues } from '../fields/field.ts';
-import type { ListenerOpening, Operation, Request } from '../request.ts';
+import type { Operation, Request } from '../request.ts';
 import type { Response } from '../response.ts';
 import type { AnyData, ResponseDeclaration, ResponseWith } from '../responses/returns.ts';
 import type { ReadableView } from '../storage-view.ts';
@@ -82,7 +82,7 @@ export interface TypedOperation<E, F extends Fields, D = AnyData> extends Omit<
   ) => MaybePromise<ResponseWith<NoInfer<D>> | undefined>;
 }
 
-/** What is special about a path is said here and nowhere else. */
+/** What is special about a path of an engine. The core's own paths have further traits. */
 export interface PathTraits extends ServerTraits {
   /** The effect of its writes. The server treats all writes of an external plugin as the default. */
   readonly effect?: WriteEffect;
@@ -95,26 +95,8 @@ export interface PathTraits extends ServerTraits {
   readonly unauthenticated?: boolean;
   /** Beside `unauthenticated`: the largest body in bytes, for a credential that can exceed the usual 64 KiB. */
   readonly bodyBytesMax?: number;
-  /** Beside `unauthenticated`: who sends a token all the same is known by it as on any other path, or refused. */
-  readonly optionalToken?: boolean;
-  /** Served without a token by listeners whose settings open it; elsewhere it is a path like others. */
-  readonly enabledByListener?: ListenerOpening;
-  /**
-   * Served to anybody, sealed or not, by listeners whose settings open it; elsewhere it is a path like others. Of
-   * `sys/` alone.
-   */
-  readonly openedToAllBy?: ListenerOpening;
   /** The policy must grant `sudo` besides. `true`: for all operations. */
   readonly sudo?: boolean | readonly Operation[];
-  /**
-   * Served while the node is sealed or not initialised. Of `sys/` alone, as the next: a sealed node has no other
-   * mounts.
-   */
-  readonly whileSealed?: boolean;
-  /**
-   * Brings the node to where it is while sealed: a sealed node answers 204 to whoever asks for it, and does nothing.
-   */
-  readonly noopWhileSealed?: boolean;
   /**
    * Its handlers look at `Connection.clientCertificates`: listeners ask clients for certificates while such a path is
    * mounted.
@@ -143,8 +125,6 @@ export interface PathTraits extends ServerTraits {
    * size, so the handler has one of its own.
    */
   readonly streamedBody?: boolean;
-  /** PATCH takes any JSON, and not merge patches alone: the protocol of the path has a form of its own. */
-  readonly anyPatch?: boolean;
   /**
    * Headers that its handlers read, besides those that the mount lets through. In lower case. Never the client's token.
    */
@@ -163,18 +143,6 @@ export interface PathTraits extends ServerTraits {
   readonly localLogin?: boolean;
   /** The answer is never wrapped. */
   readonly neverWrapped?: boolean;
-  /**
-   * The answer is given even if no audit device could record it, and only that is logged: without it something would be
-   * lost for good, such as new key shares. The request was recorded before.
-   */
-  readonly answerDespiteAuditFailure?: boolean;
-  /**
-   * Served even if no audit device could record it, and only that is logged: it shows no secret, and helps to find or
-   * end the very state in which none works.
-   */
-  readonly serveDespiteAuditFailure?: boolean;
-  /** A token with a use limit does not spend a use here; the handler decides (unwrap). */
-  readonly keepsUseCount?: boolean;
   /** Fields whose names are not declared reach the handler in `context.request.data` (KV version 1, cubbyhole). */
   readonly arbitraryFields?: boolean;
   /**
@@ -194,8 +162,6 @@ export interface PathTraits extends ServerTraits {
   readonly issues?: IssuedCredential | 'lease';
   /** Served, but left out of OpenAPI and of the paths that the help of a mount lists. */
   readonly hidden?: boolean;
-  /** Served in the root namespace only. Below `sys/` that is the default, and `false` opens a path to tenants. */
-  readonly rootNamespaceOnly?: boolean;
 }
 
 /** `help` comes from the declarations, and `create` is an `update` to them. */
