@@ -84,6 +84,16 @@ export function speedOf(name) {
   return weight < 1 ? 'slow' : 'common';
 }
 
+/**
+ * Two sites of three nodes each are slower than all else, so most seeds with peers do without a second cluster.
+ *
+ * @param {{common: string[], peers: string[], allowsAll: boolean}} chosen
+ */
+function affordable(chosen) {
+  if (chosen.peers.length === 0 || chosen.allowsAll) return chosen;
+  return { ...chosen, slow: [], common: chosen.common.filter((name) => name !== 'cut-link') };
+}
+
 const groupOf = (step) => ACTIONS[step.name]?.feature ?? step.name;
 
 /** @param {Step[]} steps @returns {Generator<Step[]>} the boldest cuts first, since each try starts a cluster */
@@ -122,10 +132,11 @@ export class Sequences extends fc.Arbitrary {
       features: fc.shuffledSubarray(features, { minLength: 5, maxLength: 9 }),
       common: fc.shuffledSubarray(common, { minLength: 3, maxLength: 6 }),
       slow: fc.shuffledSubarray(slow, { minLength: 1, maxLength: 2 }),
-      peers: fc.oneof({ weight: 3, arbitrary: fc.constant([]) }, fc.shuffledSubarray(peers, { minLength: 2 })),
+      peers: fc.oneof({ weight: 3, arbitrary: fc.constant([]) }, fc.shuffledSubarray(peers, { minLength: 3 })),
+      allowsAll: oneOf([true, false, false, false]),
       namespaces: oneOf([[''], [''], ['red'], ['red'], ['', 'red']]),
     });
-    this.#source = fc.noBias(choice.chain((chosen) => sequencesOf(chosen, { length, isAvailable })));
+    this.#source = fc.noBias(choice.chain((chosen) => sequencesOf(affordable(chosen), { length, isAvailable })));
   }
 
   generate(random, biasFactor) {

@@ -83,7 +83,6 @@ export const RESTORES = {
   'save-snapshot': { weight: 1, isRoutine: true, excludes: [...NODE_FAULT_NAMES, 'fill-disk'], start: saveSnapshot },
   restore: {
     weight: 1,
-    rollsBack: true,
     canInterrupt: true,
     // The ledger has the same entries after each of these, whichever came first.
     within: ['rotate-root', 'rotate-role', 'rotate-api-key'],

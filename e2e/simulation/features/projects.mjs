@@ -102,7 +102,7 @@ export const projects = {
     /** The request gets no approval, so the checks must find no new access. */
     'appoint-self': {
       args: { user: USERS, role: ['reader', 'approver', 'on-call'] },
-      weight: 1,
+      weight: 3,
       run: onPerson(async (tenant, person, { user, role }) => {
         const token = await tokenOf(tenant, user, isLogin);
         if (!token || rolesOf(tenant, person).includes(role)) return false;

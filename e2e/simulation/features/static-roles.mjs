@@ -41,7 +41,17 @@ export function expectReplacement(tenant) {
   for (const role of tenant.all('static-role')) tenant.update(role, { mayBeReplaced: true });
 }
 
-/** @param {Tenant} tenant @param {import('../ledger.mjs').Entry[]} copies of passwords that a report says are replaced */
+/**
+ * A replacement that has failed stays unfinished until the next rotation, which resumes it.
+ *
+ * @param {Tenant} tenant
+ * @param {import('../client.mjs').Response} response to a rotation of `pair`. It has a body if nothing was rotated
+ */
+function concludeReplacement(tenant, { status }) {
+  if (status === 204) tenant.update(tenant.get('static-role', 'pair'), { mayBeReplaced: false });
+}
+
+/** @param {Tenant} tenant @param {import('../ledger.mjs').Entry[]} copies of passwords that a report calls replaced */
 export function endPasswords(tenant, copies, { endsSessions }) {
   for (const copy of copies) tenant.update(copy, { status: ENDED, isReported: true, endsSessions });
 }
@@ -101,6 +111,7 @@ export const staticRoles = {
         const worked = await database.accepts(inUse);
         const response = await tenant.request('POST', `database/rotate-role/${role}`, {}, { needs: 'database' });
         const { mayBeReplaced } = tenant.update(tenant.get('static-role', role), {});
+        if (role === 'pair') concludeReplacement(tenant, response);
         if (worked && !mayBeReplaced)
           ensure(
             await database.accepts(inUse),
@@ -121,6 +132,7 @@ export const staticRoles = {
           { revoke_former: true },
           { needs: 'database' },
         );
+        concludeReplacement(tenant, response);
         if (isSuccess(response))
           endPasswords(tenant, tenant.all('static-password', { role: 'pair' }), { endsSessions: false });
         return outcomeOf(response);
@@ -145,9 +157,7 @@ export const staticRoles = {
           await checkServed(tenant, role);
       },
       async converge(tenant, role) {
-        if (!role.mayBeReplaced) return;
-        await checkServed(tenant, role);
-        if (role.name === 'pair') tenant.update(role, { mayBeReplaced: false });
+        if (role.mayBeReplaced) await checkServed(tenant, role);
       },
     },
     'static-password': { check: checkCopy, afterRestore: (now) => now },
