@@ -1,11 +1,12 @@
 /* A hook that fails stops its operation before any effect. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { jest } from '@jest/globals';
 import type { Hooks } from '@coffer/core-api';
 import { badRequest } from '@coffer/sdk';
 import type { Operation } from '@coffer/sdk';
 import { InmemBackend } from '@coffer/storage';
 import type { Transaction } from '@coffer/storage';
+import { eventually } from '@coffer/testing';
+import { jest } from '@jest/globals';
 import { wholeNode } from './whole-node.fixture.ts';
 import type { Data, WholeNode } from './whole-node.fixture.ts';
 
@@ -59,10 +60,10 @@ async function expectNoEffect(): Promise<void> {
 
 beforeAll(async () => {
   whole = await wholeNode(backend, 1 << 20);
-  hooks = await whole.node.asRoot((services) => Promise.resolve(services.hooks));
 });
 afterAll(() => whole.close());
 beforeEach(async () => {
+  hooks = await whole.node.asRoot((services) => Promise.resolve(services.hooks));
   team = `team${String(count++)}`;
   await call('update', `sys/namespaces/${team}`);
   await call('update', `${team}/sys/mounts/kv`, { type: 'kv-v2' });
@@ -119,4 +120,12 @@ describe('a hook that fails in the transaction of', () => {
     expect((await call('read', `${team}/kv/data/new`)).status).toBe(404);
     await expectNoEffect();
   });
+});
+
+it('a hook that fails keeps no node from being sealed', async () => {
+  jest.spyOn(hooks, 'sealing').mockImplementation(reject);
+  await call('update', 'sys/seal');
+  await eventually('the node is sealed', () => whole.node.services() === undefined);
+  await whole.unseal();
+  await expectNoEffect();
 });

@@ -547,7 +547,11 @@ export class CofferNode implements NodeOperations, NodeStatus {
 
   /** What parts hold in memory can be stored only while the node has its keys. */
   async #sealInOrder(): Promise<void> {
-    await this.#life.current?.hooks.sealing();
+    try {
+      await this.#life.current?.hooks.sealing();
+    } catch (error) {
+      this.#parts.log.error('a part failed to prepare for sealing', { error });
+    }
     await this.#sealNow();
   }
 

@@ -9,7 +9,10 @@ import type { OwnedObject } from './owners.ts';
 /** A mount without an accessor was already gone when it was asked for, as when a request is repeated. */
 export type DisabledMount = Pick<MountEntry, 'namespace' | 'path'> & Partial<Pick<MountEntry, 'accessor'>>;
 
-/** A write or a deletion in a mount. The mount's type says which secret the event is about. */
+/**
+ * A write or a deletion in a mount, whose type says which secret the event is about. One that is gone with all its
+ * versions has an event of the type `SecretTree.events.removed`, at its `deletePath`.
+ */
 export interface SecretChange {
   readonly from: EventOrigin;
   readonly event: MountEvent;
@@ -69,6 +72,6 @@ export interface Hooks {
   nodesLeaving(isLeaving: (nodeId: string) => boolean): MaybePromise<void>;
   /** What `nodesLeaving` announced has failed. */
   nodesStaying(isStaying: (nodeId: string) => boolean): MaybePromise<void>;
-  /** This node is about to be sealed, and still has its keys. It must not throw, nor take long. */
+  /** This node is about to be sealed, and still has its keys. It waits for this hook, but is sealed if that fails. */
   sealing(): MaybePromise<void>;
 }
