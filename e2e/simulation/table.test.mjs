@@ -18,7 +18,7 @@ const words = (text) => text.trim().split(/\s+/);
 const WITHOUT_ACTIONS = {
   'it stores no records': words(`
     accessReview approvers auditSearch auditVerify authorizer capabilities dependents evaluations explanations
-    policyTrials policyUsage policyUses router`),
+    ownerChecks policyTrials policyUsage policyUses router`),
   'it needs another process': ['externalPlugins'],
   'the world has no model of its outside system': words(`
     secret/acme secret/aws secret/azure secret/consul secret/gcp secret/kubernetes secret/ldap secret/nomad
