@@ -160,6 +160,8 @@ it('begins anew for a mount that came from another namespace, and deletes the ta
   await world.read('team/own/data/a');
   await world.pass(5 * DAY_MS);
   await world.must('sys/remount', { from: 'team/own', to: 'taken' });
+  // The move counts when it is committed, in the background.
+  await world.pass(0);
   await world.pass(DAY_MS);
   expect(await unread({ path: 'taken' })).toMatchObject({ days: 1, gaps: containing('taken/ was moved') });
   const isOfTeam = (key: string) => key.startsWith('ns/');

@@ -79,6 +79,8 @@ it('begins anew for an auth method that was moved', async () => {
   await logIn('a');
   await world.pass(5 * DAY_MS);
   await world.must('sys/remount', { from: 'auth/approle', to: 'auth/machines' });
+  // The move counts when it is committed, in the background.
+  await world.pass(0);
   await world.pass(DAY_MS);
   expect(await report()).toMatchObject({ complete: false, days: 1 });
 });
