@@ -3,9 +3,10 @@
  * or unsafe result, or has an upgrade step in the changelog. `changes` are the lines that the failing test prints.
  */
 import assert from 'node:assert/strict';
+import { SDK_CORRECTIONS } from './sdk-corrections.mjs';
 
 export const SURFACE_CORRECTIONS = {
-  e77f0f4c: [],
+  e77f0f4c: [...SDK_CORRECTIONS],
 };
 
 export const RESPONSE_CORRECTIONS = {
