@@ -663,8 +663,8 @@ withdrawal-reads-unrelated-tokens:
 source-index-lacks-older-tokens:
   kind: access
   file: libs/core/scheduler/src/index-backfill.ts
-  find: 'await this.#backfillNamespace(ROOT_NAMESPACE, signal);'
-  replace: ''
+  find: 'namespaces().within(ROOT_NAMESPACE)'
+  replace: '[]'
   test:
     file: apps/server/src/withdrawn-access.spec.ts
     name: 'finds the tokens of the previous release, during the upgrade and after it'
