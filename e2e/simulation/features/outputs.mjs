@@ -6,7 +6,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describeResponse } from '../client.mjs';
+import { REJECTED, describeResponse, isSuccess } from '../client.mjs';
 import { ensure } from '../violation.mjs';
 import { startEndpoint } from '../world/endpoint.mjs';
 
@@ -38,8 +38,12 @@ function searchOutputs(world) {
 /** Kills and restores may leave gaps in the audit log, but nothing changes a line. @param {World} world */
 async function verifyAuditLog(world) {
   let result = {};
-  do result = (await world.operator.write('sys/internal/audit/verify', { cursor: result.cursor })).data;
-  while (result.cursor);
+  do {
+    // A cursor ends with its last response, and with its active node.
+    const response = await world.operator.attempt('POST', 'sys/internal/audit/verify', { cursor: result.cursor });
+    if (!isSuccess(response)) return REJECTED;
+    result = response.body.data;
+  } while (result.cursor);
   ensure(result.entries > 0 || !world.isUndisturbed, 'available', 'audit-log', 'no entry was verified');
   const alarms = result.problems.filter(({ type }) => TAMPERING.includes(type));
   ensure(alarms.length === 0, 'verdict', 'audit-log', `nobody has changed it: ${JSON.stringify(alarms)}`);
