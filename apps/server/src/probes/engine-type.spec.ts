@@ -50,6 +50,11 @@ const secretType: EngineType<Probe> = {
       read: { summary: 'Read', handler: ({ mount }: Probe): Response => ({ data: { at: mount.path() } }) },
       update: { summary: 'Write', handler: (_, _fields, { view }) => void view.putJson('item', 1) },
     }),
+    definePath('roles/:name', {
+      fields: { name: field.name('A name.') },
+      help: { synopsis: 'A role.' },
+      update: { summary: 'Write', handler: (_, { name }, { view }) => void view.putJson(`role/${name}`, 1) },
+    }),
     definePath('lent', {
       fields: {},
       help: { synopsis: 'Lends something.' },
@@ -94,6 +99,9 @@ const secretType: EngineType<Probe> = {
   secretTypes: [lent],
   intentTypes: [making],
   taskTypes: [reminding],
+  roles: [
+    { records: { prefix: 'role/' }, folder: 'roles/', usedBy: /^lent$/, ownsAccount: (_, name) => name === 'owner' },
+  ],
   conditions: [
     { info: ITEM_WRITTEN, detect: ({ mount }) => findItem(mount.view) },
     { info: NO_ITEM, inspect: findItem },
@@ -265,10 +273,9 @@ const upgradeOnce = (): Promise<void> => (upgrading ??= upgrade());
 // `renewsLocally` changes no response: renew.path.spec.ts probes it.
 // `externalSessions` takes a database: e2e/engines/database-sessions.test.mjs probes it.
 // `externalAccounts` takes several mounts: ../shared-accounts.spec.ts probes it.
-// `roles` takes a report: ../usage/roles.spec.ts probes it.
-// Their `credentials` take a database: e2e/engines/alternating-users.test.mjs and leaked-value.test.mjs probe them.
+// Of `roles`, ../usage/roles.spec.ts probes `usedBy`, and ../incident-static-roles.spec.ts probes `credentials`.
 // `syncSource` takes a destination: the specs in ../sync probe it.
-// `ownsAccount` and `deleteAccounts` take a cloud: e2e/vault/gcp-engine.test.mjs probes them.
+// `deleteAccounts` takes a cloud: e2e/vault/gcp-engine.test.mjs probes it.
 const TYPE_PROBES: Readonly<
   Record<
     Exclude<
@@ -281,7 +288,6 @@ const TYPE_PROBES: Readonly<
       | 'keyPrefixes'
       | 'lostWrites'
       | 'syncSource'
-      | 'roles'
       | 'externalSessions'
       | 'externalAccounts'
       | 'renewsLocally'
@@ -325,6 +331,13 @@ const TYPE_PROBES: Readonly<
     const { data } = await node.ask('GET', 'sys/conditions');
     expect(data?.conditions).toContainEqual(expect.objectContaining({ ...found, code: 'item-written' }));
     expect((await itemCheck())?.findings).toContainEqual(expect.objectContaining(found));
+  },
+  async roles() {
+    const path = await mount();
+    for (const name of ['owner', 'other']) await node.ask('POST', `${path}/roles/${name}`);
+    const { text } = await node.ask('POST', 'sys/dependents', { path: `sys/mounts/${path}` });
+    expect(text).toContain(`${path}/roles/owner`);
+    expect(text).not.toContain('roles/other');
   },
   async forOptions() {
     upgraded.resolve();
