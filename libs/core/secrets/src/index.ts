@@ -4,6 +4,6 @@ export * from './secrets-service.ts';
 export * from './secrets.part.ts';
 export type { Wanted } from './search.ts';
 export { search } from './search.ts';
-export { placeOf } from './secret-place.ts';
+export { secretPlaceOf } from './secret-place.ts';
 export type { Reach } from './sight.ts';
 export { Sight, allows } from './sight.ts';

@@ -7,7 +7,7 @@ import type { CoreRequestContext } from '@coffer/core-api';
 import { InmemBackend } from '@coffer/storage';
 import type { Transaction } from '@coffer/storage';
 import type { IncomingArchive } from './archive-room.ts';
-import { placeOf } from './secret-place.ts';
+import { secretPlaceOf } from './secret-place.ts';
 import type { SecretPlace } from './secret-place.ts';
 import type { SecretsService } from './secrets-service.ts';
 import { casField } from './transfer-cas.ts';
@@ -65,13 +65,18 @@ async function recover(
   { pieces, keep }: IncomingArchive,
   { path, to, overwrite, cas, isPreview }: Asked,
 ): Promise<Response> {
-  const asked = await service.transactor.run((transaction) => placeOf(service, { ...core, transaction }, 'path', path));
+  const asked = await service.transactor.run((transaction) =>
+    secretPlaceOf(service, { ...core, transaction }, 'path', path),
+  );
   const records = await snapshots.recordsIn(pieces, mayBeOf(asked), keep);
   const snapshot = await viewOf(records, asked.mount.storagePrefix);
   const warnings = new Set<string>();
   const write = async (transaction: Transaction): ReturnType<typeof transfer> => {
     const now = { ...core, transaction, warn: (text: string) => void warnings.add(text) };
-    const places = [await placeOf(service, now, 'path', path), await placeOf(service, now, 'to', to)] as const;
+    const places = [
+      await secretPlaceOf(service, now, 'path', path),
+      await secretPlaceOf(service, now, 'to', to),
+    ] as const;
     return transfer(service, now, ...places, { kind: 'copy', snapshot, overwrite, cas, isPreview });
   };
   const data = await service.recoveries.run(core.request, () => service.transactor.run(write));

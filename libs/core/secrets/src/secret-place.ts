@@ -23,7 +23,7 @@ export interface SecretPlace extends Reach {
  * @param field names the path in refusals
  * @throws RequestError `bad-request`; `permission-denied` for who may do nothing there, whatever is mounted
  */
-export async function placeOf(
+export async function secretPlaceOf(
   service: SecretsService,
   context: CoreRequestContext,
   field: string,

@@ -2,7 +2,7 @@ import { defineCorePath } from '@coffer/core-define-part';
 import { field } from '@coffer/sdk';
 import type { PathDeclaration } from '@coffer/sdk';
 import { coreContext } from '@coffer/core-authorizer';
-import { placeOf } from './secret-place.ts';
+import { secretPlaceOf } from './secret-place.ts';
 import type { SecretPlace } from './secret-place.ts';
 import type { SecretsService } from './secrets-service.ts';
 import { casField } from './transfer-cas.ts';
@@ -36,14 +36,14 @@ function transferPath(kind: 'copy' | 'move', summary: string): PathDeclaration<S
     checksOtherPaths: 'folders',
     target: async (service: SecretsService, fields, context) => {
       if (!fields.overwrite) return;
-      const from = await placeOf(service, coreContext(context), 'from', fields.from);
-      const to = await placeOf(service, coreContext(context), 'to', fields.to);
+      const from = await secretPlaceOf(service, coreContext(context), 'from', fields.from);
+      const to = await secretPlaceOf(service, coreContext(context), 'to', fields.to);
       for (const [, name] of await namesOf(from, to)) await to.view.get(to.tree.prefix + name);
     },
     dependsOn: async (service: SecretsService, fields, context): Promise<undefined> => {
       if (fields.dry_run) return;
-      const from = await placeOf(service, coreContext(context), 'from', fields.from);
-      const to = await placeOf(service, coreContext(context), 'to', fields.to);
+      const from = await secretPlaceOf(service, coreContext(context), 'from', fields.from);
+      const to = await secretPlaceOf(service, coreContext(context), 'to', fields.to);
       for (const [source, target] of await namesOf(from, to)) {
         await from.view.get(from.tree.prefix + source);
         await to.view.get(to.tree.prefix + target);
@@ -58,8 +58,8 @@ function transferPath(kind: 'copy' | 'move', summary: string): PathDeclaration<S
       handler: async (service: SecretsService, fields, context) => {
         const core = coreContext(context);
         const places = async (): Promise<readonly [SecretPlace, SecretPlace]> => [
-          await placeOf(service, core, 'from', fields.from),
-          await placeOf(service, core, 'to', fields.to),
+          await secretPlaceOf(service, core, 'from', fields.from),
+          await secretPlaceOf(service, core, 'to', fields.to),
         ];
         // Bad requests are rejected before they wait. After the wait, rights may have changed.
         await places();

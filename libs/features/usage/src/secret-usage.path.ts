@@ -1,7 +1,7 @@
 import type { CoreRequestContext, LiveMount } from '@coffer/core-api';
 import { coreContext, permits } from '@coffer/core-authorizer';
 import { defineCorePath } from '@coffer/core-define-part';
-import { Sight, placeOf, search } from '@coffer/core-secrets';
+import { Sight, search, secretPlaceOf } from '@coffer/core-secrets';
 import type { Reach, Wanted } from '@coffer/core-secrets';
 import { SYNCED_COPY } from '@coffer/feature-sync';
 import type { SyncedCopy } from '@coffer/feature-sync';
@@ -60,7 +60,7 @@ const readersPath = defineCorePath('internal/audit/secret-readers', {
       synced_copies: COPIES,
     }),
     handler: async (service: UsageService, fields, context) => {
-      const place = await placeOf(service.deps.secrets, coreContext(context), 'path', fields.path);
+      const place = await secretPlaceOf(service.deps.secrets, coreContext(context), 'path', fields.path);
       const { mount, tree, name } = place;
       if (name === '' || name.endsWith('/')) throw badRequest('path: expected a secret, found a folder');
       const paths = [tree.readPaths(name)[0], name].filter(
@@ -165,7 +165,7 @@ const unreadPath = defineCorePath('internal/audit/unread-secrets', {
       const { path, after, limit } = fields;
       if (limit < 1 || limit > ROWS_MAX) throw badRequest(`limit must be from 1 to ${String(ROWS_MAX)}`);
       const core = coreContext(context);
-      const place = path === '' ? undefined : await placeOf(service.deps.secrets, core, 'path', path);
+      const place = path === '' ? undefined : await secretPlaceOf(service.deps.secrets, core, 'path', path);
       const wanted = place ? [place.mount] : service.deps.router.all(context.request.namespace);
       const mounts = new Map(wanted.filter(({ type }) => type.secrets).map((mount) => [mount.entry.accessor, mount]));
       const page = { folder: path && withEndSlash(path), after, limit: limit + 1 };
