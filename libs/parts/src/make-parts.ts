@@ -7,10 +7,11 @@ import { CORE_PARTS } from './core-parts.ts';
 import type { PartServices } from './core-parts.ts';
 import { inOrder } from './in-order.ts';
 import { joinHooks } from './join-hooks.ts';
+import { PART_RECORDS } from './part-records.ts';
 import { PartSequence } from './part-sequence.ts';
 
 /** Makes the parts of a node that was just unsealed. Nothing runs yet. */
-export function makeParts(given: Omit<PartContext, 'dependentFinders' | 'hooks'>): {
+export function makeParts(given: Omit<PartContext, 'dependentFinders' | 'hooks' | 'recordKinds'>): {
   readonly services: PartServices;
   readonly stages: PartStages;
   readonly hooks: Hooks;
@@ -21,7 +22,7 @@ export function makeParts(given: Omit<PartContext, 'dependentFinders' | 'hooks'>
   const known: KnownParts = services;
   const dependentFinders: DependentFinder[] = [];
   const partHooks: Partial<Hooks>[] = [];
-  const context = { ...given, hooks: joinHooks(partHooks), dependentFinders };
+  const context = { ...given, hooks: joinHooks(partHooks), recordKinds: PART_RECORDS, dependentFinders };
   const mounts = mountsOfParts(context, known, () => services);
   const whole = { ...context, builtIn: [...context.builtIn, ...mounts] };
   const stages: PartStages = {};

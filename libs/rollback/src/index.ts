@@ -14,3 +14,4 @@ export { reportingUndone } from './restore/undone-revocations.ts';
 export { UndoneSummary } from './restore/undone-summary.ts';
 export type { ComparedSnapshot } from './restore/compared-snapshot.ts';
 export type { RollbackDeps } from './rollback-deps.ts';
+export { declarationOf } from './comparison/declarations.ts';

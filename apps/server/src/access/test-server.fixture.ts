@@ -11,6 +11,7 @@ import { freePort } from '@coffer/testing';
 import { devSettings, prepareDevServer } from '../dev/dev-mode.ts';
 import { devStorage } from '../dev/dev-storage.ts';
 import { DEV_OPTIONS, InProcessServer } from '../in-process-server.fixture.ts';
+import { undeclaredRecords } from '../undeclared-records.fixture.ts';
 
 export const ROOT_TOKEN = DEV_OPTIONS.rootTokenId;
 
@@ -104,10 +105,13 @@ export class TestServer {
     return server;
   }
 
+  /** @throws Error if the server has stored a record that no part or engine declares */
   async stop(): Promise<void> {
+    const undeclared = await undeclaredRecords(this.application);
     this.#agent.destroy();
     await this.application.close();
     rmSync(this.#folder, { recursive: true });
+    if (undeclared.length > 0) throw new Error(`these records have no RecordKind: ${undeclared.join(', ')}`);
   }
 
   /** A request whose body is still to be written. */

@@ -265,8 +265,7 @@ const upgradeOnce = (): Promise<void> => (upgrading ??= upgrade());
  * Each member is seen to be called, or to do something. The compiler refuses one that has no probe. `loginRole` is for
  * quotas of a role: nobody asks it before there are any.
  */
-// `keyPrefixes` takes two clusters: e2e/replication/waits.test.mjs probes it.
-// So does `lostWrites`: e2e/replication/lost-writes.test.mjs.
+// `records` is probed by record-kinds.spec.ts, the specs of restores, and e2e/replication.
 // `migrations` takes old data: ../upgrade/upgrade-window.spec.ts probes it.
 // `loginGrants` takes users and their tokens: login-warnings.spec.ts probes it.
 // `clientNameKey` takes a deleted role: client-names.spec.ts probes it.
@@ -285,8 +284,7 @@ const TYPE_PROBES: Readonly<
       | 'clientNameKey'
       | 'loginRole'
       | 'deleteAccounts'
-      | 'keyPrefixes'
-      | 'lostWrites'
+      | 'records'
       | 'syncSource'
       | 'externalSessions'
       | 'externalAccounts'

@@ -1,4 +1,5 @@
 import { definePart } from '@coffer/core-define-part';
+import { DERIVED, DERIVED_BULK, ROLLED_BACK } from '@coffer/sdk';
 import { ActivityService } from './activity-service.ts';
 import { activityPaths } from './clients/activity.path.ts';
 import { countingConfigPath } from './clients/counting-config.path.ts';
@@ -12,5 +13,11 @@ export const activity = definePart({
     new ActivityService({ ...context, backend: barrier, log: log.named('core').named('activity') }),
   start: (service) => service.start(),
   stop: (service) => service.stop(),
+  records: {
+    'sys/activity/config': ROLLED_BACK,
+    'sys/activity/clients/': DERIVED_BULK,
+    'sys/activity/forgotten-in': DERIVED,
+    'sys/activity/last-use/': DERIVED_BULK,
+  },
   paths: [countingConfigPath, ...activityPaths],
 });

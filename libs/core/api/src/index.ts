@@ -43,3 +43,4 @@ export type * from './conditions.ts';
 export type * from './clients.ts';
 export type * from './access-review.ts';
 export type * from './withdrawals.ts';
+export type * from './record-kinds.ts';

@@ -12,6 +12,7 @@ import type { NodeLockout } from './lockout.ts';
 import type { OffLoop } from './off-loop.ts';
 import type { OtherNodes } from './other-nodes.ts';
 import type { PluginSource } from './plugin-source.ts';
+import type { PartRecordKinds } from './record-kinds.ts';
 import type { ExternalEffects } from './replication.ts';
 import type { Sites } from './sites.ts';
 import type { SizeLimits } from './size-limits.ts';
@@ -53,6 +54,8 @@ export interface PartContext {
   readonly dependentFinders: readonly DependentFinder[];
   /** Calls those of all parts, once all are made. */
   readonly hooks: Hooks;
+  /** What all parts declare. */
+  readonly recordKinds: PartRecordKinds;
   /** Threads for work that no client asked for. */
   readonly offLoop: OffLoop;
   /** A thread for reading files whose disk may hang: nothing else waits behind them. */

@@ -4,6 +4,7 @@ import { auditPaths } from './audit.path.ts';
 import { auditDeviceFailing } from './audit.conditions.ts';
 import { auditCheck } from './audit.checks.ts';
 import { deriveChainKeys } from './chain/chain-key.ts';
+import { auditRecordKinds } from './record-kinds.ts';
 
 /** Writes each request and its answer to the audit devices. */
 export const audit = definePart({
@@ -29,6 +30,7 @@ export const audit = definePart({
   start: (service) => service.start(),
   activate: (service) => service.activate(),
   stop: (service) => service.stop(),
+  records: auditRecordKinds,
   conditions: [auditDeviceFailing, auditCheck],
   paths: auditPaths,
 });

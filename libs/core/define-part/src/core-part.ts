@@ -1,6 +1,6 @@
 import type { MaybePromise } from '@coffer/kernel';
 import type { Reading } from '@coffer/metrics';
-import type { EngineType, IntentType, PathDeclaration, TaskType } from '@coffer/sdk';
+import type { EngineType, IntentType, PathDeclaration, RecordKinds, TaskType } from '@coffer/sdk';
 import type {
   BuiltInMount,
   ConditionType,
@@ -10,6 +10,7 @@ import type {
   Hooks,
   KnownParts,
   PartContext,
+  PartRecordKinds,
   PartStage,
   PartStageName,
   PartStages,
@@ -59,6 +60,10 @@ export interface PartSpec<N extends string, S, Needs extends Known, Uses extends
   readonly hooks?: (service: S) => Partial<Hooks>;
   /** Its gauges, which cost nothing to look up. A sealed node has no service. */
   readonly readings?: (service: S | undefined) => readonly Reading[];
+  /** Each kind of record that it stores, and what becomes of it in a restore and in the search for a value. */
+  readonly records?: PartRecordKinds;
+  /** The same for the records that it keeps in the storage of other mounts, by their prefix there. */
+  readonly mountRecords?: RecordKinds;
   /** What can be wrong with it, and its production checks. */
   readonly conditions?: readonly ConditionType<S>[];
   /** What it does with every request. */
@@ -76,6 +81,8 @@ export interface CorePart<N extends string, S> {
   readonly needs: readonly Known[];
   readonly conditions: readonly ConditionType<{ readonly [M in N]: S }>[];
   readonly readings: (services: { readonly [M in N]: S } | undefined) => readonly Reading[];
+  readonly records: PartRecordKinds;
+  readonly mountRecords: RecordKinds;
   readonly make: (context: PartContext, known: KnownParts) => MadePart<S>;
   /** @param services those of the unsealed node; throws while it is sealed */
   readonly paths: (services: () => { readonly [M in N]: S }) => readonly PathDeclaration<unknown>[];
@@ -118,6 +125,8 @@ export function definePart<const N extends string, S, Needs extends Known = neve
   return {
     name,
     needs,
+    records: spec.records ?? {},
+    mountRecords: spec.mountRecords ?? {},
     conditions: conditions.map(({ detect, affects, ...info }) => ({
       ...info,
       detect: (all, within) => detect(all[name], within),

@@ -1,5 +1,6 @@
 import { definePart } from '@coffer/core-define-part';
 import { EventService } from './event-service.ts';
+import { eventRecordKinds } from './record-kinds.ts';
 import { subscribePath } from './subscribe.path.ts';
 import { webhookPaths } from './webhooks/webhooks.path.ts';
 import { webhookFailing } from './webhooks/delivery.conditions.ts';
@@ -20,6 +21,7 @@ export const events = definePart({
     namespaceRemoved: (tx, { path }) => service.forgetNamespace(tx, path),
     ownedBy: (within, entityIds) => service.ownedBy(within, entityIds),
   }),
+  records: eventRecordKinds,
   conditions: [webhookPaused, webhookFailing],
   paths: [subscribePath, ...webhookPaths],
 });

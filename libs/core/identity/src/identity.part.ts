@@ -4,6 +4,7 @@ import { aliasDependents } from './alias-dependents.ts';
 import { duplicateEntities } from './duplicates.conditions.ts';
 import { createIdentityEngine } from './identity-engine.ts';
 import { IdentityService } from './identity-service.ts';
+import { identityRecordKinds } from './record-kinds.ts';
 
 /** Entities, the aliases by which auth methods know them, and groups, with the mount `identity/`. */
 export const identity = definePart({
@@ -28,6 +29,7 @@ export const identity = definePart({
   deactivate: (service) => service.deactivate(),
   stop: (service) => service.close(),
   dependents: (_, search) => aliasDependents(search),
+  records: identityRecordKinds,
   conditions: [duplicateEntities],
   paths: issuerProfilePaths,
   mount: (service, { clients, policies, router, tokens, apiAddress }) => ({

@@ -3,3 +3,4 @@ export * from './leases.path.ts';
 export * from './leases.part.ts';
 export { leaseIdOfKey } from './records.ts';
 export * as leaseRecords from './records.ts';
+export { readLease } from './read-lease.ts';

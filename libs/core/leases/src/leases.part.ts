@@ -4,6 +4,7 @@ import { leaseDependents } from './lease-dependents.ts';
 import { rightOf } from './lease-rights.ts';
 import { LeaseService } from './lease-service.ts';
 import { leasePaths } from './leases.path.ts';
+import { leaseRecordKinds } from './record-kinds.ts';
 import { revocationFailing, revocationUnconfirmed } from './revocation.conditions.ts';
 import { revokeUnauthorizedPath } from './revoke-unauthorized.path.ts';
 
@@ -56,6 +57,7 @@ export const leases = definePart({
   deactivate: (service) => service.deactivate(),
   stop: (service) => service.stop(),
   dependents: (_, search) => leaseDependents(search),
+  records: leaseRecordKinds,
   conditions: [revocationFailing, revocationUnconfirmed],
   paths: [...leasePaths, revokeUnauthorizedPath, importPath, forgetPath],
 });

@@ -2,6 +2,7 @@ import { definePart } from '@coffer/core-define-part';
 import { ManagedKeyService } from './managed-key-service.ts';
 import { managedKeyPaths } from './managed-keys.path.ts';
 import { managedKeyFailing } from './managed-keys.conditions.ts';
+import { managedKeyRecordKinds } from './records.ts';
 
 /** Signing keys in an HSM or KMS. */
 export const managedKeys = definePart({
@@ -11,6 +12,7 @@ export const managedKeys = definePart({
   create: (context) => new ManagedKeyService({ ...context, log: context.log.named('managed-keys') }),
   stop: (service) => service.operations.close(),
   hooks: (service) => ({ checkMountMove: (entry, to) => service.checkMove(entry, to) }),
+  records: managedKeyRecordKinds,
   conditions: [managedKeyFailing],
   paths: managedKeyPaths,
 });

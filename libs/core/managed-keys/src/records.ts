@@ -1,9 +1,9 @@
+import type { PartRecordKinds, SearchedPartRecords } from '@coffer/core-api';
 import { MountView, ReadOnlyMountView, placeOf } from '@coffer/core-records';
 import type { ParsingReader } from '@coffer/core-records';
 import { decodeUtf8Lossy, loopShare } from '@coffer/kernel';
-import { collection, lostAccessRecord, singleton } from '@coffer/sdk';
+import { DERIVED, collection, lostAccessRecord, recordsAt, singleton } from '@coffer/sdk';
 import type {
-  LostRecordDescribers,
   ManagedKeyRef,
   ManagedKeySettings,
   ManagedKeyType,
@@ -12,6 +12,7 @@ import type {
   ProviderPublicKey,
   ReadableView,
   StorageView,
+  ValueHolder,
 } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 
@@ -92,11 +93,16 @@ export async function findUse(reader: ParsingReader, key: KeyRecord, mountUuid?:
 export const describeUse = ({ storageKey, mountAccessor }: KeyUse): string =>
   `in use by ${storageKey} of the mount with the accessor ${mountAccessor}`;
 
-/** For the report of a DR failback. */
-export const lostManagedKeyRecords: LostRecordDescribers = {
-  [PREFIX + keys.prefix]: lostAccessRecord('managed-key'),
-  [PREFIX + uses.prefix]: null,
-  [PREFIX + pendingKeys.prefix]: null,
-  [PREFIX + namespaceIndex.prefix]: null,
-  [PREFIX + rejectedPins.key]: null,
+/** The path of a managed key has its type, which its storage key lacks. */
+async function* settingsIn(records: SearchedPartRecords): AsyncGenerator<ValueHolder> {
+  for await (const [name, record] of recordsAt<KeyRecord>(records))
+    yield { kind: 'setting', path: `sys/managed-keys/${record.type}/${name}`, record };
+}
+
+export const managedKeyRecordKinds: PartRecordKinds = {
+  [PREFIX + keys.prefix]: { describe: lostAccessRecord('managed-key'), search: { holders: settingsIn } },
+  [PREFIX + uses.prefix]: DERIVED,
+  [PREFIX + pendingKeys.prefix]: DERIVED,
+  [PREFIX + namespaceIndex.prefix]: DERIVED,
+  [PREFIX + rejectedPins.key]: DERIVED,
 };

@@ -4,6 +4,7 @@ import { loginEnforcementPaths } from './login-enforcement.path.ts';
 import { methodPaths } from './method.path.ts';
 import { MfaService } from './mfa-service.ts';
 import { namedMethodPaths } from './named-method.path.ts';
+import { mfaRecordKinds } from './record-kinds.ts';
 import { totpKeyPaths } from './totp-key.path.ts';
 import { validatePath } from './validate.path.ts';
 
@@ -29,6 +30,7 @@ export const mfa = definePart({
   deactivate: (service) => service.deactivate(),
   stop: (service) => service.close(),
   hooks: (service) => ({ namespaceRemoved: (tx, namespace) => service.forgetNamespace(tx, namespace) }),
+  records: mfaRecordKinds,
   paths: [validatePath, ...namedMethodPaths],
   pathsIn: { mount: 'identity/', paths: [...methodPaths, ...totpKeyPaths, ...loginEnforcementPaths, ...importPaths] },
 });

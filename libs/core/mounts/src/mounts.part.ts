@@ -20,6 +20,7 @@ import { importHoldPaths } from './import-hold.path.ts';
 import { mountDependents } from './mount-dependents.ts';
 import { storagePrefixOf } from './mount-record.ts';
 import { MountService } from './mount-service.ts';
+import { mountRecordKinds } from './record-kinds.ts';
 import { isRestrictingPolicy, restrictingGroupBeyond } from './restricting-group.ts';
 import { claimWellKnown } from './well-known.ts';
 import { mountTainted, mountUnavailable, taskFailing } from './mount-failure.conditions.ts';
@@ -76,6 +77,7 @@ export const mounts = definePart({
   deactivate: (service) => service.deactivate(),
   stop: (service) => service.stop(),
   dependents: mountDependents,
+  records: mountRecordKinds,
   conditions: [
     importHold,
     importLeftBehind,

@@ -1,4 +1,4 @@
 export * from './namespaces.part.ts';
 export * from './namespace-service.ts';
 export * from './node-namespaces.ts';
-export * from './lost-writes.ts';
+export * from './record-kinds.ts';

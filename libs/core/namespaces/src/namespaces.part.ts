@@ -2,6 +2,7 @@ import { definePart } from '@coffer/core-define-part';
 import { internalAddressesPath } from './internal-addresses.path.ts';
 import { NamespaceService } from './namespace-service.ts';
 import { namespacePaths } from './namespaces.path.ts';
+import { namespaceRecordKinds } from './record-kinds.ts';
 
 /** Namespaces: each has mounts, policies, tokens and identities of its own. */
 export const namespaces = definePart({
@@ -24,5 +25,6 @@ export const namespaces = definePart({
   activate: (service) => service.activate(),
   deactivate: (service) => service.deactivate(),
   stop: (service) => service.stop(),
+  records: namespaceRecordKinds,
   paths: [...namespacePaths, internalAddressesPath],
 });

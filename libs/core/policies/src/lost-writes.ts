@@ -1,8 +1,7 @@
 import type { StoredPolicy } from '@coffer/core-api';
 import { isRecordOf, keyPages, placeOf } from '@coffer/core-records';
 import { loopShare, withoutEndSlashes } from '@coffer/kernel';
-import { lostAccessRecord } from '@coffer/sdk';
-import type { LostRecordDescribers, NamespaceRef } from '@coffer/sdk';
+import type { NamespaceRef } from '@coffer/sdk';
 import type { ParsingBackend } from '@coffer/storage';
 import { builtIn, load, parseLoaded } from './loaded-policy.ts';
 import type { ParsedPolicy } from './parse-policy.ts';
@@ -11,23 +10,11 @@ import { isDeny } from './rule.ts';
 import type { PathRule } from './rule.ts';
 
 const POLICIES_PER_PAGE = 32;
-const WILDCARD = /[*+]|\{\{/;
+export const WILDCARD = /[*+]|\{\{/;
 /** Any other member of a rule may restrict what another policy grants. */
 const GRANTING = new Set(['path', 'capabilities', 'line', 'warnings', 'expiresMs']);
 
 type Store = Pick<ParsingBackend, 'keys' | 'getParsed'>;
-
-/** Describes policies in a report of lost writes. */
-export const lostPolicyRecords: LostRecordDescribers = {
-  [POLICY_RECORDS]: async ({ name: stored, change, key, surviving }) => {
-    const name = decodeURIComponent(stored.slice(stored.indexOf('/') + 1));
-    // It exists without a record, too.
-    if (name === 'default') return lostAccessRecord('policy')({ name, change: 'changed' });
-    const policy = change === 'deleted' ? await surviving.getParsed(key, parseLoaded) : undefined;
-    const paths = policy?.parsed.rules.map(({ path }) => path.split(WILDCARD, 1).join());
-    return { ...lostAccessRecord('policy', 'policies/acl/')({ name, change }), paths };
-  },
-};
 
 /** Whether a rule denies, or has conditions. */
 export const restricts = (rule: PathRule): boolean =>

@@ -4,6 +4,7 @@ import { policyHistoryPaths } from './history/policy-history.path.ts';
 import { policyPaths } from './policies.path.ts';
 import { PolicyService } from './policy-service.ts';
 import { groupPolicyApplicationPath } from './group-policy-application.path.ts';
+import { policyRecordKinds } from './record-kinds.ts';
 
 /** What tokens may do. */
 export const policies = definePart({
@@ -13,5 +14,6 @@ export const policies = definePart({
   create: (deps) => new PolicyService({ ...deps, backend: deps.barrier, protection: deps }),
   activate: (service) => service.ensureBuiltIn(),
   stop: (service) => service.close(),
+  records: policyRecordKinds,
   paths: [...policyPaths, ...policyHistoryPaths, credentialMovesPath, groupPolicyApplicationPath],
 });

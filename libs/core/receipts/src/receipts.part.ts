@@ -1,4 +1,5 @@
 import { definePart } from '@coffer/core-define-part';
+import { DERIVED_BULK } from '@coffer/sdk';
 import { ReceiptService } from './receipt-service.ts';
 
 /** Remembers what became of writes, for those who send them again. */
@@ -17,4 +18,5 @@ export const receipts = definePart({
   activate: (service) => service.activate(),
   deactivate: (service) => service.deactivate(),
   stop: (service) => service.close(),
+  records: { 'core/receipts/': DERIVED_BULK },
 });

@@ -22,3 +22,4 @@ export * from './storage-layout.ts';
 export * from './tenant-cache.ts';
 export * from './entry-revision.ts';
 export { ENTERPRISE_EDITION_RECORD } from './reported-edition.ts';
+export * from './cluster-record-kinds.ts';

@@ -1,4 +1,6 @@
 import { definePart } from '@coffer/core-define-part';
+import { DERIVED } from '@coffer/sdk';
+import { EXPIRY_INDEXED_RECORD } from './expiry/expiry-monitor.ts';
 import { searchPath } from './search.path.ts';
 import { SecretsService } from './secrets-service.ts';
 import { transferPaths } from './transfer.path.ts';
@@ -14,5 +16,6 @@ export const secrets = definePart({
   background: { maintenance: (service) => service.monitorExpiry() },
   deactivate: (service) => service.deactivate(),
   stop: (service) => service.stop(),
+  records: { [EXPIRY_INDEXED_RECORD]: DERIVED },
   paths: [searchPath, ...transferPaths],
 });

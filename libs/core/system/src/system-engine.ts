@@ -1,6 +1,6 @@
 import type { Barrier } from '@coffer/barrier';
 import type { EngineType, MountContext, PathDeclaration } from '@coffer/sdk';
-import { SCHEDULE_RESULTS, UNVERIFIED_SNAPSHOTS } from './cluster/snapshot-schedule.ts';
+import { systemRecordKinds } from './record-kinds.ts';
 import { ROTATION_CONFIG_KEY, ROTATION_DEFAULTS, rotateIfDue } from './seal/barrier-rotation.ts';
 import type { RotationConfig } from './seal/barrier-rotation.ts';
 import { recordVersion } from './monitoring/version-history.ts';
@@ -28,8 +28,7 @@ export function systemEngine(
       description: 'Always mounted at sys/; it cannot be moved, tuned or removed.',
     },
     paths,
-    // The scheduler writes these by itself, so nobody has a change to repeat.
-    lostWrites: { records: { [SCHEDULE_RESULTS]: null, [UNVERIFIED_SNAPSHOTS]: null } },
+    records: systemRecordKinds,
     create: (mount) => mount,
     ...(duties
       ? {

@@ -8,3 +8,5 @@ export { createTokenEngine } from './engine/token-engine.ts';
 export * from './tokens.part.ts';
 export * as tokenRecords from './records.ts';
 export type { SourceRecord } from './withdrawals/withdrawal-records.ts';
+export { BATCH_KEY_TYPE } from './lost-tokens.ts';
+export { ENDED_TOKENS } from './withdrawals/lost-source.ts';

@@ -1,6 +1,7 @@
 import { definePart } from '@coffer/core-define-part';
 import { batchKeyPaths } from './batch-key.path.ts';
 import { createTokenEngine } from './engine/token-engine.ts';
+import { tokenRecordKinds } from './record-kinds.ts';
 import { TokenService } from './token-service.ts';
 import { uiSessionPath } from './ui-session.path.ts';
 import { rootTokenCheck } from './tokens.checks.ts';
@@ -61,6 +62,7 @@ export const tokens = definePart({
   activate: (service) => service.activate(),
   deactivate: (service) => service.deactivate(),
   stop: (service) => service.stop(),
+  records: tokenRecordKinds,
   conditions: [rootTokenCheck],
   paths: [...batchKeyPaths, uiSessionPath],
   mount: (service, { activity, policies, identity, leases, router, wrapping, log }) => ({

@@ -1,4 +1,5 @@
 import { definePart } from '@coffer/core-define-part';
+import { wrappingRecordKinds } from './record-kinds.ts';
 import { RequestHistory } from './request-history.ts';
 import { WrappingService } from './wrapping-service.ts';
 import { wrappingPaths } from './wrapping.path.ts';
@@ -35,5 +36,6 @@ export const wrapping = definePart({
   activate: ({ history }) => history.expiry.start(),
   deactivate: ({ history }) => history.expiry.stop(),
   stop: ({ history }) => history.stop(),
+  records: wrappingRecordKinds,
   paths: wrappingPaths,
 });

@@ -4,6 +4,7 @@ import type { SecretsSync } from '@coffer/feature-sync';
 import { inParallel } from '@coffer/kernel';
 import { attempt } from './attempt.ts';
 import { CopyResponse } from './copies/copy-response.ts';
+import type { CopyResponseDeps } from './copies/copy-response.ts';
 import { deadlineAt } from './deadline.ts';
 import { CopySearch, keyOf } from './copies/copy-search.ts';
 import type { CopySearchDeps } from './copies/copy-search.ts';
@@ -37,7 +38,7 @@ import type { FamilyToken } from './token-family.ts';
 import type { TokenRevoker } from './token-revoker.ts';
 
 export interface ResponseDeps extends CopySearchDeps, LeaseRevokerDeps {
-  readonly tokens: CopySearchDeps['tokens'] & Pick<TokenStore, 'lookup'> & Pick<TokenLineage, 'isEntityRevoked'>;
+  readonly tokens: CopyResponseDeps['tokens'] & Pick<TokenStore, 'lookup'> & Pick<TokenLineage, 'isEntityRevoked'>;
   readonly revoker: TokenRevoker;
   readonly sync: () => SecretsSync;
   readonly secretRotations: () => SecretRotations;

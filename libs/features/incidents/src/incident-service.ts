@@ -30,7 +30,7 @@ import { OWN_TOKEN, TokenRevoker } from './token-revoker.ts';
 import { ValueIncident } from './value/value-incident.ts';
 
 export type IncidentDeps = NodeStreamsDeps &
-  Pick<PartContext, 'barrier' | 'hooks' | 'plugins' | 'sites' | 'transactor'> &
+  Pick<PartContext, 'barrier' | 'hooks' | 'plugins' | 'recordKinds' | 'sites' | 'transactor'> &
   Pick<KnownParts, 'clients' | 'identity' | 'tokens' | 'leases' | 'namespaces' | 'mounts' | 'router' | 'wrapping'> & {
     readonly approvers: () => Approvers;
     readonly sync: () => SecretsSync;

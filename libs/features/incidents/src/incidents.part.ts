@@ -1,4 +1,5 @@
 import { definePart } from '@coffer/core-define-part';
+import { DERIVED, ROLLED_BACK } from '@coffer/sdk';
 import { removePath } from './offboarding/remove.path.ts';
 import { IncidentService } from './incident-service.ts';
 import { incidentPaths } from './incidents.path.ts';
@@ -10,5 +11,7 @@ export const incidents = definePart({
   uses: ['approvers', 'secretRotations', 'sync'],
   create: ({ log, ...deps }) => new IncidentService({ ...deps, log: log.named('incidents') }),
   start: (service) => service.start(),
+  records: { 'core/incidents/guesses/': DERIVED },
+  mountRecords: { 'exposed/': ROLLED_BACK, 'exposed-role/': ROLLED_BACK, 'removed-lease/': ROLLED_BACK },
   paths: [...incidentPaths, removePath],
 });

@@ -1,4 +1,3 @@
-export { lostRotationRecords } from './lost-writes.ts';
 export { RotationService } from './rotation-service.ts';
 export { secretRotations } from './rotations.part.ts';
 export * from './secret-rotations.ts';

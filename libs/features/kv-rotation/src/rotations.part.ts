@@ -3,6 +3,7 @@ import { actionPaths } from './actions.path.ts';
 import { NEEDS, USES } from './deps.ts';
 import { followMove } from './follow-move.ts';
 import { followWrite } from './follow-write.ts';
+import { rotationRecordKinds } from './record-kinds.ts';
 import { rotatedKeysPath } from './rotated-keys.path.ts';
 import { rotationDependents } from './rotation-dependents.ts';
 import { RotationService } from './rotation-service.ts';
@@ -30,6 +31,7 @@ export const secretRotations = definePart({
     ownedBy: (within, entityIds) => service.ownedBy(within, entityIds),
     rolledBack: () => service.store.noteRollback(),
   }),
+  records: rotationRecordKinds,
   conditions: [rotationFailing, formerValueInUse, formerValueNotRevoked],
   paths: [...rotationPaths, ...actionPaths, rotatedKeysPath],
 });

@@ -1,4 +1,3 @@
-export { lostSyncRecords } from './lost-writes.ts';
 export { sync } from './sync.part.ts';
 export type { SyncService } from './sync-service.ts';
 export * from './secrets-sync.ts';

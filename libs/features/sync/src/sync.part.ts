@@ -6,6 +6,7 @@ import { copyDependents } from './copy-dependents.ts';
 import { NEEDS } from './deps.ts';
 import { destinationPaths } from './destinations.path.ts';
 import { githubAppPaths } from './github-apps.path.ts';
+import { syncRecordKinds } from './record-kinds.ts';
 import { statusPaths } from './status.path.ts';
 import { SyncService } from './sync-service.ts';
 import { syncFailing } from './sync-failure.conditions.ts';
@@ -28,6 +29,7 @@ export const sync = definePart({
     gauge('secrets_sync.failing', service?.figures?.failing ?? 0),
     gauge('secrets_sync.paused', Number(service?.figures?.isPaused ?? false)),
   ],
+  records: syncRecordKinds,
   conditions: [syncPaused, syncFailing],
   paths: [...configPaths, ...destinationPaths, ...associationPaths, ...statusPaths, ...githubAppPaths],
 });

@@ -1,4 +1,5 @@
 import { definePart } from '@coffer/core-define-part';
+import { DERIVED_BULK } from '@coffer/sdk';
 import { NEEDS, USES } from './deps.ts';
 import { recentReaders } from './recent-readers.ts';
 import { secretUsagePaths } from './secret-usage.path.ts';
@@ -16,6 +17,7 @@ export const usage = definePart({
   deactivate: (service) => service.deactivate(),
   stop: (service) => service.stop(),
   dependents: recentReaders,
+  records: { 'sys/usage/': DERIVED_BULK },
   hooks: (service) => ({
     mountMoved: (_, from, to) => service.recorder.moving(from, to.namespace),
     rolledBack: () => service.noteRollback(),

@@ -26,7 +26,7 @@ async function withNewKey(config: Partial<ReplicationConfig> = { strict: true })
       for (const { markers } of nodes) markers.applied(batch);
     },
   };
-  const services = () => ({ mounts: { live: () => ({ type: { keyPrefixes: ['key/'] } }) } });
+  const services = () => ({ mounts: { live: () => ({ type: { records: { 'key/': { isKeyMaterial: true } } } }) } });
   const deps = { raft, clock, services, random: systemRandom, log: silentLog, meter: { count: () => undefined } };
   const site = { mode: 'primary', followers: [{ isStreaming: true }] };
   const records = () => ({ site, set: { config: { wait: 'keys', waitTimeoutMs: 2000, ...config } } }) as never;

@@ -4,7 +4,7 @@ import { AssertionFailure, LogGate, sleep } from '@coffer/kernel';
 import { enabledSite } from '@coffer/replication';
 import type { Records, ReplicationConfig, Site } from '@coffer/replication';
 import { mountOfKey } from '@coffer/rollback';
-import { RequestError } from '@coffer/sdk';
+import { RequestError, recordKindOf } from '@coffer/sdk';
 import type { WriteEffect } from '@coffer/sdk';
 import type { WriteOp } from '@coffer/storage';
 import { KeyMarkers } from './key-markers.ts';
@@ -126,8 +126,8 @@ export class WriteWaits implements ExternalEffects {
     const uuids = new Set<string>();
     for (const { kind, key } of ops) {
       const place = kind === 'put' ? mountOfKey(key) : undefined;
-      if (place && mounts?.live(place.uuid)?.type.keyPrefixes?.some((prefix) => place.within.startsWith(prefix)))
-        uuids.add(place.uuid);
+      const kinds = place && mounts?.live(place.uuid)?.type.records;
+      if (kinds && recordKindOf(kinds, place.within)?.kind.isKeyMaterial) uuids.add(place.uuid);
     }
     if (uuids.size > 0) this.admit();
     return [...uuids].map((uuid) => this.markers.newOp(uuid));

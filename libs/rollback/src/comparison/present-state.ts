@@ -4,7 +4,7 @@ import type { PartServices } from '@coffer/core-parts';
 import { keyPages, parseFrozen } from '@coffer/core-records';
 import { prefixOf } from '@coffer/core-router';
 import type { MountEntry } from '@coffer/core-api';
-import { mountOfRecord, storagePrefixOf } from '@coffer/core-mounts';
+import { mountOfRecord } from '@coffer/core-mounts';
 import { policyDeletionCheck } from '@coffer/core-parts';
 import { ROOT_NAMESPACE, RequestError } from '@coffer/sdk';
 import type { EngineType, Infer, NamespaceRef } from '@coffer/sdk';
@@ -12,6 +12,8 @@ import type { objectShape } from '../failback/responses.ts';
 import { digestOf, dismissalKey } from '../failback/stored-report.ts';
 import type { StoredObject } from '../failback/stored-report.ts';
 import type { RollbackDeps } from '../rollback-deps.ts';
+import { declarationOf } from './declarations.ts';
+import type { Declaration } from './declarations.ts';
 import { mountOfKey } from './describe-key.ts';
 import { inTurns } from './in-turns.ts';
 import { storedTerm } from './stored-term.ts';
@@ -76,28 +78,16 @@ export class PresentState {
 
   /** The storage key that a record has after an upgrade of its mount, if that is another one. */
   async upgradedKey(key: string): Promise<string | undefined> {
-    const entry = this.mountOf(key);
-    if (!entry) return undefined;
-    const root = storagePrefixOf(entry);
-    for (const [from, to] of Object.entries((await this.typeOf(entry))?.lostWrites?.moves ?? {}))
-      if (key.startsWith(root + from)) return root + to + key.slice(root.length + from.length);
-    return undefined;
+    const declared = declarationOf(key, await this.typeOf(this.mountOf(key)));
+    const movesTo = declared?.kind.movesTo;
+    return declared && movesTo && declared.root + movesTo + declared.name;
   }
 
-  /** Recognizes the records of mounts that describe no object, such as indexes and the values of KV versions. */
-  async derivedRecordCheck(): Promise<(key: string) => boolean> {
-    const prefixes = new Map<string, readonly string[]>();
-    for await (const [uuid, entry] of inTurns(this.mounts)) {
-      const records = Object.entries((await this.typeOf(entry))?.lostWrites?.records ?? {});
-      prefixes.set(
-        uuid,
-        records.flatMap(([prefix, describe]) => (describe ? [] : [prefix])),
-      );
-    }
-    return (key) => {
-      const { uuid = '', within = '' } = mountOfKey(key) ?? {};
-      return prefixes.get(uuid)?.some((prefix) => within.startsWith(prefix)) ?? false;
-    };
+  /** Returns a function that finds the declaration of any record at once. It loads the engines of all mounts. */
+  async declarations(): Promise<(key: string) => Declaration | undefined> {
+    const types = new Map<string, EngineType | undefined>();
+    for await (const [uuid, entry] of inTurns(this.mounts)) types.set(uuid, await this.typeOf(entry));
+    return (key) => declarationOf(key, types.get(mountOfKey(key)?.uuid ?? ''));
   }
 
   /** Whether the object of a record that is gone still exists under another key. */

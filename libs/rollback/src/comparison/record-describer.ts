@@ -1,20 +1,21 @@
-import { isRecordOf, isStaged, namespaceIdOfKey, placeOf } from '@coffer/core-records';
+import { isRecordOf, isStaged, namespaceIdOfKey } from '@coffer/core-records';
 import { prefixOf } from '@coffer/core-router';
-import type { MountEntry } from '@coffer/core-api';
+import type { Comparison, MountEntry } from '@coffer/core-api';
 import { leaseRecords } from '@coffer/core-leases';
-import { mountOfRecord, storagePrefixOf } from '@coffer/core-mounts';
-import { lostNamespaceRecords, namespacePathIn } from '@coffer/core-namespaces';
-import { lostCoreRecords } from '@coffer/core-parts';
+import { mountOfRecord } from '@coffer/core-mounts';
+import { namespacePathIn } from '@coffer/core-namespaces';
 import type { Fork } from '@coffer/replication';
-import type { LostObject, LostRecord, LostRecordDescribers } from '@coffer/sdk';
+import type { LostObject, LostRecord } from '@coffer/sdk';
 import { accessKindOf } from '../failback/attribution.ts';
 import type { ComparedStates } from './compared-states.ts';
+import { declarationOf, withinNamespace } from './declarations.ts';
+import type { Declaration } from './declarations.ts';
 import { mountOfKey } from './describe-key.ts';
 import type { Difference } from './differences.ts';
 import { inTurns } from './in-turns.ts';
 import type { PresentState } from './present-state.ts';
-
-const withinNamespace = (key: string): string => key.slice(placeOf(namespaceIdOfKey(key)).length);
+import { RevocationChecks } from './revocation-checks.ts';
+import { readToken } from './stored-tokens.ts';
 
 function changeOf({ isInReplaced, surviving }: Difference): LostRecord['change'] {
   if (!isInReplaced) return 'deleted';
@@ -40,26 +41,36 @@ export class RecordDescriber {
   /** The current state's entries of the mounts that differ. */
   readonly #differingMounts: MountEntry[] = [];
   readonly #byAccessor = new Map<string, MountEntry>();
-  readonly #core: LostRecordDescribers;
+  readonly comparison: Comparison;
 
   constructor(replaced: PresentState, states: ComparedStates, fork: Fork) {
     this.#replaced = replaced;
     this.#written = fork.written;
     this.#states = states;
     this.#mounts = new Map(replaced.mounts);
-    const core = lostCoreRecords({
-      ...states.views(''),
-      endMs: fork.endMs,
-      isLogComplete: fork.isLogComplete,
-      lostKeys: () => inTurns(states.differences.keys()),
-      loggedKeys: () => inTurns(fork.written.keys()),
-      isFromBeforeFork: (key) => states.differences.get(key)?.isFromBeforeFork ?? true,
+    const { endMs, isLogComplete } = fork;
+    const isFromBeforeFork = (key: string): boolean => states.differences.get(key)?.isFromBeforeFork ?? true;
+    const lostKeys = (): AsyncIterable<string> => inTurns(states.differences.keys());
+    const loggedKeys = (): AsyncIterable<string> => inTurns(fork.written.keys());
+    this.comparison = {
+      endMs,
+      isFromBeforeFork,
       replacedMounts: replaced.mounts,
       isBuiltIn: (entry) => replaced.builtInType(entry) !== undefined,
-      leaseDetails: async (accessor) =>
-        (await this.#replaced.typeOf(this.#byAccessor.get(accessor)))?.lostWrites?.leaseDetails ?? [],
-    });
-    this.#core = { ...core, ...lostNamespaceRecords };
+      leaseNames: async (accessor) => {
+        const type = await replaced.typeOf(this.#byAccessor.get(accessor));
+        return type?.secretTypes?.flatMap(({ namedBy = [] }) => namedBy) ?? [];
+      },
+      readToken,
+      checks: new RevocationChecks({
+        ...states.views(''),
+        endMs,
+        isLogComplete,
+        isFromBeforeFork,
+        lostKeys,
+        loggedKeys,
+      }),
+    };
   }
 
   /** Reads the mounts that the former primary removed. Call it first. */
@@ -111,27 +122,27 @@ export class RecordDescriber {
     return { namespace, mount: isRecordOf(key, 'sys/identity/') ? 'identity/' : 'sys/' };
   }
 
+  /** Also for a record of a mount that only one side has. */
+  async declarationOf(key: string): Promise<Declaration | undefined> {
+    return declarationOf(key, await this.#replaced.typeOf(this.#mounts.get(mountOfKey(key)?.uuid ?? '')));
+  }
+
   /** @throws for a record that cannot be decrypted or parsed */
   async describe(key: string, difference: Difference): Promise<readonly LostObject[]> {
-    const place = mountOfKey(key);
-    const entry = place && this.#mounts.get(place.uuid);
-    const describers = place ? ((await this.#replaced.typeOf(entry))?.lostWrites?.records ?? {}) : this.#core;
-    const within = place?.within ?? withinNamespace(key);
-    const [prefix, describe] = Object.entries(describers)
-      .filter(([each]) => within.startsWith(each))
-      .sort(([one], [other]) => other.length - one.length)[0] ?? ['', undefined];
+    const { kind, root = '', name = '' } = (await this.declarationOf(key)) ?? {};
+    const describe = kind?.describe;
     if (describe === null) return [];
     const isEqual = await this.#states.isEqual(key);
     if (isEqual && !(describe && this.#written.has(key))) return [];
     if (!describe) return [unknownRecord(key, difference)];
-    const root = entry ? storagePrefixOf(entry) : '';
-    const described = await describe({
+    const record: LostRecord = {
       ...this.#states.views(root),
       key: key.slice(root.length),
       wasWritten: (this.#written.get(key)?.writes ?? 0) > 0,
-      name: within.slice(prefix.length),
+      name,
       change: changeOf(difference),
-    });
+    };
+    const described = await describe(record, this.comparison);
     // Access that both sites have withdrawn may have been used in between.
     return [described ?? []]
       .flat()

@@ -1,4 +1,5 @@
-import { lostCoreRecords } from '@coffer/core-parts';
+import type { Comparison } from '@coffer/core-api';
+import { PART_RECORDS } from '@coffer/core-parts';
 import { TOKEN_SOURCES, encodeJson } from '@coffer/core-records';
 import type { LostObject, LostRecord } from '@coffer/sdk';
 import { PresentState } from '../comparison/present-state.ts';
@@ -15,9 +16,9 @@ async function described(
   isFromBeforeFork = true,
 ): Promise<LostObject | undefined> {
   const viewOf = (value?: object) => ({ getJson: () => value });
-  const comparison = { isFromBeforeFork: () => isFromBeforeFork } as unknown as Parameters<typeof lostCoreRecords>[0];
+  const comparison = { isFromBeforeFork: () => isFromBeforeFork } as unknown as Comparison;
   const record = { key, name: 'id', replaced: viewOf(replaced), surviving: viewOf(surviving) } as unknown as LostRecord;
-  return (await lostCoreRecords(comparison)[TOKEN_SOURCES]?.(record)) as LostObject | undefined;
+  return (await PART_RECORDS[TOKEN_SOURCES]?.describe?.(record, comparison)) as LostObject | undefined;
 }
 
 /** Returns the status of an object while the new primary has this record. */

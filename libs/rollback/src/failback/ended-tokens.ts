@@ -1,4 +1,4 @@
-import { ENDED_TOKENS } from '@coffer/core-parts';
+import { ENDED_TOKENS } from '@coffer/core-tokens';
 import { foldName } from '@coffer/sdk';
 import type { StoredObject } from './stored-report.ts';
 

@@ -13,7 +13,7 @@ import type { Promotion, Store } from './derived-tokens.ts';
 import { Escalation } from './escalation.ts';
 import { leaseFinding, tokenFinding } from './finding.ts';
 import type { Finding } from './finding.ts';
-import { mountFindings } from './mount-exposure.ts';
+import { declaresCredentials, mountFindings } from './mount-exposure.ts';
 import type { Progress, StoredObject } from './stored-report.ts';
 
 /** For all objects of one response. */
@@ -150,11 +150,11 @@ export class Exposure {
   async #isUnrecorded({ object: { type, change, details }, kind, mount }: Withdrawal): Promise<boolean> {
     if (kind !== 'issuing') return type === 'namespace' && change === 'deleted';
     if (type === 'static-role') return true;
-    if (type !== 'mount') return (await this.#state.typeOf(mount))?.lostWrites?.credentials !== undefined;
+    if (type !== 'mount') return declaresCredentials(await this.#state.typeOf(mount));
     // The mount may have run the plugin of that name.
     if (wasExternalType('secret', String(details?.type))) return true;
     const engine = await this.#deps.plugins.engine('secret', String(details?.type));
-    return !engine || engine.lostWrites?.credentials !== undefined;
+    return !engine || declaresCredentials(engine);
   }
 
   async #tokensAndLeases(withdrawal: Withdrawal): Promise<readonly Finding[]> {

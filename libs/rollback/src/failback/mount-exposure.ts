@@ -2,7 +2,7 @@ import type { MountEntry } from '@coffer/core-api';
 import { storagePrefixOf } from '@coffer/core-mounts';
 import { keyPages, parseFrozen } from '@coffer/core-records';
 import { prefixOf } from '@coffer/core-router';
-import type { EngineType, LostWritesDeclaration } from '@coffer/sdk';
+import type { CredentialFinder, EngineType } from '@coffer/sdk';
 import { inTurns } from '../comparison/in-turns.ts';
 import { storedTerm } from '../comparison/stored-term.ts';
 import type { RollbackDeps } from '../rollback-deps.ts';
@@ -11,14 +11,17 @@ import type { Finding } from './finding.ts';
 const KEYS_PER_PAGE = 1000;
 const FINDINGS_MAX = 20;
 
-type Finders = NonNullable<LostWritesDeclaration['credentials']>;
+/** Whether an engine says which of its records stand for credentials without a lease. */
+export const declaresCredentials = (type: EngineType | undefined): boolean =>
+  Object.values(type?.records ?? {}).some(({ credentials }) => credentials !== undefined);
 
-function findersOf({ table }: MountEntry, { lostWrites }: EngineType): Finders {
-  if (lostWrites?.credentials || table !== 'auth') return lostWrites?.credentials ?? {};
-  const finders: Record<string, Finders[string]> = {};
-  for (const [prefix, describe] of Object.entries(lostWrites?.records ?? {}))
-    if (describe) finders[prefix] = ({ name, isNew }) => (isNew ? { text: prefix + name } : undefined);
-  return finders;
+function* findersOf({ table }: MountEntry, type: EngineType): Generator<readonly [string, CredentialFinder]> {
+  const countsNewRecords = table === 'auth' && !declaresCredentials(type);
+  for (const [prefix, { credentials, describe }] of Object.entries(type.records ?? {})) {
+    if (credentials) yield [prefix, credentials];
+    else if (countsNewRecords && describe)
+      yield [prefix, ({ name, isNew }) => (isNew ? { text: prefix + name } : undefined)];
+  }
 }
 
 /** The first of the credentials without a lease that a mount may have issued since a promotion. */
@@ -32,7 +35,7 @@ export async function mountFindings(
   const [path, root] = [entry.namespace.path + prefixOf(entry), storagePrefixOf(entry)];
   if (!type) return [{ text: `whatever the plugin at ${path} has issued`, requests: [] }];
   const findings: Finding[] = [];
-  for (const [prefix, find] of Object.entries(findersOf(entry, type)))
+  for (const [prefix, find] of findersOf(entry, type))
     for await (const keys of keyPages(raft, root + prefix, KEYS_PER_PAGE))
       for await (const key of inTurns(keys)) {
         const found = await find({

@@ -1,8 +1,8 @@
 /* The token of a restore's caller stays valid, since every token of the snapshot may have been revoked since. */
 import type { LiveMount, MountEntry, TokenEntry } from '@coffer/core-api';
-import { leaseRecords } from '@coffer/core-leases';
+import { leaseRecords, readLease } from '@coffer/core-leases';
 import { mountOfRecord } from '@coffer/core-mounts';
-import { entityOfToken, readLease, tokenRecords } from '@coffer/core-parts';
+import { entityOfToken, tokenRecords } from '@coffer/core-parts';
 import type { PartServices } from '@coffer/core-parts';
 import { prefixOf } from '@coffer/core-router';
 import { EMPTY } from '@coffer/core-scheduler';
@@ -10,6 +10,7 @@ import type { LostObject } from '@coffer/sdk';
 import type { ComparedStates } from '../comparison/compared-states.ts';
 import type { Difference } from '../comparison/differences.ts';
 import { inTurns } from '../comparison/in-turns.ts';
+import { readToken } from '../comparison/stored-tokens.ts';
 import { leaseKeyOf } from './renewals.ts';
 
 const { dueKey, encodeLease, idKey } = leaseRecords;
@@ -32,7 +33,7 @@ async function* recordsOfToken({ services, states }: Comparison, token: TokenEnt
   yield [tokenKey(saltedId), encode(token)];
   yield [services.tokens.accessorKeyOf(accessor), encode({ accessor, saltedId })];
   if (parent !== '') yield [childKey(parent, saltedId), EMPTY];
-  const lease = await readLease(states.views('').replaced, leaseKeyOf(token));
+  const lease = await readLease(states.views('').replaced, leaseKeyOf(token), readToken);
   if (!lease) return;
   yield [idKey(namespace.id, lease.id), encodeLease(lease)];
   if (lease.dueMs > 0) yield [dueKey(lease.dueMs, namespace.id, lease.id), EMPTY];

@@ -1,9 +1,10 @@
 /* A restore does not roll back when a lease or a token expires: its holder relies on the last renewal. */
-import { leaseRecords } from '@coffer/core-leases';
-import { readLease, tokenRecords } from '@coffer/core-parts';
+import { leaseRecords, readLease } from '@coffer/core-leases';
+import { tokenRecords } from '@coffer/core-parts';
 import { TOKEN_KEYS, isRecordOf } from '@coffer/core-records';
 import type { ComparedView, LostObject } from '@coffer/sdk';
 import type { ComparedStates } from '../comparison/compared-states.ts';
+import { readToken } from '../comparison/stored-tokens.ts';
 import { leftoverKey } from './leftovers.ts';
 import type { StoredLeftover } from './leftovers.ts';
 import { applyRenewal, leaseKeyOf, readRenewal } from './renewals.ts';
@@ -68,7 +69,7 @@ export async function expiryOf(
     const added = records.get(at);
     return added ? parse(added) : restored.getParsed(at, parse);
   };
-  const lease = object.type === 'lease' ? await readLease({ getParsed: read }, key) : undefined;
+  const lease = object.type === 'lease' ? await readLease({ getParsed: read }, key, readToken) : undefined;
   let expiresMs = (lease ?? object).expiresMs || Infinity;
   const seen = new Set(['']);
   for (let id = (lease ?? object).saltedTokenId ?? ''; !seen.has(id);) {

@@ -1,9 +1,10 @@
 /* The last renewal of a lease or token, as a restore carries it from one state into another. */
 import type { TokenEntry } from '@coffer/core-api';
-import { leaseRecords } from '@coffer/core-leases';
-import { readLease, tokenRecords } from '@coffer/core-parts';
+import { leaseRecords, readLease } from '@coffer/core-leases';
+import { tokenRecords } from '@coffer/core-parts';
 import { EMPTY } from '@coffer/core-scheduler';
 import type { ComparedView } from '@coffer/sdk';
+import { readToken } from '../comparison/stored-tokens.ts';
 
 const { dueKey, encodeLease, hasExpired, idKey, parseLease, tokenLeaseId } = leaseRecords;
 const { encode, parseToken, tokenKey } = tokenRecords;
@@ -29,7 +30,7 @@ export interface Renewal {
 
 /** Returns undefined if the lease is missing or revoked. A revocation moves the expiry too, and is repeated as such. */
 export async function readRenewal(state: ComparedView, leaseKey: string): Promise<Renewal | undefined> {
-  const lease = await readLease(state, leaseKey);
+  const lease = await readLease(state, leaseKey, readToken);
   if (!lease || !hasExpired(lease)) return undefined;
   const { expiresMs, lastRenewedMs, ttlSeconds } = lease;
   const renewal = { leaseKey, expiresMs, lastRenewedMs, ttlSeconds };
@@ -70,7 +71,7 @@ export async function applyRenewal(
   added: Additions,
 ): Promise<void> {
   const saved = await restored.getParsed(leaseKey, parseLease);
-  const savedExpiresMs = (await readLease(restored, leaseKey))?.expiresMs ?? 0;
+  const savedExpiresMs = (await readLease(restored, leaseKey, readToken))?.expiresMs ?? 0;
   if (!saved || !hasExpired(saved) || expiresMs === savedExpiresMs) return;
   if (expiresMs < savedExpiresMs && !mayShorten) return;
   const { id, namespace, saltedTokenId } = saved;

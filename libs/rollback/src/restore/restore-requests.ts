@@ -3,8 +3,9 @@
  * an operator decides. A restored state serves nobody until they are done.
  */
 import { hasNamespaceIn } from '@coffer/core-namespaces';
-import { BATCH_KEY_TYPE, entityByName, entityOfToken } from '@coffer/core-parts';
+import { entityByName, entityOfToken } from '@coffer/core-parts';
 import { namespaceIdOf } from '@coffer/core-records';
+import { BATCH_KEY_TYPE } from '@coffer/core-tokens';
 import type { LostObject } from '@coffer/sdk';
 import type { ComparedStates } from '../comparison/compared-states.ts';
 

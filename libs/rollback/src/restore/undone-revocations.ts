@@ -1,14 +1,16 @@
 /* Finds the withdrawals that a restore undoes: a snapshot is like a new primary that lacks them. */
 import type { OtherKeyring } from '@coffer/barrier';
-import { ENDED_TOKENS, isDerivedRecord } from '@coffer/core-parts';
 import { encodeJson } from '@coffer/core-records';
 import type { OwnedWork } from '@coffer/core-records';
 import type { RestoreResult } from '@coffer/core-system';
+import { ENDED_TOKENS } from '@coffer/core-tokens';
 import { AssertionFailure, confirmedMs, isoTime } from '@coffer/kernel';
 import { TAKEOVER_PENDING_KEY, canBeLost } from '@coffer/replication';
 import type { Fork } from '@coffer/replication';
 import type { ComparedView, LostObject } from '@coffer/sdk';
 import { ComparedStates } from '../comparison/compared-states.ts';
+import { declarationOf } from '../comparison/declarations.ts';
+import { mountOfKey } from '../comparison/describe-key.ts';
 import { findDifferences } from '../comparison/differences.ts';
 import type { Difference } from '../comparison/differences.ts';
 import { inTurns } from '../comparison/in-turns.ts';
@@ -138,7 +140,8 @@ async function compare(
   const present = await PresentState.of(deps);
   let endMs = clock.monotonicMs() + phaseMs;
   const isLate = (): boolean => clock.monotonicMs() > endMs;
-  const isIgnored = await present.derivedRecordCheck();
+  const declared = await present.declarations();
+  const isIgnored = (key: string): boolean => mountOfKey(key) !== undefined && declared(key)?.kind.describe === null;
   const own = await raft.snapshot();
   const { byKey, isTruncated } = await findDifferences(
     { replaced: own.pages(), surviving: pages(), isIgnored, isLate },
@@ -203,7 +206,10 @@ export async function reportingUndone(
   const { snapshot, keyring, doubt } = restore;
   const summary = new UndoneSummary(log, doubt !== undefined);
   const unsubscribe = barrier.subscribe((batch) => {
-    if (!batch.everything && batch.keys.some((key) => canBeLost(key) && !isDerivedRecord(key)))
+    if (
+      !batch.everything &&
+      batch.keys.some((key) => canBeLost(key) && declarationOf(key, undefined)?.kind.describe !== null)
+    )
       summary.addUnknown('writes during the restore were not compared');
   });
   try {

@@ -33,6 +33,8 @@ export interface DefinedSecretType<E, I extends object> extends SecretType<E> {
 export function defineSecretType<E, I extends object>(
   type: string,
   spec: {
+    /** The members of `internal` by which the other system knows the credential. Reports show them. */
+    readonly namedBy?: readonly string[];
     /**
      * How long it lives from now on; bounded by the mount's and the grant's maximum. `incrementSeconds` is 0 where the
      * client names no time, and a `ttlSeconds` of 0 is what the lease got last.
@@ -45,7 +47,7 @@ export function defineSecretType<E, I extends object>(
   assert(type !== '', 'a secret type has a name');
   return Object.freeze({
     // What comes back with the lease is what `grant` took: the type that the leases forget.
-    ...(spec as unknown as Pick<SecretType<E>, 'renew' | 'revoke'>),
+    ...(spec as unknown as Pick<SecretType<E>, 'namedBy' | 'renew' | 'revoke'>),
     type,
     grant: (
       internal: I,

@@ -2,8 +2,8 @@ import type { Clock, Log, MaybePromise, Random } from '@coffer/kernel';
 import type { DatabasePlugins } from './database-plugin.ts';
 import type { ExternalSessions } from './external-sessions.ts';
 import type { LoginWithUnknownGroups } from './login.ts';
+import type { RecordKinds } from './record-kinds.ts';
 import type { IntentType } from './work/intent.ts';
-import type { LostWritesDeclaration } from './lost-writes.ts';
 import type { ManagedKeys } from './managed-key.ts';
 import type { MountCheck, MountCheckInfo, MountCondition, MountConditionInfo } from './mount-condition.ts';
 import type { MountEvents } from './mount-event.ts';
@@ -235,13 +235,8 @@ export interface EngineType<E = unknown> {
   readonly intentTypes?: readonly IntentType<E>[];
   /** Kinds of work that is done at a time: `defineTask`. */
   readonly taskTypes?: readonly TaskType<E>[];
-  /**
-   * Storage prefixes of key material that cannot be made again. With disaster recovery replication, the mount's
-   * responses wait after a write there until a secondary has it.
-   */
-  readonly keyPrefixes?: readonly string[];
-  /** Names the objects and remedies in the report of a DR failback. Other records are listed as needing review. */
-  readonly lostWrites?: LostWritesDeclaration;
+  /** Each kind of record that it stores, and what becomes of it in a restore. Ignored in an external plugin. */
+  readonly records?: RecordKinds;
   readonly externalSessions?: ExternalSessions<E>;
   /** The accounts in other systems whose credentials it holds or rotates. Ignored in an external plugin. */
   readonly externalAccounts?: ExternalAccounts<E>;

@@ -1,4 +1,4 @@
-/* How an engine explains its records in the report of the writes that a DR failover lost. */
+/* How an engine explains its records in the report of a restore, or of the writes that a DR failover lost. */
 import type { MaybePromise } from '@coffer/kernel';
 import type { ReadableView } from './storage-view.ts';
 
@@ -86,10 +86,10 @@ export interface LostObject {
 }
 
 /** @returns undefined if nothing is lost, or another record tells of it */
-export type LostRecordDescriber = (record: LostRecord) => MaybePromise<LostObject | readonly LostObject[] | undefined>;
-
-/** By storage prefix; the longest one counts. Null: an index or other derived data, which is not reported. */
-export type LostRecordDescribers = Readonly<Record<string, LostRecordDescriber | null>>;
+export type LostRecordDescriber<C = unknown> = (
+  record: LostRecord,
+  comparison: C,
+) => MaybePromise<LostObject | readonly LostObject[] | undefined>;
 
 /** Names the valid credentials that a record of the new primary stands for, if they may postdate the failover. */
 export type CredentialFinder = (record: {
@@ -101,17 +101,6 @@ export type CredentialFinder = (record: {
   /** Its JSON. */
   readonly read: () => Promise<unknown>;
 }) => MaybePromise<{ readonly text: string; readonly revoke?: RepeatRequest } | undefined>;
-
-/** See `EngineType.lostWrites`. */
-export interface LostWritesDeclaration {
-  readonly records: LostRecordDescribers;
-  /** Credentials that no lease ends, by storage prefix. The default of an auth method is each new one of `records`. */
-  readonly credentials?: Readonly<Record<string, CredentialFinder>>;
-  /** Storage prefixes whose records an upgrade of the mount moves to another prefix, under the same names. */
-  readonly moves?: Readonly<Record<string, string>>;
-  /** Members of a lease's internal data that identify the credential in its system, and are no secret. */
-  readonly leaseDetails?: readonly string[];
-}
 
 /** The JSON record in the replaced state, and in the surviving one. */
 export async function lostVersions<T>({

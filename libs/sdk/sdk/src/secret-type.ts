@@ -36,6 +36,7 @@ export interface RenewalContext extends RequestContext {
  */
 export interface SecretType<E> {
   readonly type: string;
+  readonly namedBy?: readonly string[];
   readonly renew?: (
     engine: E,
     internal: Readonly<Record<string, unknown>>,

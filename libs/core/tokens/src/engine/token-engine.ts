@@ -54,7 +54,7 @@ export function createTokenEngine(deps: TokenEngineDeps): AuthMethodType<null> {
       synopsis: 'The token auth method.',
       description: 'Creates, looks up, renews and revokes tokens. Always mounted at auth/token/.',
     },
-    lostWrites: { records: { 'role/': lostAccessRecord('role', 'roles/') } },
+    records: { 'role/': { describe: lostAccessRecord('role', 'roles/') } },
     paths: [
       ...createPaths(deps),
       ...importPaths(deps),

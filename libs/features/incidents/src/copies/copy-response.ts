@@ -1,4 +1,4 @@
-import type { Router, Subrequest } from '@coffer/core-api';
+import type { Router, Subrequest, TokenStore } from '@coffer/core-api';
 import { mayRequest } from '@coffer/core-authorizer';
 import type { Requester } from '@coffer/core-authorizer';
 import { roleCredentialsOf } from '@coffer/core-engine-host';
@@ -17,9 +17,9 @@ import type { LeakedRotations } from '../secret-rotation.ts';
 import type { SyncedCopies } from '../synced-copies.ts';
 import { readsSecret, seesPath, seesRole, seesSecret } from './caller-sight.ts';
 import type { ConfigurationCopy, CopySearch, RoleCopy, SecretCopy } from './copy-search.ts';
-import type { HolderDeps } from './holders.ts';
 
-export interface CopyResponseDeps extends Pick<HolderDeps, 'tokens'> {
+export interface CopyResponseDeps {
+  readonly tokens: { readonly revocable: Pick<TokenStore, 'bySaltedId'> };
   readonly caller: Requester;
   readonly router: Router;
   readonly marks: ExposureMarks;

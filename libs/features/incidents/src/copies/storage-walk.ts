@@ -6,7 +6,7 @@ import type { Clock } from '@coffer/kernel';
 import { RequestError, recordKeys } from '@coffer/sdk';
 import type { NamespaceRef, SecretTree } from '@coffer/sdk';
 import type { StoredSecret } from '../exposure-marks.ts';
-import { cubbyholesIn, mountHolders, notesIn, revisionsIn, secretIdsIn, systemHolders, tokensIn } from './holders.ts';
+import { mountHolders, partHolders } from './holders.ts';
 import type { Holder, HolderDeps } from './holders.ts';
 
 export interface StorageWalkDeps extends HolderDeps, Pick<KnownParts, 'mounts' | 'namespaces'> {
@@ -54,11 +54,8 @@ export class StorageWalk {
     for await (const namespace of this.#untilLate(namespaces.within(within))) {
       await mounts.awaken(namespace);
       for (const mount of router.all(namespace))
-        await (mount.partOfCore ? this.#visitBuiltIn(mount) : this.#visitMount(mount));
-      await this.#visitHolders(systemHolders(this.#deps, namespace));
-      if (!this.#visitor.includesUnused) continue;
-      for (const holdersIn of [notesIn, revisionsIn, tokensIn])
-        await this.#visitHolders(holdersIn(this.#deps, namespace));
+        await (mount.partOfCore ? this.#visitSettings(mount) : this.#visitMount(mount));
+      await this.#visitHolders(partHolders(this.#deps, namespace, this.#visitor.includesUnused));
     }
   }
 
@@ -78,9 +75,8 @@ export class StorageWalk {
       if (this.#visitor.includesUnused || holder.kind !== 'wrapped-response') await this.#visitor.holder(holder);
   }
 
-  async #visitBuiltIn(mount: LiveMount): Promise<void> {
-    if (mount.builtIn?.ownedByTokens && this.#visitor.includesUnused) await this.#visitHolders(cubbyholesIn(mount));
-    else if (mount.type.roles) await this.#visitHolders(mountHolders(this.#deps.router, mount));
+  #visitSettings(mount: LiveMount): Promise<void> {
+    return this.#visitHolders(mountHolders(mount, this.#visitor.includesUnused));
   }
 
   async #visitMount(mount: LiveMount): Promise<void> {
@@ -91,8 +87,7 @@ export class StorageWalk {
     if (entry.tainted) return void this.skipped.set(mount, 'it is being moved or disabled');
     try {
       if (type.secrets) await this.#visitTree(mount, type.secrets);
-      else await this.#visitHolders(mountHolders(this.#deps.router, mount));
-      if (this.#visitor.includesUnused) await this.#visitHolders(secretIdsIn(this.#deps.router, mount));
+      await this.#visitSettings(mount);
       await this.#visitStaticRoles(mount);
     } catch (error) {
       if (!(error instanceof RequestError) || this.#signal.aborted) throw error;

@@ -12,11 +12,11 @@ import { AuthMethod } from '@coffer/sdk-nest';
 import { AppRole } from './approle.ts';
 import { importPath } from './import.path.ts';
 import { loginPath } from './login.path.ts';
+import { records } from './record-kinds.ts';
 import { boundsOf, destroyedSecretIds, forgottenUpToMs, roleIdDigest, roles, secretIdAccessors } from './role.ts';
 import type { Role } from './role.ts';
 import { ownFieldPaths, roleIdPath, rolePath, rolesPath } from './roles.path.ts';
 import { secretIdPaths } from './secret-ids.path.ts';
-import { lostWrites } from './lost-writes.ts';
 
 async function roleOf(view: ReadableView, login: LoginToRenew['internal']): Promise<Role | undefined> {
   return typeof login?.role_name === 'string' ? roles.get(view, login.role_name) : undefined;
@@ -69,7 +69,7 @@ export class AppRoleMethod implements AuthMethodType<AppRole> {
     description:
       'A role defines the policies of its tokens. The role ID acts as a username. Secret IDs act as passwords, and can be limited by TTL, number of uses and source address.',
   };
-  readonly lostWrites = lostWrites;
+  readonly records = records;
   readonly renewsLocally = true;
   readonly clientNameKey = 'role_name';
   readonly paths = [rolesPath, rolePath, roleIdPath, ...ownFieldPaths, ...secretIdPaths, importPath, loginPath];

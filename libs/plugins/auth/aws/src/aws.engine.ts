@@ -1,4 +1,5 @@
-import { configAccount, lostAccessRecord, roleGrants } from '@coffer/sdk';
+import { ROOT_CREDENTIAL_RECORDS } from '@coffer/schedule';
+import { CONFIGURATION, ROLLED_BACK, configAccount, lostAccessRecord, roleGrants, settingsAt } from '@coffer/sdk';
 import type {
   AuthMethodType,
   LoginGrant,
@@ -6,6 +7,7 @@ import type {
   LoginToRenew,
   MountContext,
   ReadableView,
+  RecordKinds,
   RequestContext,
 } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
@@ -36,12 +38,12 @@ export class AwsMethod implements AuthMethodType<AwsMount> {
       'IAM principals sign an sts:GetCallerIdentity request, which the server forwards to STS. EC2 instances present their signed instance identity document. A role defines who may log in, and the policies of their tokens.',
   };
   readonly externalAccounts = configAccount(clientConfig, keyUse);
-  readonly lostWrites = {
-    records: {
-      'role/': lostAccessRecord('role', 'role/'),
-      'retired-credentials/': null,
-      'fallback-credentials/': null,
-    },
+  readonly records: RecordKinds = {
+    config: CONFIGURATION,
+    'role/': { describe: lostAccessRecord('role', 'role/'), search: settingsAt('role/') },
+    'identity-accesslist/': ROLLED_BACK,
+    'roletag-denylist/': ROLLED_BACK,
+    ...ROOT_CREDENTIAL_RECORDS,
   };
   readonly paths = [
     loginPath,

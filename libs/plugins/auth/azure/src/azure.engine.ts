@@ -1,5 +1,6 @@
 import type { Connect } from '@coffer/cloud-client';
 import { httpClient } from '@coffer/http-client';
+import { ROOT_CREDENTIAL_RECORDS } from '@coffer/schedule';
 import {
   addingSecret,
   lostSecretConfig,
@@ -10,7 +11,7 @@ import {
   secretAccount,
   switchingSecret,
 } from '@coffer/schedule/azure';
-import { lostAccessRecord, roleGrants, trustGrants } from '@coffer/sdk';
+import { CONFIGURATION, DERIVED, lostAccessRecord, roleGrants, settingsAt, trustGrants } from '@coffer/sdk';
 import type {
   AuthMethodType,
   IntentType,
@@ -19,6 +20,7 @@ import type {
   LoginToRenew,
   MountContext,
   ReadableView,
+  RecordKinds,
   RequestContext,
   TaskType,
 } from '@coffer/sdk';
@@ -42,14 +44,11 @@ export class AzureMethod implements AuthMethodType<AzureMount> {
       'A client presents an access token from Microsoft Entra ID. A role defines which principals, groups and Azure resources may log in, and the properties of their tokens.',
   };
   readonly externalAccounts = secretAccount;
-  readonly lostWrites = {
-    records: {
-      config: lostSecretConfig,
-      'role/': lostAccessRecord('role', 'role/'),
-      'retired-credentials/': null,
-      'fallback-credentials/': null,
-      'secret-renewal': null,
-    },
+  readonly records: RecordKinds = {
+    config: { ...CONFIGURATION, describe: lostSecretConfig },
+    'role/': { describe: lostAccessRecord('role', 'role/'), search: settingsAt('role/') },
+    'secret-renewal': DERIVED,
+    ...ROOT_CREDENTIAL_RECORDS,
   };
   readonly paths = [configPath, rotateRootPath, rolesPath, rolePath, loginPath];
   readonly intentTypes: readonly IntentType<AzureMount>[] = [addingSecret];

@@ -1,10 +1,11 @@
-import { lostAccessRecord, storedGrants } from '@coffer/sdk';
+import { CONFIGURATION, ROLLED_BACK, lostAccessRecord, settingsAt, storedGrants } from '@coffer/sdk';
 import type {
   AuthMethodType,
   LoginRenewal,
   LoginToRenew,
   MountContext,
   ReadableView,
+  RecordKinds,
   RequestContext,
 } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
@@ -28,7 +29,11 @@ export class CertMethod implements AuthMethodType<CertLogins> {
     description:
       'certs/ holds the certificate roles: trusted CAs or client certificates, and the properties of their tokens. crls/ holds certificate revocation lists (CRLs).',
   };
-  readonly lostWrites = { records: { 'cert/': lostAccessRecord('role', 'certs/') } };
+  readonly records: RecordKinds = {
+    config: CONFIGURATION,
+    'cert/': { describe: lostAccessRecord('role', 'certs/'), search: settingsAt('certs/') },
+    'crls/': ROLLED_BACK,
+  };
   readonly paths = [configPath, certsPath, certPath, listsPath, revocationListPath, importListPath, loginPath];
   readonly conditions = [overdueCrls];
   readonly periodicWork = 'maintenance';

@@ -1,7 +1,8 @@
+import { ROOT_CREDENTIAL_RECORDS } from '@coffer/schedule';
 import { keyAccount, lostKeyConfig } from '@coffer/schedule/google';
 import type { Connect } from '@coffer/cloud-client';
 import { httpClient } from '@coffer/http-client';
-import { lostAccessRecord, roleGrants } from '@coffer/sdk';
+import { CONFIGURATION, lostAccessRecord, roleGrants, settingsAt } from '@coffer/sdk';
 import type {
   AuthMethodType,
   LoginGrant,
@@ -9,6 +10,7 @@ import type {
   LoginToRenew,
   MountContext,
   ReadableView,
+  RecordKinds,
   RequestContext,
 } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
@@ -31,13 +33,10 @@ export class GcpMethod implements AuthMethodType<GcpMount> {
       'A service account presents a JWT that it signed, an instance its identity token. A role defines who may log in, and the properties of their tokens.',
   };
   readonly externalAccounts = keyAccount;
-  readonly lostWrites = {
-    records: {
-      config: lostKeyConfig,
-      'role/': lostAccessRecord('role', 'role/'),
-      'retired-credentials/': null,
-      'fallback-credentials/': null,
-    },
+  readonly records: RecordKinds = {
+    config: { ...CONFIGURATION, describe: lostKeyConfig },
+    'role/': { describe: lostAccessRecord('role', 'role/'), search: settingsAt('role/') },
+    ...ROOT_CREDENTIAL_RECORDS,
   };
   readonly paths = [configPath, rotateRootPath, ...rolePaths, loginPath];
   readonly intentTypes = [creatingKey];

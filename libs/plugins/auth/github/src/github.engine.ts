@@ -1,4 +1,4 @@
-import { foldName, lostAccessRecord } from '@coffer/sdk';
+import { CONFIGURATION, foldName, lostAccessRecord } from '@coffer/sdk';
 import type {
   AuthMethodType,
   ImportedLogin,
@@ -6,6 +6,7 @@ import type {
   LoginRenewal,
   MountContext,
   ReadableView,
+  RecordKinds,
   RequestContext,
 } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
@@ -22,7 +23,11 @@ export class GithubMethod implements AuthMethodType<Github> {
     synopsis: 'Authenticates members of a GitHub organization with a personal access token.',
     description: 'config names the organization. map/teams and map/users map its teams and members to policies.',
   };
-  readonly lostWrites = { records: { 'user/': lostAccessRecord('user'), 'team/': lostAccessRecord('group') } };
+  readonly records: RecordKinds = {
+    config: CONFIGURATION,
+    'user/': { describe: lostAccessRecord('user') },
+    'team/': { describe: lostAccessRecord('group') },
+  };
   readonly loginGrants = loginGrants;
   readonly paths = [configPath, ...mapPaths, loginPath];
 

@@ -1,4 +1,4 @@
-import { lostAccessRecord, roleGrants, trustGrants } from '@coffer/sdk';
+import { CONFIGURATION, ROLLED_BACK, lostAccessRecord, roleGrants, settingsAt, trustGrants } from '@coffer/sdk';
 import type {
   AuthMethodType,
   ImportedLogin,
@@ -7,6 +7,7 @@ import type {
   LoginToRenew,
   MountContext,
   ReadableView,
+  RecordKinds,
   RequestContext,
 } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
@@ -30,7 +31,12 @@ export class JwtMethod implements AuthMethodType<JwtMount> {
     description:
       'config names the issuer, and role/<name> defines which of its JWTs are accepted. Machines send their JWT to login. Browser logins start at oidc/auth_url.',
   };
-  readonly lostWrites = { records: { 'role/': lostAccessRecord('role', 'role/') } };
+  readonly records: RecordKinds = {
+    config: CONFIGURATION,
+    'role/': { describe: lostAccessRecord('role', 'role/'), search: settingsAt('role/') },
+    'oidc-used/': ROLLED_BACK,
+    'oidc-arrived/': ROLLED_BACK,
+  };
   readonly renewsLocally = true;
   readonly paths = [configPath, checkPath, rolesPath, rolePath, loginPath, authUrlPath, callbackPath, pollPath];
   readonly intentTypes = [askingForCode, exchangingCode];

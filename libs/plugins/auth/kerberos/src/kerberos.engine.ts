@@ -1,5 +1,5 @@
-import { configAccount, foldName, lostAccessRecord } from '@coffer/sdk';
-import type { AuthMethodType, MountContext } from '@coffer/sdk';
+import { CONFIGURATION, ROLLED_BACK, configAccount, foldName, lostAccessRecord, settingsAt } from '@coffer/sdk';
+import type { AuthMethodType, MountContext, RecordKinds } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { configPath } from './config.path.ts';
 import { bindUse, peopleConfig } from './config.ts';
@@ -17,7 +17,11 @@ export class KerberosMethod implements AuthMethodType<Kerberos> {
       'config holds the keytab of the service, and config/ldap the LDAP server that supplies groups. groups/ maps those groups to policies. Clients authenticate at login.',
   };
   readonly externalAccounts = configAccount(peopleConfig, bindUse);
-  readonly lostWrites = { records: { 'group/': lostAccessRecord('group') } };
+  readonly records: RecordKinds = {
+    config: CONFIGURATION,
+    'group/': { describe: lostAccessRecord('group'), search: settingsAt('groups/') },
+    'proof/': ROLLED_BACK,
+  };
   readonly loginGrants = loginGrants;
   readonly paths = [configPath, directoryConfigPath, groupsPath, groupPath, loginPath];
 

@@ -1,5 +1,13 @@
-import { lostAccessRecord, roleGrants } from '@coffer/sdk';
-import type { AuthMethodType, LoginAuth, LoginRenewal, MountContext, ReadableView, RequestContext } from '@coffer/sdk';
+import { CONFIGURATION, lostAccessRecord, roleGrants, settingsAt } from '@coffer/sdk';
+import type {
+  AuthMethodType,
+  LoginAuth,
+  LoginRenewal,
+  MountContext,
+  ReadableView,
+  RecordKinds,
+  RequestContext,
+} from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { PodFiles } from '@coffer/kubernetes-api';
 import type { Environment } from '@coffer/kubernetes-api';
@@ -19,7 +27,10 @@ export class KubernetesMethod implements AuthMethodType<Kubernetes> {
     description:
       'config names the Kubernetes API server, which validates each token through the TokenReview API. A role defines which service accounts may log in, and the properties of their tokens.',
   };
-  readonly lostWrites = { records: { 'role/': lostAccessRecord('role', 'role/') } };
+  readonly records: RecordKinds = {
+    config: CONFIGURATION,
+    'role/': { describe: lostAccessRecord('role', 'role/'), search: settingsAt('role/') },
+  };
   readonly paths = [configPath, checkPath, rolesPath, rolePath, loginPath];
   protected readonly pod: PodFiles = new PodFiles();
   protected readonly environment: Environment = process.env;

@@ -18,9 +18,9 @@ import { groupPath, groupsPath } from './groups.path.ts';
 import { Ldap } from './ldap.ts';
 import { loginPath } from './login.path.ts';
 import { accessOf, loginGrants } from './mappings.ts';
+import { records } from './record-kinds.ts';
 import { rootRotation, rotateRootPath, servicePassword } from './rotate-root.path.ts';
 import { userPath, usersPath } from './users.path.ts';
-import { lostWrites } from './lost-writes.ts';
 
 /** People log in as an LDAP directory knows them. */
 @AuthMethod()
@@ -31,7 +31,7 @@ export class LdapMethod implements AuthMethodType<Ldap> {
       'config names the LDAP server. groups/ maps LDAP groups to policies, and users/ maps individual users. Clients authenticate at login/<name>.',
   };
   readonly externalAccounts = externalAccounts;
-  readonly lostWrites = lostWrites;
+  readonly records = records;
   readonly loginGrants = loginGrants;
   readonly clientNameKey = 'name';
   readonly paths = [configPath, checkPath, rotateRootPath, usersPath, userPath, groupsPath, groupPath, loginPath];

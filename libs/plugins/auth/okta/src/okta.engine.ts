@@ -1,5 +1,5 @@
 import { userName } from '@coffer/outside-login';
-import { badRequest, foldName, lostAccessRecord } from '@coffer/sdk';
+import { CONFIGURATION, badRequest, foldName, lostAccessRecord, settingsAt } from '@coffer/sdk';
 import type {
   AuthMethodType,
   ImportedLogin,
@@ -7,6 +7,7 @@ import type {
   LoginRenewal,
   MountContext,
   ReadableView,
+  RecordKinds,
   RequestContext,
 } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
@@ -25,7 +26,11 @@ export class OktaMethod implements AuthMethodType<Okta> {
     description:
       'config names the organization. groups/ maps Okta groups to policies, and users/ maps individual users.',
   };
-  readonly lostWrites = { records: { 'user/': lostAccessRecord('user'), 'group/': lostAccessRecord('group') } };
+  readonly records: RecordKinds = {
+    config: CONFIGURATION,
+    'user/': { describe: lostAccessRecord('user'), search: settingsAt('users/') },
+    'group/': { describe: lostAccessRecord('group'), search: settingsAt('groups/') },
+  };
   readonly loginGrants = loginGrants;
   readonly paths = [configPath, ...mappingPaths, loginPath, verifyPath];
   /** In place of Okta's address, in tests. */

@@ -1,5 +1,14 @@
-import { badRequest, foldName, lostAccessRecord, storedGrants } from '@coffer/sdk';
-import type { AuthMethodType, LoginAuth, LoginRenewal, MountContext, RequestContext } from '@coffer/sdk';
+import {
+  CONFIGURATION,
+  DERIVED,
+  ROLLED_BACK,
+  badRequest,
+  foldName,
+  lostAccessRecord,
+  settingsAt,
+  storedGrants,
+} from '@coffer/sdk';
+import type { AuthMethodType, LoginAuth, LoginRenewal, MountContext, RecordKinds, RequestContext } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { configPath } from './config.path.ts';
 import { checkCeremony, configOf } from './config.ts';
@@ -20,7 +29,13 @@ export class PasskeyMethod implements AuthMethodType<PasskeyMount> {
     description:
       'config names the origins of this server. Create users under users/, and invite them to register a passkey with users/<name>/enrolment. Logins start at login/options.',
   };
-  readonly lostWrites = { records: { 'user/': lostAccessRecord('user', 'users/'), 'handle/': null } };
+  readonly records: RecordKinds = {
+    config: CONFIGURATION,
+    'user/': { describe: lostAccessRecord('user', 'users/'), search: settingsAt('users/') },
+    'handle/': DERIVED,
+    'used/': ROLLED_BACK,
+    'enrolment/': ROLLED_BACK,
+  };
   readonly renewsLocally = true;
   readonly paths = [
     configPath,

@@ -1,5 +1,5 @@
 import { userName } from '@coffer/outside-login';
-import { RequestError, badRequest, foldName, lostAccessRecord } from '@coffer/sdk';
+import { CONFIGURATION, RequestError, badRequest, foldName, lostAccessRecord, settingsAt } from '@coffer/sdk';
 import type {
   AuthMethodType,
   ImportedLogin,
@@ -7,6 +7,7 @@ import type {
   LoginToRenew,
   MountContext,
   ReadableView,
+  RecordKinds,
   RequestContext,
 } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
@@ -24,7 +25,10 @@ export class RadiusMethod implements AuthMethodType<Radius> {
     description:
       'config names the RADIUS server. users/ maps users to policies, and all other users get unregistered_user_policies. Clients authenticate at login/<name>.',
   };
-  readonly lostWrites = { records: { 'user/': lostAccessRecord('user') } };
+  readonly records: RecordKinds = {
+    config: CONFIGURATION,
+    'user/': { describe: lostAccessRecord('user'), search: settingsAt('users/') },
+  };
   readonly loginGrants = loginGrants;
   readonly paths = [configPath, usersPath, userPath, loginPath];
 

@@ -1,5 +1,5 @@
-import { lostAccessRecord, roleGrants } from '@coffer/sdk';
-import type { AuthMethodType, JsonObject, MountContext } from '@coffer/sdk';
+import { lostAccessRecord, roleGrants, settingsAt } from '@coffer/sdk';
+import type { AuthMethodType, JsonObject, MountContext, RecordKinds } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { loginPath } from './login.path.ts';
 import { rolePath, roles, rolesPath } from './roles.path.ts';
@@ -11,7 +11,9 @@ export class ScepMethod implements AuthMethodType<MountContext> {
     synopsis: 'Authenticates the SCEP clients of PKI mounts with a static challenge.',
     description: "role/<name> defines a challenge and its policies. Name this method in a PKI mount's config/scep.",
   };
-  readonly lostWrites = { records: { 'role/': lostAccessRecord('role', 'role/') } };
+  readonly records: RecordKinds = {
+    'role/': { describe: lostAccessRecord('role', 'role/'), search: settingsAt('role/') },
+  };
   readonly paths = [rolesPath, rolePath, loginPath];
 
   create(mount: MountContext): MountContext {

@@ -1,5 +1,5 @@
 import { trustedSigner } from '@coffer/jwt-keys';
-import { badRequest, lostAccessRecord, roleGrants, trustGrants } from '@coffer/sdk';
+import { CONFIGURATION, badRequest, lostAccessRecord, roleGrants, settingsAt, trustGrants } from '@coffer/sdk';
 import type {
   AuthMethodType,
   LoginAuth,
@@ -7,6 +7,7 @@ import type {
   LoginRenewal,
   MountContext,
   ReadableView,
+  RecordKinds,
   RequestContext,
 } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
@@ -25,7 +26,10 @@ export class SpiffeMethod implements AuthMethodType<SpiffeMount> {
     synopsis: 'Authenticates workloads of a SPIFFE trust domain with their JWT-SVIDs.',
     description: 'config names the trust domain and its bundle, and role/<name> defines which workloads may log in.',
   };
-  readonly lostWrites = { records: { 'role/': lostAccessRecord('role', 'role/') } };
+  readonly records: RecordKinds = {
+    config: CONFIGURATION,
+    'role/': { describe: lostAccessRecord('role', 'role/'), search: settingsAt('role/') },
+  };
   readonly renewsLocally = true;
   readonly paths = [configPath, rolesPath, rolePath, loginPath];
 

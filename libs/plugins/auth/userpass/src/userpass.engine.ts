@@ -1,4 +1,4 @@
-import { badRequest, lostAccessRecord, lostVersions, storedGrants } from '@coffer/sdk';
+import { DERIVED, badRequest, lostAccessRecord, lostVersions, settingsAt, storedGrants } from '@coffer/sdk';
 import type {
   AuthMethodType,
   ImportedLogin,
@@ -7,6 +7,7 @@ import type {
   LostObject,
   LostRecord,
   ReadableView,
+  RecordKinds,
   RequestContext,
 } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
@@ -42,7 +43,10 @@ export class UserpassMethod implements AuthMethodType<null> {
     synopsis: 'Authenticates with a username and password.',
     description: 'Create users under users/. Clients authenticate at login/<name>. Usernames are case-insensitive.',
   };
-  readonly lostWrites = { records: { 'user/': lostUser, 'outlier/': null } };
+  readonly records: RecordKinds = {
+    'user/': { describe: lostUser, search: settingsAt('users/') },
+    'outlier/': DERIVED,
+  };
   readonly renewsLocally = true;
   readonly paths = [usersPath, userPath, userPasswordPath, userPoliciesPath, importedUserPath, loginPath];
 

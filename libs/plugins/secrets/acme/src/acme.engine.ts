@@ -1,5 +1,5 @@
-import { KeyedLock } from '@coffer/sdk';
-import type { EngineType, MountContext } from '@coffer/sdk';
+import { CONFIGURATION, KeyedLock, ROLLED_BACK, settingsAt } from '@coffer/sdk';
+import type { EngineType, MountContext, RecordKinds } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
 import { accountPath, accountsPath, registering } from './accounts.path.ts';
 import { certificatePath, certificatesPath, renewPath } from './certificates.path.ts';
@@ -19,6 +19,14 @@ export class AcmeEngine implements EngineType<Acme> {
     description:
       'accounts/<name> is an account with a CA, dns-providers/<name> publishes DNS-01 challenge records, ' +
       'certificates/<name> orders a certificate, and creds/<name> returns it with its key.',
+  };
+  readonly records: RecordKinds = {
+    config: CONFIGURATION,
+    'account/': { search: settingsAt('accounts/') },
+    'provider/': { search: settingsAt('dns-providers/') },
+    'certificate/': ROLLED_BACK,
+    'use/': ROLLED_BACK,
+    'laid/': ROLLED_BACK,
   };
   readonly paths = [
     configPath,

@@ -9,6 +9,7 @@ import { makingUser, sharedUser, userSecret } from './iam-user.ts';
 import { importStaticRolePath } from './import.path.ts';
 import { leaseConfigPath } from './lease-config.path.ts';
 import { storeOwnUser } from './own-identity.ts';
+import { records } from './record-kinds.ts';
 import { removingEmptied } from './remove-user.ts';
 import { roleKinds } from './role-kinds.ts';
 import { rolePath, rolesPath } from './roles.path.ts';
@@ -17,7 +18,6 @@ import { removingFormerKey, rootRotation, rotateRootPath } from './rotate-root.p
 import { openingSession, sessionSecret } from './session.ts';
 import { rotatingKey } from './static-rotation.ts';
 import { staticCredsPath, staticRolePath, staticRolesPath } from './static-roles.path.ts';
-import { lostWrites } from './lost-writes.ts';
 
 /** Makes credentials for AWS that end. */
 @SecretsEngine()
@@ -30,7 +30,7 @@ export class AwsEngine implements EngineType<Aws> {
   };
   readonly roles = roleKinds;
   readonly externalAccounts = externalAccounts;
-  readonly lostWrites = lostWrites;
+  readonly records = records;
   readonly periodicWork = 'maintenance';
   readonly paths = [
     rootPath,

@@ -35,6 +35,7 @@ export const makingUser = defineIntent('user', {
 });
 
 export const userSecret = defineSecretType('iam-user', {
+  namedBy: ['username'],
   renew: async (_: Aws, _user: IamUser, { view, incrementSeconds }) => {
     const { leaseSeconds = 0, maxSeconds = 0 } = (await leaseConfig.get(view)) ?? {};
     return { ttlSeconds: incrementSeconds || leaseSeconds, maxTtlSeconds: maxSeconds };

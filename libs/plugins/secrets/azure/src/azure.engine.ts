@@ -17,8 +17,8 @@ import { Azure } from './azure.ts';
 import { configPath } from './config.path.ts';
 import { clientSecret, credsPath } from './creds.path.ts';
 import { importRolePath, importRootPath } from './import.path.ts';
-import { lostWrites } from './lost-writes.ts';
 import { deleteApplications, needsFormerConfig, ownsAccount } from './persisted-applications.ts';
+import { records } from './record-kinds.ts';
 import { pendingRemoval } from './removal.ts';
 import { roles } from './role.ts';
 import { rolePath, rolesPath } from './roles.path.ts';
@@ -32,7 +32,7 @@ export class AzureEngine implements EngineType<Azure> {
   };
   readonly roles = [{ records: roles, folder: 'roles/', usedBy: /^creds\//, ownsAccount }];
   readonly externalAccounts = externalAccounts;
-  readonly lostWrites = lostWrites;
+  readonly records = records;
   readonly paths: EngineType<Azure>['paths'] = [
     configPath,
     rotateRootPath,

@@ -69,6 +69,7 @@ async function hasLostApplication(azure: Azure, lease: Lease, role: Role, signal
 }
 
 export const clientSecret = defineSecretType('client-secret', {
+  namedBy: ['objects'],
   async renew(azure: Azure, lease: Lease, { view, request, incrementSeconds, issuedMs }) {
     const { role: name, endMs } = lease;
     const role = await roleOf(view, name);

@@ -1,5 +1,5 @@
-import { lostAccessRecord } from '@coffer/sdk';
-import type { EngineType, MountContext } from '@coffer/sdk';
+import { CONFIGURATION, LEASE_SERVER_RECORDS, SHARED_SECRET_RECORDS, lostAccessRecord } from '@coffer/sdk';
+import type { EngineType, MountContext, RecordKinds } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
 import { accessPath, bootstrapping } from './access.path.ts';
 import { checkPath } from './check.path.ts';
@@ -18,9 +18,11 @@ export class ConsulEngine implements EngineType<Consul> {
       'config/access defines the connection, roles/<name> defines permissions, and creds/<name> creates a token.',
   };
   readonly roles = [{ records: roles, folder: 'roles/', usedBy: /^creds\// }];
-  readonly lostWrites = {
-    records: { 'role/': lostAccessRecord('role', 'roles/'), 'former-config/': null },
-    leaseDetails: ['accessor'],
+  readonly records: RecordKinds = {
+    config: CONFIGURATION,
+    'role/': { describe: lostAccessRecord('role', 'roles/') },
+    ...LEASE_SERVER_RECORDS,
+    ...SHARED_SECRET_RECORDS,
   };
   readonly periodicWork = 'maintenance';
   readonly paths = [accessPath, checkPath, rolesPath, rolePath, credsPath];

@@ -25,6 +25,7 @@ async function remove(consul: Consul, token: Token, signal: AbortSignal): Promis
 export const makingToken = defineIntent('token', { onlyCreates: true, latestMs: LATEST_MS, undo: remove });
 
 export const tokenSecret = defineSecretType('token', {
+  namedBy: ['accessor'],
   async renew(_: Consul, { role: name }: Token, { view, incrementSeconds }) {
     const role = await roles.get(view, name);
     if (!role) throw badRequest(`issuing role "${name}" not found`);

@@ -1,5 +1,24 @@
-import { RequestError, badRequest, collection, definePath, field, listResponse, returns, schema } from '@coffer/sdk';
-import type { Caller, EngineType, LostObject, LostRecord, RequestContext } from '@coffer/sdk';
+import {
+  RequestError,
+  badRequest,
+  collection,
+  definePath,
+  field,
+  listResponse,
+  recordsAt,
+  returns,
+  schema,
+} from '@coffer/sdk';
+import type {
+  Caller,
+  EngineType,
+  LostObject,
+  LostRecord,
+  RecordKinds,
+  RequestContext,
+  SearchedRecords,
+  ValueHolder,
+} from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
 
 type Entry = Readonly<Record<string, unknown>>;
@@ -71,6 +90,13 @@ const lostEntry = ({ name, change }: LostRecord): LostObject => ({
   remedy: 'Only the holder of its token can make the change again.',
 });
 
+async function* tokenStorageIn(records: SearchedRecords): AsyncGenerator<ValueHolder> {
+  for await (const [key, record] of recordsAt(records)) {
+    const [id] = key.split('/');
+    yield { kind: 'token-storage', path: '', id, record };
+  }
+}
+
 /** A space for each token; the token store removes it with the token. */
 @SecretsEngine()
 export class CubbyholeEngine implements EngineType<null> {
@@ -78,7 +104,9 @@ export class CubbyholeEngine implements EngineType<null> {
     synopsis: 'Per-token private secret storage.',
     description: 'What is written can be read by the same token only, and is destroyed with the token.',
   };
-  readonly lostWrites = { records: { '': lostEntry } };
+  readonly records: RecordKinds = {
+    '': { describe: lostEntry, isBulk: true, search: { isUnused: true, holders: tokenStorageIn } },
+  };
   readonly paths = [ownSpacePath];
 
   create(): null {

@@ -8,6 +8,7 @@ import { credsPath } from './creds.path.ts';
 import { Database } from './database.ts';
 import { delayedTermination, terminateDelayed } from './delayed-sessions.ts';
 import { importPaths } from './import.path.ts';
+import { records } from './record-kinds.ts';
 import { reloadPath, resetPath } from './reset.path.ts';
 import { roleKinds } from './role-kinds.ts';
 import { rolePath, rolesPath } from './roles.path.ts';
@@ -20,7 +21,6 @@ import { syncSource } from './sync-source.ts';
 import { unverifiedConnections } from './tls-default.ts';
 import { warnOfUnusableConnections } from './unusable-connections.ts';
 import { makingUser, sharedUser, userSecret } from './user.ts';
-import { lostWrites } from './lost-writes.ts';
 import { externalSessions } from './sessions.ts';
 
 /** Makes users in databases, and changes the passwords of those that are there. */
@@ -34,7 +34,7 @@ export class DatabaseEngine implements EngineType<Database> {
   };
   readonly roles = roleKinds;
   readonly externalAccounts = externalAccounts;
-  readonly lostWrites = lostWrites;
+  readonly records = records;
   readonly externalSessions = externalSessions;
   readonly syncSource = syncSource;
   readonly periodicWork = 'maintenance';

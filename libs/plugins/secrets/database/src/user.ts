@@ -134,6 +134,7 @@ async function successorOf(user: User, { view }: RequestContext): Promise<LeaseS
 }
 
 export const userSecret = defineSecretType('creds', {
+  namedBy: ['username'],
   async renew(database: Database, { username, dbName, role: roleName }: User, context) {
     const { view, incrementSeconds, request } = context;
     const role = await roles.get(view, roleName);

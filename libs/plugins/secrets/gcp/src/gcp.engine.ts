@@ -15,7 +15,7 @@ import { forgetOldDeletions } from './deleted-accounts.ts';
 import { Gcp } from './gcp.ts';
 import { importPaths } from './import.path.ts';
 import { keySecret } from './key-lease.ts';
-import { lostWrites } from './lost-writes.ts';
+import { records } from './record-kinds.ts';
 
 const RETAINED = ['roleset', 'static-account'] as const;
 
@@ -46,7 +46,7 @@ export class GcpEngine implements EngineType<Gcp> {
     },
   ];
   readonly externalAccounts = externalAccounts;
-  readonly lostWrites = lostWrites;
+  readonly records = records;
   readonly periodicWork = 'maintenance';
   readonly paths = [
     configPath,

@@ -34,6 +34,7 @@ export function maxLeaseSeconds({ maxTtlSeconds }: Config, endMs: number | undef
 }
 
 export const keySecret = defineSecretType('service_account_key', {
+  namedBy: ['keyName'],
   async renew(gcp: Gcp, lease: KeyLease, { view, request: { signal }, incrementSeconds, issuedMs, nowMs }) {
     const { kind, name, keyName } = lease;
     const { email, bindingsHash } = await requireAccount(view, kind, name);

@@ -37,6 +37,7 @@ export const makingAccess = defineIntent('access', {
 });
 
 export const tokenSecret = defineSecretType('kube_token', {
+  namedBy: ['objects'],
   async revoke(cluster: Cluster, { objects, server }: Made, context): Promise<void> {
     const account = objects.at(-1);
     if (!account) return;

@@ -1,6 +1,6 @@
 import { PodFiles } from '@coffer/kubernetes-api';
-import { lostAccessRecord } from '@coffer/sdk';
-import type { EngineType, MountContext } from '@coffer/sdk';
+import { CONFIGURATION, DERIVED, LEASE_SERVER_RECORDS, lostAccessRecord } from '@coffer/sdk';
+import type { EngineType, MountContext, RecordKinds } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
 import { checkPath } from './check.path.ts';
 import { Cluster } from './cluster.ts';
@@ -18,9 +18,11 @@ export class KubernetesEngine implements EngineType<Cluster> {
       'config defines the API server, roles/<name> defines the service account, and creds/<name> generates a token. Service accounts, roles and bindings created for a token are deleted with its lease.',
   };
   readonly roles = [{ records: roles, folder: 'roles/', usedBy: /^creds\// }];
-  readonly lostWrites = {
-    records: { 'role/': lostAccessRecord('role', 'roles/'), 'leased-object/': null, 'former-config/': null },
-    leaseDetails: ['objects'],
+  readonly records: RecordKinds = {
+    config: CONFIGURATION,
+    'role/': { describe: lostAccessRecord('role', 'roles/') },
+    'leased-object/': DERIVED,
+    ...LEASE_SERVER_RECORDS,
   };
   readonly periodicWork = 'maintenance';
   readonly paths = [configPath, checkPath, rolesPath, rolePath, credsPath];

@@ -170,7 +170,11 @@ export async function revokeAccount(
   if (!hasSuccessor) leasedAccounts.delete(view, accountKey(username));
 }
 
-export const accountSecret = defineSecretType<Ldap, Leased>('creds', { renew: renewAccount, revoke: revokeAccount });
+export const accountSecret = defineSecretType<Ldap, Leased>('creds', {
+  namedBy: ['username'],
+  renew: renewAccount,
+  revoke: revokeAccount,
+});
 
 /** For roles with `share_per_entity`. */
 export const sharedAccount = defineSharedSecret(accountSecret);

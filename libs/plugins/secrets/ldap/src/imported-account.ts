@@ -12,6 +12,7 @@ interface ImportedAccount {
 }
 
 export const importedAccountSecret = defineSecretType('imported-creds', {
+  namedBy: ['username'],
   renew: (ldap: Ldap, account: ImportedAccount, context) => renewAccount(ldap, account, context),
   revoke(ldap: Ldap, { role, deletionTemplate, templateData }: ImportedAccount, context): Promise<void> {
     const { text } = ldifFrom('deletion_ldif', deletionTemplate, templateData, ldap.mount);

@@ -9,6 +9,7 @@ import { configPath } from './config.path.ts';
 import { credsPath } from './creds.path.ts';
 import { accountSecret, makingAccount, sharedAccount } from './dynamic-account.ts';
 import { Ldap } from './ldap.ts';
+import { records } from './record-kinds.ts';
 import { roleKinds } from './role-kinds.ts';
 import { externalSessions } from './sessions.ts';
 import { librariesPath, libraryPath } from './libraries.path.ts';
@@ -20,7 +21,6 @@ import { bindPassword, rootRotation, rotateRootPath } from './rotate-root.path.t
 import { rotateRolePath, staticCredPath } from './static-cred.path.ts';
 import { staticRolePath, staticRolesPath } from './static-roles.path.ts';
 import { staticPassword, staticRotation } from './static-rotation.ts';
-import { lostWrites } from './lost-writes.ts';
 
 /** Manages accounts of an LDAP directory. */
 @SecretsEngine()
@@ -33,7 +33,7 @@ export class LdapEngine implements EngineType<Ldap> {
   readonly roles = roleKinds;
   readonly externalAccounts = externalAccounts;
   readonly externalSessions = externalSessions;
-  readonly lostWrites = lostWrites;
+  readonly records = records;
   readonly periodicWork = 'maintenance';
   readonly paths = [
     configPath,

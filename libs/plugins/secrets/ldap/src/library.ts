@@ -92,6 +92,7 @@ export interface CheckOut extends LeaseServer {
 }
 
 export const checkOutSecret = defineSecretType('checkout-creds', {
+  namedBy: ['username'],
   renew: async (_: Ldap, { id, library: name, username }: CheckOut, { view, incrementSeconds }) => {
     const library = await libraries.get(view, name);
     if (!library) throw badRequest(`"${name}" doesn't exist`);

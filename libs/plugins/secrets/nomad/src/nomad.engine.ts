@@ -1,5 +1,5 @@
-import { lostAccessRecord } from '@coffer/sdk';
-import type { EngineType, MountContext } from '@coffer/sdk';
+import { CONFIGURATION, LEASE_SERVER_RECORDS, lostAccessRecord } from '@coffer/sdk';
+import type { EngineType, MountContext, RecordKinds } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
 import { accessPath, bootstrapping } from './access.path.ts';
 import { credsPath } from './creds.path.ts';
@@ -17,9 +17,10 @@ export class NomadEngine implements EngineType<Nomad> {
       'config/access defines the connection, role/<name> defines permissions, and creds/<name> creates a token.',
   };
   readonly roles = [{ records: roles, folder: 'role/', usedBy: /^creds\// }];
-  readonly lostWrites = {
-    records: { 'role/': lostAccessRecord('role', 'role/'), 'former-config/': null },
-    leaseDetails: ['accessorId'],
+  readonly records: RecordKinds = {
+    config: CONFIGURATION,
+    'role/': { describe: lostAccessRecord('role', 'role/') },
+    ...LEASE_SERVER_RECORDS,
   };
   readonly periodicWork = 'maintenance';
   readonly paths = [accessPath, leasePath, rolesPath, rolePath, credsPath];

@@ -29,6 +29,7 @@ export const creatingToken = defineIntent('token', {
 });
 
 export const tokenSecret = defineSecretType('token', {
+  namedBy: ['accessorId'],
   async renew(_: Nomad, _token: Token, { view, incrementSeconds }) {
     const { ttlSeconds, maxTtlSeconds } = await leaseTermsOf(view);
     return { ttlSeconds: incrementSeconds || ttlSeconds, maxTtlSeconds };

@@ -8,6 +8,7 @@ import { calendarConfigPath, calendarPath } from './inventory/calendar.path.ts';
 import { publishingCounts } from './inventory/certificate-counts.ts';
 import { certPaths } from './inventory/certs.path.ts';
 import { roles } from './issuing/role.ts';
+import { records } from './record-kinds.ts';
 import { ChainMonitor } from './revocation/chain-monitor.ts';
 import { crlConfigPath, crlPaths } from './revocation/crl.path.ts';
 import { renewingLists, signingLongLists } from './revocation/crl.ts';
@@ -39,7 +40,6 @@ import { signedListPaths } from './revocation/signed-lists.path.ts';
 import { tidyPaths } from './tidy/tidy.path.ts';
 import { backOffTidy, tidying } from './tidy/tidy.ts';
 import { clusterPath, urlsPath } from './issuers/urls.path.ts';
-import { lostWrites } from './lost-writes.ts';
 
 /** An authority that certifies servers, clients and other authorities. */
 @SecretsEngine()
@@ -57,7 +57,7 @@ export class PkiEngine implements EngineType<Pki> {
       usedBy: /(issue|sign|sign-verbatim)\/:role$|\/finalize$|simple(re)?enroll$|(^|:role\/)scep(\/|$)/,
     },
   ];
-  readonly lostWrites = lostWrites;
+  readonly records = records;
   readonly paths = [
     ...rootPaths,
     ...selfIssuedPaths,
@@ -93,7 +93,6 @@ export class PkiEngine implements EngineType<Pki> {
   ];
   readonly secretTypes = [certificateSecret];
   readonly conditions = [revokedIssuers, expiringIssuers];
-  readonly keyPrefixes = ['key/', 'issuer/'];
   readonly taskTypes = [
     renewingLists,
     signingLongLists,

@@ -1,5 +1,5 @@
-import { lostAccessRecord } from '@coffer/sdk';
-import type { EngineType, MountContext } from '@coffer/sdk';
+import { CONFIGURATION, DERIVED, LEASE_SERVER_RECORDS, SHARED_SECRET_RECORDS, lostAccessRecord } from '@coffer/sdk';
+import type { EngineType, MountContext, RecordKinds } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
 import { checkPath } from './check.path.ts';
 import { connectionPath } from './connection.path.ts';
@@ -19,9 +19,12 @@ export class RabbitmqEngine implements EngineType<Rabbitmq> {
       'config/connection defines the broker, roles/<name> defines permissions, and creds/<name> creates a user.',
   };
   readonly roles = [{ records: roles, folder: 'roles/', usedBy: /^creds\// }];
-  readonly lostWrites = {
-    records: { 'role/': lostAccessRecord('role', 'roles/'), 'named-user/': null, 'former-config/': null },
-    leaseDetails: ['username'],
+  readonly records: RecordKinds = {
+    config: CONFIGURATION,
+    'role/': { describe: lostAccessRecord('role', 'roles/') },
+    'named-user/': DERIVED,
+    ...LEASE_SERVER_RECORDS,
+    ...SHARED_SECRET_RECORDS,
   };
   readonly periodicWork = 'maintenance';
   readonly paths = [connectionPath, checkPath, leaseConfigPath, rolesPath, rolePath, credsPath];

@@ -40,6 +40,7 @@ export const makingUser = defineIntent('user', {
 });
 
 export const userSecret = defineSecretType('creds', {
+  namedBy: ['username'],
   async renew(_: Rabbitmq, _user: User, { view, incrementSeconds }) {
     const { ttlSeconds = 0, maxTtlSeconds = 0 } = (await leaseConfig.get(view)) ?? {};
     return { ttlSeconds: incrementSeconds || ttlSeconds, maxTtlSeconds };

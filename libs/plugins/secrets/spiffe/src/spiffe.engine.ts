@@ -1,5 +1,5 @@
-import { lostAccessRecord } from '@coffer/sdk';
-import type { EngineType, MountContext } from '@coffer/sdk';
+import { CONFIGURATION, lostAccessRecord } from '@coffer/sdk';
+import type { EngineType, MountContext, RecordKinds } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
 import { bundlePath, discoveryPath, keysPath } from './bundle.path.ts';
 import { configPath } from './config.path.ts';
@@ -17,9 +17,12 @@ export class SpiffeEngine implements EngineType<MountContext> {
       "A mount represents one trust domain. Roles derive a SPIFFE ID from the caller's entity. Verifiers read the public keys at trust_bundle/web.",
   };
   readonly roles = [{ records: roles, folder: 'role/', usedBy: /\/mintjwt$/ }];
-  readonly lostWrites = {
-    records: { 'role/': lostAccessRecord('role', 'role/') },
-    credentials: { 'role/': ({ name }: { readonly name: string }) => ({ text: `JWTs of the role ${name}` }) },
+  readonly records: RecordKinds = {
+    config: CONFIGURATION,
+    'role/': {
+      describe: lostAccessRecord('role', 'role/'),
+      credentials: ({ name }) => ({ text: `JWTs of the role ${name}` }),
+    },
   };
   readonly paths = [configPath, rolesPath, rolePath, mintPath, bundlePath, discoveryPath, keysPath];
   readonly taskTypes = [rotation];

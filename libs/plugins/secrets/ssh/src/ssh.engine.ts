@@ -1,5 +1,5 @@
-import { lostAccessRecord, lostKeyRecord } from '@coffer/sdk';
-import type { EngineType, MountContext } from '@coffer/sdk';
+import { CONFIGURATION, ROLLED_BACK, lostAccessRecord, lostKeyRecord, settingsAt } from '@coffer/sdk';
+import type { EngineType, MountContext, RecordKinds } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
 import { dynamicKeysPath } from './dynamic-keys.path.ts';
 import {
@@ -28,9 +28,15 @@ export class SshEngine implements EngineType<Ssh> {
       'config/ca creates the CA key that hosts trust, roles/<name> constrains access, and sign/<name> signs a user or host key. creds/<name> generates one-time passwords, which hosts check at verify.',
   };
   readonly roles = [{ records: roles, folder: 'roles/', usedBy: /^(creds|issue|sign)\// }];
-  readonly lostWrites = {
-    records: { 'role/': lostAccessRecord('role', 'roles/'), 'issuer/': lostKeyRecord('issuer') },
-    credentials: { 'role/': ({ name }: { readonly name: string }) => ({ text: `credentials of the role ${name}` }) },
+  readonly records: RecordKinds = {
+    config: CONFIGURATION,
+    'role/': {
+      describe: lostAccessRecord('role', 'roles/'),
+      credentials: ({ name }) => ({ text: `credentials of the role ${name}` }),
+    },
+    'issuer/': { describe: lostKeyRecord('issuer'), search: settingsAt('issuer/'), isKeyMaterial: true },
+    'otp/': ROLLED_BACK,
+    'imported-otp/': ROLLED_BACK,
   };
   readonly paths = [
     caPath,
@@ -51,7 +57,6 @@ export class SshEngine implements EngineType<Ssh> {
     openRolesPath,
     dynamicKeysPath,
   ];
-  readonly keyPrefixes = ['issuer/'];
   readonly secretTypes = [otpSecret, importedOtpSecret];
 
   protected readonly rsaBits: number = 4096;

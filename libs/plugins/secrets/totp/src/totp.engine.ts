@@ -1,5 +1,5 @@
-import { lostKeyRecord } from '@coffer/sdk';
-import type { EngineType, MountContext } from '@coffer/sdk';
+import { ROLLED_BACK, lostKeyRecord, settingsAt } from '@coffer/sdk';
+import type { EngineType, MountContext, RecordKinds } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
 import { codePath } from './code.path.ts';
 import { keyPath, keysPath } from './keys.path.ts';
@@ -12,7 +12,10 @@ export class TotpEngine implements EngineType<MountContext> {
     description:
       'Acts as an authenticator for keys imported from other services, or as a provider that validates the codes of your users.',
   };
-  readonly lostWrites = { records: { 'key/': lostKeyRecord('key') } };
+  readonly records: RecordKinds = {
+    'key/': { describe: lostKeyRecord('key'), search: settingsAt('keys/') },
+    'use/': ROLLED_BACK,
+  };
   readonly paths = [keysPath, keyPath, codePath];
 
   create(mount: MountContext): MountContext {

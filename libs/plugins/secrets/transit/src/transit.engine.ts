@@ -5,6 +5,7 @@ import { systemRandom } from '@coffer/kernel';
 import { rotation } from './keys/auto-rotation.ts';
 import { backupPath, restorePaths } from './import-export/backup.path.ts';
 import { cacheConfigPath } from './keys/cache-config.path.ts';
+import { records } from './record-kinds.ts';
 import { csrPath, setCertificatePath } from './signing/certificates.path.ts';
 import { dataKeyPath } from './encryption/datakey.path.ts';
 import { decryptPath, encryptPath, rewrapPath } from './encryption/encrypt.path.ts';
@@ -17,7 +18,6 @@ import { keysConfigPath } from './keys/keys-config.path.ts';
 import { hmacPaths, signPaths, verifyPaths } from './signing/sign.path.ts';
 import { importWrappingKeyPath } from './import-export/import-wrapping-key.path.ts';
 import type { Transit } from './transit.ts';
-import { lostWrites } from './lost-writes.ts';
 
 /** Encrypts and signs for applications that never see the keys. */
 @SecretsEngine()
@@ -28,7 +28,7 @@ export class TransitEngine implements EngineType<Transit> {
       'keys/<name> creates a key. encrypt/<name>, decrypt/<name>, sign/<name>, verify/<name> and hmac/<name> use it; ' +
       'the data is not stored. datakey/… generates keys for envelope encryption.',
   };
-  readonly lostWrites = lostWrites;
+  readonly records = records;
   readonly paths = [
     keysPath,
     keyPath,
@@ -58,7 +58,6 @@ export class TransitEngine implements EngineType<Transit> {
     ...restorePaths,
     ...byteToolPaths('', systemRandom),
   ];
-  readonly keyPrefixes = ['key/'];
   readonly taskTypes = [rotation.task];
 
   create(mount: MountContext): Transit {

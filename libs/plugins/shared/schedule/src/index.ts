@@ -43,3 +43,4 @@ export { IMPORT_HEADER } from '@coffer/sdk';
 export { accessKeyId, accessKeyUse } from './access-key-use.ts';
 export { FallbackCredentials, singleConfig } from './fallback-credentials.ts';
 export type { CredentialSpec } from './fallback-credentials.ts';
+export * from './root-credential-records.ts';

@@ -4,6 +4,8 @@ import { defineSecretType } from '../define-secret-type.ts';
 import type { DefinedSecretType } from '../define-secret-type.ts';
 import type { MountContext } from '../engine.ts';
 import { badRequest } from '../errors.ts';
+import { DERIVED } from '../record-kinds.ts';
+import type { RecordKinds } from '../record-kinds.ts';
 import { field } from './field.ts';
 import { MadeOnce } from '../work/made-once.ts';
 import type { FollowUp, Response } from '../response.ts';
@@ -42,6 +44,9 @@ interface Share {
 
 const shared = collection<Shared>('shared-secret/last/');
 const holders = collection<true>('shared-secret/holder/');
+
+/** What a mount stores for `defineSharedSecret`. */
+export const SHARED_SECRET_RECORDS: RecordKinds = { 'shared-secret/': DERIVED };
 
 export interface SharingRole {
   readonly name: string;

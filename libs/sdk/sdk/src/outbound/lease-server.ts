@@ -18,7 +18,7 @@ interface OfConnection {
 export const DEFAULT_CONNECTION = 'default';
 
 /** By connection: its address before the first change, for leases that store none. Nothing writes it any more. */
-const firstServers = collection<string>('first-server/');
+export const firstServers = collection<string>('first-server/');
 
 /** Credentials that were found and removed, until their leases are deleted: a revocation may be repeated. */
 export const removedCredentials = collection<true>('removed-credential/');

@@ -1,11 +1,22 @@
 import type { RequestContext } from '../context.ts';
 import type { MountContext } from '../engine.ts';
 import { RequestError, badRequest } from '../errors.ts';
+import { DERIVED } from '../record-kinds.ts';
+import type { RecordKinds } from '../record-kinds.ts';
 import type { SecretGrant } from '../secret-type.ts';
 import type { ReadableView } from '../storage-view.ts';
 import { FormerConfigs, usableCopies } from './former-configs.ts';
-import { DEFAULT_CONNECTION, removedCredentials, revokeOnServer, warnUnconfirmed } from './lease-server.ts';
+import {
+  DEFAULT_CONNECTION,
+  firstServers,
+  removedCredentials,
+  revokeOnServer,
+  warnUnconfirmed,
+} from './lease-server.ts';
 import type { RevokedCredential } from './lease-server.ts';
+
+/** The storage prefix of the hidden copies. */
+export const FORMER_CONFIGS = 'former-config/';
 
 /** How a mount's configuration `C` leads to the server that has the credentials of its leases. */
 export interface LeaseServersSpec<C> {
@@ -54,6 +65,13 @@ interface Outcome {
   readonly error?: RequestError;
 }
 
+/** What a mount with `LeaseServers` stores for them. */
+export const LEASE_SERVER_RECORDS: RecordKinds = {
+  [FORMER_CONFIGS]: DERIVED,
+  [firstServers.prefix]: DERIVED,
+  [removedCredentials.prefix]: DERIVED,
+};
+
 /** Revokes credentials where they are, also after their configuration was deleted or pointed to another server. */
 export class LeaseServers<C> {
   readonly copies: FormerConfigs<C>;
@@ -64,7 +82,7 @@ export class LeaseServers<C> {
     this.#mount = mount;
     this.#spec = spec;
     this.copies = new FormerConfigs(mount, {
-      prefix: 'former-config/',
+      prefix: FORMER_CONFIGS,
       nameOf: spec.connectionOf ?? (() => DEFAULT_CONNECTION),
       configuredServer: async (name) => (await this.#current(name))?.server,
     });

@@ -12,6 +12,7 @@ import {
 } from '@coffer/sdk';
 import type { EngineType, MountContext, OtherPaths, Page } from '@coffer/sdk';
 import { folderOf } from '../folder-of.ts';
+import { records } from '../record-kinds.ts';
 import { refuseFolder } from '../refuse-folder.ts';
 import { isPaged, scanBelow } from '../scan-below.ts';
 import { notDenied } from '../scan-filter.ts';
@@ -19,7 +20,6 @@ import { scanResponse } from '../scan-response.ts';
 import { entryRecords } from './entry-records.ts';
 import type { Entry } from './entry-records.ts';
 import { kv1Secrets } from './secret-tree.ts';
-import { lostWrites } from '../lost-writes.ts';
 import { entryResponse, scannedResponse } from '../responses.ts';
 
 /** KV version 1: values as they are, the last one only. */
@@ -144,7 +144,7 @@ function hintOf(entry: Entry, mount: MountContext): number {
 }
 
 export const kv1Type: EngineType<Kv1> = {
-  lostWrites,
+  records,
   help: {
     synopsis: 'Key/value store, version 1.',
     description: 'Stores the latest value written to each path, without versions.',

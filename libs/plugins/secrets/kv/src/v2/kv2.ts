@@ -1,5 +1,6 @@
 import { definePath, field } from '@coffer/sdk';
 import type { EngineType, MountContext, PathDeclaration } from '@coffer/sdk';
+import { records } from '../record-kinds.ts';
 import { configPath } from './config.path.ts';
 import { dataPath } from './data.path.ts';
 import { elsewhere } from './elsewhere.ts';
@@ -10,7 +11,6 @@ import { subkeysPath } from './subkeys.path.ts';
 import { syncSource } from './sync-source.ts';
 import { upgradeToVersion2 } from './upgrade.ts';
 import { deletePath, destroyPath, undeletePath } from './versions.path.ts';
-import { lostWrites } from '../lost-writes.ts';
 
 /** KV version 2: each write makes a version. */
 export interface Kv2 {
@@ -75,7 +75,7 @@ function belowSlash(declared: PathDeclaration<Kv2>): PathDeclaration<Kv2> {
 }
 
 export const kv2Type: EngineType<Kv2> = {
-  lostWrites,
+  records,
   help: {
     synopsis: 'Key/value store, version 2.',
     description: 'Stores versioned secrets, with check-and-set, soft deletion and metadata.',

@@ -19,7 +19,7 @@ export function secretUse(config: Config): AccountUse | undefined {
 /** `EngineType.externalAccounts` of both mounts. */
 export const secretAccount: ExternalAccounts = configAccount(configs, secretUse);
 
-/** Describes the configuration in `EngineType.lostWrites` of both mounts. */
+/** Describes the configuration in `EngineType.records` of both mounts. */
 export const lostSecretConfig: LostRecordDescriber = lostRootCredential<Config>(
   ({ clientId, clientSecret, rotation }) => ({
     username: clientId,

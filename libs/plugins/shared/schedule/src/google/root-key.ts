@@ -71,7 +71,7 @@ export function keyUse(config: KeyConfig): AccountUse | undefined {
 /** `EngineType.externalAccounts` of both mounts. */
 export const keyAccount: ExternalAccounts = configAccount(singleton<KeyConfig>(CONFIG), keyUse);
 
-/** Describes the configuration in `EngineType.lostWrites` of both mounts. */
+/** Describes the configuration in `EngineType.records` of both mounts. */
 export const lostKeyConfig: LostRecordDescriber = lostRootCredential<KeyConfig>(({ key }) => ({
   username: key?.client_email,
   secret: key,

@@ -1,8 +1,8 @@
 /* Describes the records that end the tokens of a deleted user or role, or of a disabled or moved auth method. */
-import type { SourceRecord } from '@coffer/core-tokens';
+import type { Comparison } from '@coffer/core-api';
 import { lostVersions } from '@coffer/sdk';
 import type { LostObject, LostRecord } from '@coffer/sdk';
-import type { Comparison } from './comparison.ts';
+import type { SourceRecord } from './withdrawal-records.ts';
 
 /** The type of the object. */
 export const ENDED_TOKENS = 'ended-tokens';

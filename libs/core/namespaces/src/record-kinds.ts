@@ -1,5 +1,6 @@
-import { ROOT_NAMESPACE, lostVersions } from '@coffer/sdk';
-import type { ComparedView, LostObject, LostRecord, LostRecordDescribers } from '@coffer/sdk';
+import type { PartRecordKinds } from '@coffer/core-api';
+import { DERIVED, ROOT_NAMESPACE, lostVersions } from '@coffer/sdk';
+import type { ComparedView, LostObject, LostRecord } from '@coffer/sdk';
 import { childrenOf, endings, parsePath, pathKey, splitPath } from './records.ts';
 import type { StoredNamespace } from './records.ts';
 
@@ -30,11 +31,10 @@ async function lostNamespace(record: LostRecord): Promise<LostObject> {
   };
 }
 
-/** Describes namespaces in a report of lost writes. */
-export const lostNamespaceRecords: LostRecordDescribers = {
-  [childrenOf(ROOT_NAMESPACE)]: lostNamespace,
-  [pathKey(ROOT_NAMESPACE.id)]: null,
-  [endings.prefix]: null,
+export const namespaceRecordKinds: PartRecordKinds = {
+  [childrenOf(ROOT_NAMESPACE)]: { describe: lostNamespace },
+  [pathKey(ROOT_NAMESPACE.id)]: DERIVED,
+  [endings.prefix]: DERIVED,
 };
 
 /** The path of a namespace that either side has. */

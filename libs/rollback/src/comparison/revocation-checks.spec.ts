@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import { leaseRecords } from '@coffer/core-leases';
-import type { Comparison } from './comparison.ts';
 import { RevocationChecks } from './revocation-checks.ts';
+import type { ComparedHistories } from './revocation-checks.ts';
 
 const END_MS = 1000;
 
@@ -24,7 +24,7 @@ const checks = (dueMs: number, more: object = {}) =>
     loggedKeys: () => Readable.from([leaseRecords.dueKey(dueMs, 'root', 'login/htop')]),
     lostKeys: () => Readable.from(['sys/token/id/leaf']),
     ...more,
-  } as unknown as Comparison);
+  } as unknown as ComparedHistories);
 
 describe('a token that ended on the former primary', () => {
   it.each(['top', 'leaf'])('may have expired only if it or an ancestor was due there: %s', async (id) => {

@@ -1,23 +1,16 @@
+/* Describes the records of tokens in the report of a rollback. */
 import { isDeepStrictEqual } from 'node:util';
-import type { LeaseEntry, TokenEntry } from '@coffer/core-api';
-import { tokenRecords } from '@coffer/core-tokens';
+import type { Comparison, EndChecks, TokenEntry } from '@coffer/core-api';
 import { isoTime } from '@coffer/kernel';
 import { lostVersions } from '@coffer/sdk';
-import type { LostObject, LostRecord, LostRecordDescribers } from '@coffer/sdk';
-import type { Comparison } from './comparison.ts';
-import { readLease } from './read-lease.ts';
-import { RevocationChecks } from './revocation-checks.ts';
-
-const { parseAccessor, parseToken, tokenKey } = tokenRecords;
+import type { LostObject, LostRecord } from '@coffer/sdk';
+import { parseAccessor, parseToken, tokenKey } from './records.ts';
 
 const MAY_HAVE_EXPIRED =
   'It may only have expired on the former primary, and was renewed on the new one. ' +
   'Revoke it if the audit log has a revocation.';
 const HAS_SURVIVORS =
   'Its children were kept. Use revoke-orphan if you have the token; revoking its accessor revokes them too.';
-const UNKNOWN_LEASE =
-  'Its lease is lost, so Coffer will never revoke this credential. Do so in its system: drop a generated user that ' +
-  'no other lease shares.';
 const LOST_RENEWAL = 'A renewal or another update is lost: it may expire sooner than its holder expects.';
 
 const tokenDetails = (token: TokenEntry | undefined): Readonly<Record<string, unknown>> =>
@@ -26,7 +19,7 @@ const tokenDetails = (token: TokenEntry | undefined): Readonly<Record<string, un
 async function revokedToken(
   { saltedId, accessor }: Pick<TokenEntry, 'saltedId' | 'accessor'>,
   { surviving }: LostRecord,
-  checks: RevocationChecks,
+  checks: EndChecks,
 ): Promise<LostObject> {
   const token = await surviving.getParsed(tokenKey(saltedId), parseToken);
   const object = {
@@ -45,12 +38,12 @@ async function revokedToken(
 }
 
 /** The accessor's record is never rewritten, so it shows a revocation even if the new primary has renewed the token. */
-async function lostAccessor(record: LostRecord, checks: RevocationChecks): Promise<LostObject | undefined> {
+export async function lostAccessor(record: LostRecord, { checks }: Comparison): Promise<LostObject | undefined> {
   const index = record.change === 'deleted' ? await record.surviving.getParsed(record.key, parseAccessor) : undefined;
   return index && revokedToken(index, record, checks);
 }
 
-async function lostToken(record: LostRecord, checks: RevocationChecks): Promise<LostObject | undefined> {
+export async function lostToken(record: LostRecord, { checks }: Comparison): Promise<LostObject | undefined> {
   const replaced = await record.replaced.getParsed(record.key, parseToken);
   const surviving = await record.surviving.getParsed(record.key, parseToken);
   if (!replaced) return undefined;
@@ -67,44 +60,6 @@ async function lostToken(record: LostRecord, checks: RevocationChecks): Promise<
   return { ...object, impact: 'data', remedy: LOST_RENEWAL };
 }
 
-async function leaseDetails(
-  { secret, mountAccessor }: LeaseEntry,
-  comparison: Comparison,
-): Promise<Record<string, unknown>> {
-  // The lease of a shared secret has the engine's data one level down.
-  const internal = { ...secret?.internal, ...(secret?.internal.internal as object | undefined) };
-  const names = await comparison.leaseDetails(mountAccessor);
-  return Object.fromEntries(Object.entries(internal).filter(([name]) => names.includes(name)));
-}
-
-async function lostLease(
-  record: LostRecord,
-  comparison: Comparison,
-  checks: RevocationChecks,
-): Promise<LostObject | undefined> {
-  const replaced = await readLease(record.replaced, record.key);
-  const surviving = await readLease(record.surviving, record.key);
-  const lease = replaced ?? surviving;
-  // A revocation that is queued, or that failed, has only moved the expiry.
-  const isEnding =
-    replaced && surviving && replaced.expiresMs <= comparison.endMs && replaced.expiresMs < surviving.expiresMs;
-  if (!lease || (!lease.secret && !isEnding)) return undefined;
-  const object = {
-    type: 'lease',
-    name: lease.id,
-    change: record.change,
-    details: await leaseDetails(lease, comparison),
-    ...(!lease.secret && { saltedTokenId: lease.saltedTokenId }),
-  };
-  if (!surviving) return { ...object, impact: 'external', remedy: UNKNOWN_LEASE };
-  if (replaced && !isEnding) return { ...object, impact: 'data', remedy: LOST_RENEWAL };
-  const revoked = { ...object, change: 'revoked', impact: 'access' } as const;
-  if ((await checks.leaseMayHaveExpired(lease)) || (await checks.tokenMayHaveExpired(lease.saltedTokenId)))
-    return { ...revoked, remedy: MAY_HAVE_EXPIRED };
-  const repeat = { method: 'POST', path: 'leases/revoke', body: { lease_id: lease.id, sync: true } } as const;
-  return { ...revoked, remedy: 'Revoke the lease again.', repeat };
-}
-
 const batchRevocation = (type: string, name: string, body: Readonly<Record<string, unknown>>): LostObject => ({
   type,
   name,
@@ -115,7 +70,7 @@ const batchRevocation = (type: string, name: string, body: Readonly<Record<strin
   repeat: { method: 'POST', path: 'revoke-batch', body },
 });
 
-async function lostBatchToken(record: LostRecord): Promise<LostObject | undefined> {
+export async function lostBatchToken(record: LostRecord): Promise<LostObject | undefined> {
   const [replaced] = await lostVersions<{ readonly expiresMs: number }>(record);
   if (!replaced) return undefined;
   const body = { id: record.name, expire_time: isoTime(replaced.expiresMs) };
@@ -130,7 +85,7 @@ interface BatchRanges {
   readonly ranges: readonly { readonly fromMs: number; readonly toMs: number; readonly ttlSeconds?: number }[];
 }
 
-async function lostBatchRanges(record: LostRecord): Promise<readonly LostObject[]> {
+export async function lostBatchRanges(record: LostRecord): Promise<readonly LostObject[]> {
   const [replaced, surviving] = await lostVersions<BatchRanges>(record);
   const lost = replaced?.ranges.filter((range) => !surviving?.ranges.some((other) => isDeepStrictEqual(range, other)));
   return (lost ?? []).map((range) => ({
@@ -157,7 +112,7 @@ interface BatchKeys {
 }
 
 /** A cluster also adds a key by itself, which invalidates no token. */
-async function lostBatchKeys(record: LostRecord): Promise<LostObject | undefined> {
+export async function lostBatchKeys(record: LostRecord): Promise<LostObject | undefined> {
   const [replaced, surviving] = await lostVersions<BatchKeys>(record);
   const accepted = surviving?.keys ?? [{ version: 1 }];
   const oldest = replaced?.keys.at(-1)?.version ?? 1;
@@ -173,18 +128,5 @@ async function lostBatchKeys(record: LostRecord): Promise<LostObject | undefined
     impact: 'access',
     details: { retired_versions: retired },
     remedy: 'If the key was rotated or retired to invalidate batch tokens, or with the derivation key, do that again.',
-  };
-}
-
-/** Describes the records of tokens and leases. */
-export function lostTokensAndLeases(comparison: Comparison): LostRecordDescribers {
-  const checks = new RevocationChecks(comparison);
-  return {
-    'sys/token/accessor/': (record) => lostAccessor(record, checks),
-    'sys/token/id/': (record) => lostToken(record, checks),
-    'sys/token/batch-revoked/id/': lostBatchToken,
-    'sys/token/batch-revoked/entity/': lostBatchRanges,
-    'core/batch-token-keys': lostBatchKeys,
-    'sys/expire/id/': (record) => lostLease(record, comparison, checks),
   };
 }

@@ -1,6 +1,14 @@
 import { isoTime } from '@coffer/kernel';
-import { lostAccessRecord, lostKeyRecord, lostVersions } from '@coffer/sdk';
-import type { CredentialFinder, LostObject, LostRecord, LostWritesDeclaration } from '@coffer/sdk';
+import {
+  CONFIGURATION,
+  DERIVED,
+  ROLLED_BACK,
+  lostAccessRecord,
+  lostKeyRecord,
+  lostVersions,
+  settingsAt,
+} from '@coffer/sdk';
+import type { CredentialFinder, LostObject, LostRecord, RecordKinds } from '@coffer/sdk';
 import { pemOf } from '@coffer/x509';
 import type { StoredCertificate } from './inventory/certificate-store.ts';
 import type { Issuer } from './issuers/issuers.ts';
@@ -54,27 +62,34 @@ const unstoredCertificates: CredentialFinder = async ({ name, isNew, read }) => 
   return isNew || role?.no_store ? { text: `unstored certificates of the role ${name}` } : undefined;
 };
 
-/** See `EngineType.lostWrites`. */
-export const lostWrites: LostWritesDeclaration = {
-  credentials: { 'role/': unstoredCertificates, 'cert/': newCertificate },
-  records: {
-    'cert/': lostCertificate,
-    'issuer/': lostIssuer,
-    'key/': lostKeyRecord('key'),
-    'role/': lostAccessRecord('role', 'roles/'),
-    ...Object.fromEntries(
-      [
-        'revoked/',
-        'end/',
-        'config/ends',
-        'crl/',
-        'crl-piece/',
-        'asked-crl/',
-        'issuer-ids',
-        'tidy/status',
-        'acme/nonces',
-        'scep/request/',
-      ].map((prefix) => [prefix, null]),
-    ),
-  },
+/** See `EngineType.records`. */
+export const records: RecordKinds = {
+  config: CONFIGURATION,
+  'role/': { describe: lostAccessRecord('role', 'roles/'), credentials: unstoredCertificates },
+  'cert/': { describe: lostCertificate, credentials: newCertificate },
+  'issuer/': { describe: lostIssuer, search: settingsAt('issuer/'), isKeyMaterial: true },
+  'key/': { describe: lostKeyRecord('key'), search: settingsAt('key/'), isKeyMaterial: true },
+  'revoked/': DERIVED,
+  'end/': DERIVED,
+  'config/ends': DERIVED,
+  'crl/': DERIVED,
+  'crl-piece/': DERIVED,
+  'asked-crl/': DERIVED,
+  'issuer-ids': DERIVED,
+  'tidy/status': DERIVED,
+  'acme/nonces': DERIVED,
+  'scep/request/': DERIVED,
+  'acme/account/': ROLLED_BACK,
+  'acme/account-key/': ROLLED_BACK,
+  'acme/authorization/': ROLLED_BACK,
+  'acme/eab/': ROLLED_BACK,
+  'acme/imported-eab/': ROLLED_BACK,
+  'acme/order/': ROLLED_BACK,
+  'acme/validation/': ROLLED_BACK,
+  'crl-over-limit/': ROLLED_BACK,
+  'imported-crl-number/': ROLLED_BACK,
+  'metadata/': ROLLED_BACK,
+  'removed-issuer/': ROLLED_BACK,
+  'removed-revoked-issuer/': ROLLED_BACK,
+  'scep/ra/': ROLLED_BACK,
 };

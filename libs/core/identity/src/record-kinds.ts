@@ -1,5 +1,6 @@
-import { lostAccessRecord, lostVersions } from '@coffer/sdk';
-import type { LostObject, LostRecord, LostRecordDescribers } from '@coffer/sdk';
+import type { PartRecordKind, PartRecordKinds } from '@coffer/core-api';
+import { DERIVED, ROLLED_BACK, lostAccessRecord, lostVersions, recordsAt, settingsAt } from '@coffer/sdk';
+import type { LostObject, LostRecord } from '@coffer/sdk';
 import { GROUP_RECORDS, groupKey } from './group/records.ts';
 import type { StoredGroup } from './group/records.ts';
 import { entityKey } from './records.ts';
@@ -10,7 +11,16 @@ const INDEXES = [
   ...['entity-external', 'member-count', 'subgroup', 'gone', 'linked', 'was-disabled', 'oidc/rotation', 'scim/renewal'],
 ];
 
+/** `name`, `alias` and `alias-name` are the indexes of old data, until its migration. */
+const SETTINGS = ['agent', 'merged', 'oidc', 'scim', 'name', 'alias', 'alias-name'];
+
 type Named = StoredEntity | StoredGroup;
+
+interface WithMetadata {
+  readonly name: string;
+  readonly metadata: unknown;
+  readonly aliases?: readonly { readonly customMetadata: unknown }[];
+}
 
 /** A deletion is never repeated: it would also remove deny policies and MFA requirements. */
 function lostNamed(type: string, { name: id, change }: LostRecord, replaced?: Named, surviving?: Named): LostObject {
@@ -71,12 +81,34 @@ async function lostLoginBlock({ key, name, change, replaced }: LostRecord): Prom
   };
 }
 
-/** Describes entities and groups in a report of lost writes. */
-export const lostIdentityRecords: LostRecordDescribers = {
-  ...Object.fromEntries(INDEXES.map((index) => [`sys/identity/${index}/`, null])),
-  'sys/identity/entity/': lostEntity,
-  'sys/identity/member/': lostMember,
-  'sys/identity/scim/former-login/': lostLoginBlock,
-  'sys/identity/scim/deleted-user/': lostLoginBlock,
-  [GROUP_RECORDS]: async (record) => lostNamed('group', record, ...(await lostVersions<StoredGroup>(record))),
+const metadataOf = (type: string): NonNullable<PartRecordKind['search']> => ({
+  isUnused: true,
+  async *holders(records) {
+    for await (const [, { name, metadata, aliases = [] }] of recordsAt<WithMetadata>(records)) {
+      const record = [metadata, ...aliases.map(({ customMetadata }) => customMetadata)];
+      yield { kind: 'note', path: `identity/${type}/name/${name}`, record };
+    }
+  },
+});
+
+const below = (folders: readonly string[], kind: PartRecordKind): PartRecordKinds =>
+  Object.fromEntries(folders.map((folder) => [`sys/identity/${folder}/`, kind]));
+
+export const identityRecordKinds: PartRecordKinds = {
+  ...below(INDEXES, DERIVED),
+  ...below(SETTINGS, ROLLED_BACK),
+  'sys/identity/entity/': { describe: lostEntity, search: metadataOf('entity') },
+  [GROUP_RECORDS]: {
+    describe: async (record) => lostNamed('group', record, ...(await lostVersions<StoredGroup>(record))),
+    search: metadataOf('group'),
+  },
+  'sys/identity/member/': { describe: lostMember },
+  'sys/identity/oidc/client/': {
+    search: {
+      holders: ({ view, prefix, namespace }) =>
+        settingsAt('identity/oidc/client/').holders({ view, prefix: `${prefix}${namespace.id}/` }),
+    },
+  },
+  'sys/identity/scim/former-login/': { describe: lostLoginBlock },
+  'sys/identity/scim/deleted-user/': { describe: lostLoginBlock },
 };

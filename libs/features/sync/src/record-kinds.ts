@@ -1,6 +1,8 @@
-import type { LostRecord, LostObject, LostRecordDescribers } from '@coffer/sdk';
+import type { PartRecordKinds } from '@coffer/core-api';
+import { DERIVED, ROLLED_BACK, settingsAt } from '@coffer/sdk';
+import type { LostObject, LostRecord } from '@coffer/sdk';
 import { DUE_PREFIX } from './association-store.ts';
-import { SYNC_PREFIX, associations, leftCopies, names, sources } from './records.ts';
+import { SYNC_PREFIX, associations, config, destinations, githubApps, leftCopies, names, sources } from './records.ts';
 import type { Association } from './records.ts';
 
 /** The `sourceId` under which the other side has the association, if one side has moved its secret. */
@@ -39,11 +41,13 @@ async function lostAssociation(record: LostRecord): Promise<LostObject | undefin
   };
 }
 
-/** Describes the records of secrets sync in a report of lost writes. */
-export const lostSyncRecords: LostRecordDescribers = {
-  [DUE_PREFIX]: null,
-  [SYNC_PREFIX + leftCopies.prefix]: null,
-  [SYNC_PREFIX + names.prefix]: null,
-  [SYNC_PREFIX + sources.prefix]: null,
-  [SYNC_PREFIX + associations.prefix]: lostAssociation,
+export const syncRecordKinds: PartRecordKinds = {
+  [SYNC_PREFIX + config.key]: ROLLED_BACK,
+  [SYNC_PREFIX + destinations.prefix]: { search: settingsAt('sys/sync/destinations/') },
+  [SYNC_PREFIX + githubApps.prefix]: { search: settingsAt('sys/sync/github-apps/') },
+  [SYNC_PREFIX + associations.prefix]: { describe: lostAssociation },
+  [SYNC_PREFIX + leftCopies.prefix]: DERIVED,
+  [SYNC_PREFIX + names.prefix]: DERIVED,
+  [SYNC_PREFIX + sources.prefix]: DERIVED,
+  [DUE_PREFIX]: DERIVED,
 };

@@ -1,8 +1,10 @@
 /* What a restore, or a failover that lost writes, has done to rotations. */
-import { lostVersions } from '@coffer/sdk';
-import type { LostObject, LostRecord, LostRecordDescribers } from '@coffer/sdk';
+import type { Comparison, PartRecordKinds, SearchedPartRecords } from '@coffer/core-api';
+import { DERIVED, lostVersions, recordsAt } from '@coffer/sdk';
+import type { LostObject, LostRecord, ValueHolder } from '@coffer/sdk';
 import { INDEXES_PREFIX, RECORDS_PREFIX } from './rotation-store.ts';
 import type { Rotation } from './rotation.ts';
+import { ROTATIONS_PATH } from './secret-rotations.ts';
 
 /** The IDs that may be valid at the provider. */
 function idsOf(rotation: Rotation | undefined): readonly string[] {
@@ -13,11 +15,12 @@ function idsOf(rotation: Rotation | undefined): readonly string[] {
 const settingsOf = ({ endpoint, keys, periodSeconds, overlapSeconds, isUnset }: Rotation): string =>
   JSON.stringify([endpoint, keys, periodSeconds, overlapSeconds, isUnset]);
 
-async function lostRotation(record: LostRecord, mountPathOf: MountPaths): Promise<LostObject | undefined> {
+async function lostRotation(record: LostRecord, { replacedMounts }: Comparison): Promise<LostObject | undefined> {
   const [lost, kept] = await lostVersions<Rotation>(record);
   const rotation = lost ?? kept;
   if (!rotation) return undefined;
-  const name = (mountPathOf(rotation.accessor) ?? `${rotation.accessor}/`) + rotation.name;
+  const mount = replacedMounts.values().find(({ accessor }) => accessor === rotation.accessor);
+  const name = (mount?.path ?? `${rotation.accessor}/`) + rotation.name;
   const object = { type: 'secret-rotation', name, change: record.change };
 
   const known = idsOf(kept);
@@ -34,10 +37,12 @@ async function lostRotation(record: LostRecord, mountPathOf: MountPaths): Promis
   return { ...object, impact: 'access', remedy: 'Its earlier endpoint supplies values again. Set or unset it again.' };
 }
 
-type MountPaths = (accessor: string) => string | undefined;
+async function* endpointsIn(records: SearchedPartRecords): AsyncGenerator<ValueHolder> {
+  for await (const [, { accessor, name, endpoint }] of recordsAt<Rotation>(records))
+    yield { kind: 'setting', path: ROTATIONS_PATH + records.mountPathOf(accessor) + name, record: endpoint };
+}
 
-/** Describes the records of rotations in a report of lost writes. */
-export const lostRotationRecords = (mountPathOf: MountPaths): LostRecordDescribers => ({
-  [INDEXES_PREFIX]: null,
-  [RECORDS_PREFIX]: (record) => lostRotation(record, mountPathOf),
-});
+export const rotationRecordKinds: PartRecordKinds = {
+  [RECORDS_PREFIX]: { describe: lostRotation, search: { holders: endpointsIn } },
+  [INDEXES_PREFIX]: DERIVED,
+};

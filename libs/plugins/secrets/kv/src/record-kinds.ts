@@ -1,5 +1,5 @@
-import { EXPIRY_PREFIX, lostAccessRecord } from '@coffer/sdk';
-import type { LostObject, LostRecord, LostWritesDeclaration } from '@coffer/sdk';
+import { DERIVED_BULK, EXPIRY_PREFIX, ROLLED_BACK, lostAccessRecord } from '@coffer/sdk';
+import type { LostObject, LostRecord, RecordKinds } from '@coffer/sdk';
 import { parseKeyBytes, versionOf } from './v2/records.ts';
 import type { KeyRecord } from './v2/records.ts';
 
@@ -64,13 +64,11 @@ async function lostVersionedSecret(record: LostRecord): Promise<LostObject> {
   };
 }
 
-/** `EngineType.lostWrites` of both versions: the two sides may differ by an upgrade. */
-export const lostWrites: LostWritesDeclaration = {
-  records: {
-    'entries/': lostUnversionedSecret,
-    'metadata/': lostVersionedSecret,
-    'versions/': null,
-    [EXPIRY_PREFIX]: null,
-  },
-  moves: { 'entries/': 'metadata/' },
+/** `EngineType.records` of both versions: the two sides may differ by an upgrade. */
+export const records: RecordKinds = {
+  config: ROLLED_BACK,
+  'entries/': { describe: lostUnversionedSecret, isBulk: true, movesTo: 'metadata/' },
+  'metadata/': { describe: lostVersionedSecret, isBulk: true },
+  'versions/': DERIVED_BULK,
+  [EXPIRY_PREFIX]: DERIVED_BULK,
 };

@@ -1,5 +1,6 @@
+import type { Comparison } from '@coffer/core-api';
 import type { LostRecord } from '@coffer/sdk';
-import { lostSyncRecords } from './lost-writes.ts';
+import { syncRecordKinds } from './record-kinds.ts';
 import { SYNC_PREFIX, associations } from './records.ts';
 
 it('names the copies of a lost association as the destination does', async () => {
@@ -7,6 +8,7 @@ it('names the copies of a lost association as the destination does', async () =>
   const replaced = { getJson: () => ({ id: 'a', copies: [{ name: 'vault/kv_1/app' }] }) };
   const surviving = { getJson: () => undefined };
   const record = { key: SYNC_PREFIX + associations.key(name), name, change: 'created', replaced, surviving };
-  const object = await lostSyncRecords[SYNC_PREFIX + associations.prefix]?.(record as unknown as LostRecord);
+  const kind = syncRecordKinds[SYNC_PREFIX + associations.prefix];
+  const object = await kind?.describe?.(record as unknown as LostRecord, {} as Comparison);
   expect(object).toMatchObject({ impact: 'external', details: { copies: ['vault/kv_1/app'] } });
 });

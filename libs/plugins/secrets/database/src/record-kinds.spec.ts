@@ -1,12 +1,12 @@
 import type { LostRecord } from '@coffer/sdk';
-import { lostWrites } from './lost-writes.ts';
+import { records } from './record-kinds.ts';
 
 const copy = (password: string, keptMs = 1) => ({ config: { details: { username: 'steward', password } }, keptMs });
 
 function describeCopies(replaced: unknown, surviving: unknown) {
   const views = { replaced: { getJson: () => replaced }, surviving: { getJson: () => surviving } };
   const record = { key: 'former-config/old', name: 'old', change: 'changed', ...views } as unknown as LostRecord;
-  return lostWrites.records['former-config/']?.(record);
+  return records['former-config/']?.describe?.(record, undefined);
 }
 
 it('reports the lost password of a deleted connection that leases still need', async () => {

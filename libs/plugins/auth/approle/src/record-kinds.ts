@@ -1,5 +1,5 @@
-import { lostAccessRecord, lostVersions } from '@coffer/sdk';
-import type { ComparedView, LostObject, LostRecord, LostWritesDeclaration } from '@coffer/sdk';
+import { DERIVED, lostAccessRecord, lostVersions, recordsAt, settingsAt } from '@coffer/sdk';
+import type { ComparedView, LostObject, LostRecord, RecordKinds, SearchedRecords, ValueHolder } from '@coffer/sdk';
 import { destroyedSecretIds, forgottenUpToMs, roleIds, roles, secretIdAccessors, secretIds } from './role.ts';
 import type { Role, SecretId } from './role.ts';
 
@@ -68,19 +68,28 @@ async function lostRole(record: LostRecord): Promise<LostObject> {
   };
 }
 
-/** See `EngineType.lostWrites`. */
-export const lostWrites: LostWritesDeclaration = {
-  records: {
-    [roles.prefix]: lostRole,
-    [roleIds.prefix]: null,
-    [destroyedSecretIds.prefix]: null,
-    [forgottenUpToMs.key]: null,
-    [secretIds.prefix]: lostUses,
-    [secretIdAccessors.prefix]: lostAccessor,
+async function* secretIdsIn({ view }: SearchedRecords): AsyncGenerator<ValueHolder> {
+  for await (const [role, { secretIdSalt }] of recordsAt<Role>({ view, prefix: roles.prefix })) {
+    const path = `role/${role}/secret-id-accessor/destroy`;
+    for await (const [, secretId] of recordsAt<SecretId>({ view, prefix: secretIds.key(`${secretIdSalt}/`) }))
+      yield { kind: 'secret-id', path, id: secretId.accessor, record: secretId.metadata };
+  }
+}
+
+/** See `EngineType.records`. */
+export const records: RecordKinds = {
+  [roles.prefix]: {
+    describe: lostRole,
+    search: settingsAt('role/'),
+    credentials: ({ name, isNew }) => (isNew ? { text: `role ${name}` } : undefined),
   },
-  credentials: {
-    [roles.prefix]: ({ name, isNew }) => (isNew ? { text: `role ${name}` } : undefined),
-    [secretIdAccessors.prefix]: ({ name, isNew }) =>
+  [roleIds.prefix]: DERIVED,
+  [destroyedSecretIds.prefix]: DERIVED,
+  [forgottenUpToMs.key]: DERIVED,
+  [secretIds.prefix]: { describe: lostUses, search: { isUnused: true, holders: secretIdsIn } },
+  [secretIdAccessors.prefix]: {
+    describe: lostAccessor,
+    credentials: ({ name, isNew }) =>
       isNew ? { text: `secret ID with the accessor ${name.slice(name.indexOf('/') + 1)}` } : undefined,
   },
 };

@@ -1,5 +1,5 @@
-import { lostAccessRecord, lostVersions } from '@coffer/sdk';
-import type { LostObject, LostRecord, LostWritesDeclaration } from '@coffer/sdk';
+import { CONFIGURATION, ROLLED_BACK, lostAccessRecord, lostVersions, settingsAt } from '@coffer/sdk';
+import type { LostObject, LostRecord, RecordKinds } from '@coffer/sdk';
 import { keys } from './keys/key.ts';
 import type { Key } from './keys/key.ts';
 
@@ -37,5 +37,9 @@ async function lostKey(record: LostRecord): Promise<readonly LostObject[]> {
   return settings.length > 0 ? [changed, versions] : [versions];
 }
 
-/** See `EngineType.lostWrites`. */
-export const lostWrites: LostWritesDeclaration = { records: { [keys.prefix]: lostKey } };
+/** See `EngineType.records`. */
+export const records: RecordKinds = {
+  config: CONFIGURATION,
+  [keys.prefix]: { describe: lostKey, search: settingsAt('keys/'), isKeyMaterial: true },
+  'wrapping-key': ROLLED_BACK,
+};

@@ -1,21 +1,31 @@
 import { isRecordOf } from '@coffer/core-records';
-import type { LeaseEntry, TokenEntry } from '@coffer/core-api';
+import type { Comparison, EndChecks, LeaseEntry, TokenEntry } from '@coffer/core-api';
 import { leaseRecords } from '@coffer/core-leases';
 import { tokenRecords } from '@coffer/core-tokens';
-import type { Comparison } from './comparison.ts';
+import type { LostRecord } from '@coffer/sdk';
 
 const { DUE_INDEX, idKey, tokenLeaseId } = leaseRecords;
 const { parseRevocation, parseToken, revokingKey, tokenKey } = tokenRecords;
 
+/** What is known of how two states came to differ. The views cover the whole store. */
+export interface ComparedHistories
+  extends Pick<LostRecord, 'replaced' | 'surviving'>, Pick<Comparison, 'endMs' | 'isFromBeforeFork'> {
+  /** Storage keys of all lost records. */
+  readonly lostKeys: () => AsyncIterable<string>;
+  /** Storage keys that the former primary's log has after the fork. */
+  readonly loggedKeys: () => AsyncIterable<string>;
+  readonly isLogComplete: boolean;
+}
+
 type CheckedLease = Pick<LeaseEntry, 'namespace' | 'id' | 'secret' | 'saltedTokenId'>;
 
 /** Finds the tokens and leases that ended on the former primary, and that must still not be revoked on the new one. */
-export class RevocationChecks {
-  readonly #comparison: Comparison;
+export class RevocationChecks implements EndChecks {
+  readonly #comparison: ComparedHistories;
   #unexpired: Promise<ReadonlySet<string>> | undefined;
   #aboveOrphans: Promise<ReadonlySet<string>> | undefined;
 
-  constructor(comparison: Comparison) {
+  constructor(comparison: ComparedHistories) {
     this.#comparison = comparison;
   }
 

@@ -1,0 +1,52 @@
+/* The declarations of the records that parts store. See `RecordKind` of the SDK. */
+import type { MaybePromise } from '@coffer/kernel';
+import type { ComparedView, NamespaceRef, ReadableView, RecordKind, SearchedRecords } from '@coffer/sdk';
+import type { LeaseEntry } from './leases.ts';
+import type { MountEntry } from './mount-table.ts';
+import type { TokenEntry } from './tokens.ts';
+
+/** Reads a stored token from one side of a comparison. */
+export type TokenReader = (
+  state: Pick<ComparedView, 'getParsed'>,
+  saltedId: string,
+) => MaybePromise<TokenEntry | undefined>;
+
+/** Finds the tokens and leases that ended in the replaced state, and that must still not be revoked again. */
+export interface EndChecks {
+  /** Whether a lease may have run out in the replaced state while the surviving one renewed it. */
+  leaseMayHaveExpired(lease: Pick<LeaseEntry, 'namespace' | 'id' | 'secret' | 'saltedTokenId'>): Promise<boolean>;
+  /** The same of a token, or of an ancestor that it ended with. */
+  tokenMayHaveExpired(saltedId: string): Promise<boolean>;
+  /** Whether descendants of a token outlived it, by `revoke-orphan`. */
+  hasSurvivors(saltedId: string): Promise<boolean>;
+}
+
+/** What is known of two states beyond the single record. */
+export interface Comparison {
+  /** The replaced state has no write after this wall-clock time. */
+  readonly endMs: number;
+  /** False for a record that the surviving state may have written, too. */
+  readonly isFromBeforeFork: (key: string) => boolean;
+  /** By uuid. */
+  readonly replacedMounts: ReadonlyMap<string, MountEntry>;
+  /** Whether every namespace has this mount. */
+  readonly isBuiltIn: (entry: MountEntry) => boolean;
+  /** The `SecretType.namedBy` of a mount's leases. */
+  readonly leaseNames: (mountAccessor: string) => Promise<readonly string[]>;
+  readonly readToken: TokenReader;
+  readonly checks: EndChecks;
+}
+
+/** The records of one kind in one namespace, whose place `view` covers. */
+export interface SearchedPartRecords extends SearchedRecords {
+  readonly namespace: NamespaceRef;
+  /** The whole store, for a record that serves all namespaces. */
+  readonly store: ReadableView;
+  /** Returns the path of a mount within its namespace; '' for an unknown one. */
+  readonly mountPathOf: (accessor: string) => string;
+}
+
+export type PartRecordKind = RecordKind<Comparison, SearchedPartRecords>;
+
+/** By their prefix within a namespace. The views of a `LostRecord` cover the whole store. */
+export type PartRecordKinds = Readonly<Record<string, PartRecordKind>>;

@@ -1,0 +1,20 @@
+import type { PartRecordKinds } from '@coffer/core-api';
+import { ROLLED_BACK } from '@coffer/sdk';
+import { IMPORT_HEADS, IMPORT_PAGES, IMPORT_PENDING } from './import-hold.ts';
+import { REPEAT_PLAN_PREFIX } from './pauses/restored-work.ts';
+import { ENTERPRISE_EDITION_RECORD } from './reported-edition.ts';
+
+/** The records that belong to no part: the node, the barrier, the storage or the `sys/` mount writes them. */
+export const CLUSTER_RECORDS: PartRecordKinds = {
+  'core/cluster/': ROLLED_BACK,
+  'core/derivation-key': ROLLED_BACK,
+  'core/import/': ROLLED_BACK,
+  'core/seed-progress': ROLLED_BACK,
+  'core/write-trial': ROLLED_BACK,
+  'sys/config/': ROLLED_BACK,
+  [ENTERPRISE_EDITION_RECORD]: ROLLED_BACK,
+  [IMPORT_HEADS]: ROLLED_BACK,
+  [IMPORT_PAGES]: ROLLED_BACK,
+  [IMPORT_PENDING]: ROLLED_BACK,
+  [REPEAT_PLAN_PREFIX]: ROLLED_BACK,
+};

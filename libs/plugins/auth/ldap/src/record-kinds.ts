@@ -1,0 +1,17 @@
+import { ROOT_CREDENTIAL_RECORDS } from '@coffer/schedule';
+import { CONFIGURATION, lostAccessRecord, lostRootCredential, settingsAt } from '@coffer/sdk';
+import type { RecordKinds } from '@coffer/sdk';
+import type { LdapConfig } from './config.ts';
+
+const lostConfig = lostRootCredential<LdapConfig>(({ directory }) => ({
+  username: directory.bindDn,
+  secret: directory.bindPassword,
+}));
+
+/** See `EngineType.records`. */
+export const records: RecordKinds = {
+  config: { ...CONFIGURATION, describe: lostConfig },
+  'user/': { describe: lostAccessRecord('user'), search: settingsAt('users/') },
+  'group/': { describe: lostAccessRecord('group'), search: settingsAt('groups/') },
+  ...ROOT_CREDENTIAL_RECORDS,
+};

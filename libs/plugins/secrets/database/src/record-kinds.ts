@@ -1,0 +1,70 @@
+import { ROOT_CREDENTIAL_RECORDS, describeUsers, lostRotationRemedy } from '@coffer/schedule';
+import {
+  DERIVED,
+  FORMER_CONFIGS,
+  LEASE_SERVER_RECORDS,
+  SHARED_SECRET_RECORDS,
+  lostAccessRecord,
+  lostAccountRecord,
+  lostRootCredential,
+  lostVersions,
+  settingsAt,
+} from '@coffer/sdk';
+import type { LostObject, LostRecord, RecordKinds } from '@coffer/sdk';
+import type { Connection } from './connection.ts';
+import type { StaticRole } from './static-role.ts';
+
+/** The hidden copies of one connection: see `FormerConfigs`. */
+type Copies = readonly { readonly config: Connection; readonly keptMs: number }[];
+
+/** A hidden copy gets the new password when another connection rotates the same account. */
+async function lostCopyPassword(record: LostRecord): Promise<LostObject | undefined> {
+  const [replaced = [], surviving = []] = await lostVersions<Copies>(record);
+  const outdated = surviving.find(({ config, keptMs }) => {
+    const versions = replaced.filter((copy) => copy.keptMs === keptMs);
+    return versions.length > 0 && versions.every((copy) => copy.config.details.password !== config.details.password);
+  });
+  if (!outdated) return undefined;
+  const name = decodeURIComponent(record.name);
+  return {
+    type: 'former-connection',
+    name,
+    change: 'rotated',
+    impact: 'external',
+    details: { username: outdated.config.details.username },
+    remedy:
+      `The password that revokes the earlier leases of config/${name} is outdated. Reset it in the database, and ` +
+      'write it to any connection of this mount with the same server and user.',
+  };
+}
+
+const lostConnection = lostRootCredential<Connection>(({ details, nextPassword }) => ({
+  username: details.username,
+  secret: [details.password, nextPassword],
+}));
+
+const lostStaticRole = lostAccountRecord<StaticRole>(
+  'static-role',
+  (role) => {
+    const { username, alternate_username: alternateUsername } = describeUsers(role);
+    const { password, nextPassword, privateKey, alternation } = role;
+    const secret = [password, nextPassword, privateKey, alternation?.idle.password ?? ''];
+    return { username, alternateUsername, secret };
+  },
+  lostRotationRemedy,
+);
+
+/** See `EngineType.records`. */
+export const records: RecordKinds = {
+  ...ROOT_CREDENTIAL_RECORDS,
+  ...LEASE_SERVER_RECORDS,
+  ...SHARED_SECRET_RECORDS,
+  'config/': { describe: lostConnection, search: settingsAt('config/') },
+  [FORMER_CONFIGS]: { describe: lostCopyPassword },
+  'static-role/': { describe: lostStaticRole },
+  'role/': { describe: lostAccessRecord('role', 'roles/') },
+  'named-user/': DERIVED,
+  'former-role/': DERIVED,
+  'delayed-sessions/': DERIVED,
+  'reported-rights/': DERIVED,
+};

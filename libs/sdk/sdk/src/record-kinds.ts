@@ -1,0 +1,51 @@
+/*
+ * Each kind of stored record declares what becomes of it outside of its own requests: when the state is rolled back,
+ * and in the search for a leaked value. A record that no declaration covers fails `record-kinds.spec.ts` of the server.
+ */
+import type { CredentialFinder, LostRecordDescriber } from './lost-writes.ts';
+import { settingsAt } from './value-search.ts';
+import type { SearchedRecords, ValueSearch } from './value-search.ts';
+
+/** The declaration of the records below one storage prefix. The core's parts get more context, as `C` and `S`. */
+export interface RecordKind<C = unknown, S = SearchedRecords> {
+  /**
+   * Names the object and the remedy in the report of a restore or a DR failback. Null for derived data, such as an
+   * index, which is not reported. Without it, the record is listed for review by its storage key.
+   */
+  readonly describe?: LostRecordDescriber<C> | null;
+  /** There may be very many or very large ones, and none ends a credential. A restore compares them last. */
+  readonly isBulk?: true;
+  /** Where a client may have put a secret value. The roles in `EngineType.roles` are searched without it. */
+  readonly search?: ValueSearch<S>;
+  /**
+   * For a failback: finds the credentials that no lease ends. In an auth method that declares none, each new record
+   * with a `describe` counts as one.
+   */
+  readonly credentials?: CredentialFinder;
+  /** The prefix to which an upgrade of the mount moves these records, under the same names. */
+  readonly movesTo?: string;
+  /** It cannot be made again. With DR replication, responses wait after its write until a secondary has it. */
+  readonly isKeyMaterial?: true;
+}
+
+/** By storage prefix, or by the key of a single record. The longest prefix counts. */
+export type RecordKinds<C = unknown, S = SearchedRecords> = Readonly<Record<string, RecordKind<C, S>>>;
+
+/** An index, a counter, or a part of an object that another record stands for. */
+export const DERIVED = { describe: null } as const satisfies RecordKind;
+/** The same, where there may be very many or very large ones. */
+export const DERIVED_BULK = { describe: null, isBulk: true } as const satisfies RecordKind;
+/** A record that a restore simply rolls back. A report lists it for review. */
+export const ROLLED_BACK = {} as const satisfies RecordKind;
+/** Declare it for the prefix `config`: settings that are stored under the paths by which they are written. */
+export const CONFIGURATION = { search: settingsAt('config') } as const satisfies RecordKind;
+
+/** Returns the declaration that covers a key, with its prefix. */
+export function recordKindOf<K>(
+  kinds: Readonly<Record<string, K>>,
+  key: string,
+): { readonly prefix: string; readonly kind: K } | undefined {
+  let longest: string | undefined;
+  for (const prefix in kinds) if (key.startsWith(prefix) && prefix.length > (longest?.length ?? -1)) longest = prefix;
+  return longest === undefined ? undefined : { prefix: longest, kind: kinds[longest] as K };
+}
