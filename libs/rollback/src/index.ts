@@ -10,7 +10,7 @@ export { LEFTOVERS_PATH, LEFTOVERS_PREFIX, leftoverPages, leftoverShape } from '
 export type { Leftover } from './restore/leftovers.ts';
 export { repeatRevocation } from './restore/repeat-revocation.ts';
 export type { RepeatFailure } from './restore/repeat-revocation.ts';
-export { reportingUndone } from './restore/undone-revocations.ts';
+export { carryOutRestore } from './restore/carry-out-restore.ts';
 export { UndoneSummary } from './restore/undone-summary.ts';
 export type { ComparedSnapshot } from './restore/compared-snapshot.ts';
 export type { RollbackDeps } from './rollback-deps.ts';

@@ -1,6 +1,15 @@
 /* The declarations of the records that parts store. See `RecordKind` of the SDK. */
 import type { MaybePromise } from '@coffer/kernel';
-import type { ComparedView, NamespaceRef, ReadableView, RecordKind, SearchedRecords } from '@coffer/sdk';
+import type {
+  ComparedView,
+  DifferingRecord,
+  EngineType,
+  NamespaceRef,
+  ReadableView,
+  RecordKeeper,
+  RecordKind,
+  SearchedRecords,
+} from '@coffer/sdk';
 import type { LeaseEntry } from './leases.ts';
 import type { MountEntry } from './mount-table.ts';
 import type { TokenEntry } from './tokens.ts';
@@ -46,7 +55,27 @@ export interface SearchedPartRecords extends SearchedRecords {
   readonly mountPathOf: (accessor: string) => string;
 }
 
-export type PartRecordKind = RecordKind<Comparison, SearchedPartRecords>;
+/** A mount that both states of a restore have. */
+export interface SharedMount extends Pick<DifferingRecord, 'replaced' | 'surviving'> {
+  /** As the snapshot has it. */
+  readonly entry: MountEntry;
+  /** It is in another namespace now, or at another path. */
+  readonly hasMoved: boolean;
+  /** Undefined for an external plugin. */
+  readonly type: EngineType | undefined;
+}
+
+/** What the keeper of a part knows beyond its record. Its `tasks` are those of the `sys/` mount, as always. */
+export interface RestoreContext {
+  /** Finds a mount by its accessor or its uuid. That of a staged import is left out, since its source manages it. */
+  readonly sharedMount: (id: string) => Promise<SharedMount | undefined>;
+  readonly readToken: TokenReader;
+}
+
+export interface PartRecordKind extends RecordKind<Comparison, SearchedPartRecords, RestoreContext> {
+  /** Runs in place of `keep` if the snapshot may be newer than the present state, or is another cluster's. */
+  readonly keepInDoubt?: RecordKeeper<RestoreContext>;
+}
 
 /** By their prefix within a namespace. The views of a `LostRecord` cover the whole store. */
 export type PartRecordKinds = Readonly<Record<string, PartRecordKind>>;

@@ -1,5 +1,13 @@
 import type { PartRecordKind, PartRecordKinds } from '@coffer/core-api';
-import { DERIVED, ROLLED_BACK, lostAccessRecord, lostVersions, recordsAt, settingsAt } from '@coffer/sdk';
+import {
+  DERIVED,
+  ROLLED_BACK,
+  keepWithdrawal,
+  lostAccessRecord,
+  lostVersions,
+  recordsAt,
+  settingsAt,
+} from '@coffer/sdk';
 import type { LostObject, LostRecord } from '@coffer/sdk';
 import { GROUP_RECORDS, groupKey } from './group/records.ts';
 import type { StoredGroup } from './group/records.ts';
@@ -77,7 +85,6 @@ async function lostLoginBlock({ key, name, change, replaced }: LostRecord): Prom
     change: 'revoked',
     impact: 'access',
     remedy: 'The directory removed this user or one of its names, which can log in again. Remove it again.',
-    survivesRestore: true,
   };
 }
 
@@ -109,6 +116,6 @@ export const identityRecordKinds: PartRecordKinds = {
         settingsAt('identity/oidc/client/').holders({ view, prefix: `${prefix}${namespace.id}/` }),
     },
   },
-  'sys/identity/scim/former-login/': { describe: lostLoginBlock },
-  'sys/identity/scim/deleted-user/': { describe: lostLoginBlock },
+  'sys/identity/scim/former-login/': { keep: keepWithdrawal, describe: lostLoginBlock },
+  'sys/identity/scim/deleted-user/': { keep: keepWithdrawal, describe: lostLoginBlock },
 };

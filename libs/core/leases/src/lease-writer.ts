@@ -22,7 +22,7 @@ import { hasUnconfirmed } from './unconfirmed-revocations.ts';
  *
  * @param before what was stored of it; what has not changed since is not written again
  */
-export function putLease(tx: Transaction, lease: StoredLease, before?: StoredLease): void {
+export function putLease(tx: Pick<Transaction, 'put' | 'delete'>, lease: StoredLease, before?: StoredLease): void {
   const { id, namespace, dueMs } = lease;
   if (before && before.dueMs !== dueMs && before.dueMs > 0) tx.delete(dueKey(before.dueMs, namespace.id, id));
   if (before?.irrevocable && !lease.irrevocable) tx.delete(irrevocableKey(namespace.id, id));

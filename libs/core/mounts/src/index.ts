@@ -14,3 +14,4 @@ export * from './duties/mount-duties.ts';
 export * from './dependents/dependents.part.ts';
 export type * from './dependents/dependents-service.ts';
 export { pendingRotations } from './duties/mount-tasks.ts';
+export { tasksIn } from './duties/stored-task.ts';

@@ -1,8 +1,9 @@
 import type { PartRecordKinds, SearchedPartRecords } from '@coffer/core-api';
 import { TOKEN_CLEANUP, TOKEN_KEYS, TOKEN_SOURCES } from '@coffer/core-records';
-import { DERIVED, ROLLED_BACK, recordKeys } from '@coffer/sdk';
+import { DERIVED, ROLLED_BACK, keepWithdrawal, recordKeys } from '@coffer/sdk';
 import type { ValueHolder } from '@coffer/sdk';
 import { BATCH_KEYS_RECORD } from './batch-keys.ts';
+import { keepEndedSource, keepTokenState } from './kept-tokens.ts';
 import { lostAccessor, lostBatchKeys, lostBatchRanges, lostBatchToken, lostToken } from './lost-tokens.ts';
 import { CREATED_KEYS, REVOKING_KEYS, SUMMARY_KEYS, parseToken } from './records.ts';
 import { lostSource } from './withdrawals/lost-source.ts';
@@ -16,13 +17,18 @@ async function* metadataIn({ view, prefix }: SearchedPartRecords): AsyncGenerato
 }
 
 export const tokenRecordKinds: PartRecordKinds = {
-  [TOKEN_KEYS]: { describe: lostToken, search: { isUnused: true, holders: metadataIn } },
+  [TOKEN_KEYS]: {
+    keep: keepTokenState,
+    keepInDoubt: keepTokenState,
+    describe: lostToken,
+    search: { isUnused: true, holders: metadataIn },
+  },
   'sys/token/accessor/': { describe: lostAccessor },
   'sys/token/batch-revoked/id/': { describe: lostBatchToken },
   'sys/token/batch-revoked/entity/': { describe: lostBatchRanges },
   [BATCH_KEYS_RECORD]: { describe: lostBatchKeys },
-  [TOKEN_SOURCES]: { describe: lostSource },
-  [TOKEN_CLEANUP]: DERIVED,
+  [TOKEN_SOURCES]: { keep: keepEndedSource, describe: lostSource },
+  [TOKEN_CLEANUP]: { ...DERIVED, keep: keepWithdrawal },
   [CREATED_KEYS]: DERIVED,
   [REVOKING_KEYS]: DERIVED,
   [SUMMARY_KEYS]: DERIVED,

@@ -1,6 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { open, rm, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
+import { SnapshotLookup } from '@coffer/cluster';
 import { makeFolders } from '@coffer/kernel';
 import { BarrierError, REQUIRED_BARRIER_KEYS } from '@coffer/barrier';
 import type { RecordDecrypter, SealKey, StoredKeys } from '@coffer/barrier';
@@ -247,6 +248,7 @@ export class ClusterSnapshots implements NodeSnapshots {
         repeatRevocations,
         callerAccessor,
         pages: () => recordsOf(contentsOf(file), {}),
+        lookup: new SnapshotLookup(file),
         install: (kept, isOmitted) =>
           raft.restore(
             () => contentsOf(file),

@@ -6,7 +6,7 @@ import { SHARE_BACKUP_KEYS, UNVERIFIED_SNAPSHOTS } from '@coffer/core-system';
 import type { RestoreResult } from '@coffer/core-system';
 import { equalInConstantTime, wipe } from '@coffer/kernel';
 import { POSITION_KEY, SITE_KEY, isSiteLocal } from '@coffer/replication';
-import { reportingUndone } from '@coffer/rollback';
+import { carryOutRestore } from '@coffer/rollback';
 import type { ComparedSnapshot } from '@coffer/rollback';
 import { badRequest } from '@coffer/sdk';
 import type { Reader } from '@coffer/storage';
@@ -96,11 +96,15 @@ async function keepingSeal(
   const isSameSeal = await hasSameSealKey(target, keys);
   const { doubt, record } = await ancestryOf(target.comparison, snapshot);
   values.set(REPLACED_KEY, record);
-  const restore = { snapshot, keyring, doubt, systemPrefix };
-  const undone = await reportingUndone(target.comparison, restore, async (additions) => {
-    const kept = await siteRecords(storage, barrier, keyring, new Map([...values, ...additions.records]));
-    const current = kept.filter(([key]) => !additions.obsoleteKeys.has(key));
-    await install(current, (key) => isKept(key) || additions.obsoleteKeys.has(key));
+  const restore = { snapshot, keyring, doubt, isPresentNewer: doubt === undefined, systemPrefix };
+  const undone = await carryOutRestore(target.comparison, restore, async (changes) => {
+    for (const [key, value] of changes) if (value) values.set(key, value);
+    const isRemoved = (key: string): boolean => changes.has(key) && changes.get(key) === undefined;
+    const kept = await siteRecords(storage, barrier, keyring, values);
+    await install(
+      kept.filter(([key]) => !isRemoved(key)),
+      (key) => isKept(key) || isRemoved(key),
+    );
   });
   const isUsable = unreadableCount === 0;
   const warning = [isUsable ? !isSameSeal && SEAL_KEPT : unreadable, undone.warning].filter(Boolean).join(' ');

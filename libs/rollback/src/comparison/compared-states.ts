@@ -7,39 +7,40 @@ import type { Difference } from './differences.ts';
 type Views = Pick<LostRecord, 'replaced' | 'surviving'>;
 type Decrypt = (key: string, ciphertext: Uint8Array) => MaybePromise<Uint8Array>;
 
-/** The plaintext of this site's state, with and without its lost writes. */
+/** The plaintext of the replaced state, and of the surviving one. */
 export class ComparedStates {
   readonly differences: ReadonlyMap<string, Difference>;
-  readonly #barrier: Pick<Barrier, 'get' | 'list'>;
-  readonly #decrypt: Decrypt;
+  protected readonly barrier: Pick<Barrier, 'get' | 'list'>;
+  protected readonly decrypt: Decrypt;
   readonly #views = new Map<string, Views>();
 
-  /** @param decrypt with the new primary's keys */
+  /** @param decrypt with the keys of the surviving state */
   constructor(barrier: Pick<Barrier, 'get' | 'list'>, differences: ReadonlyMap<string, Difference>, decrypt: Decrypt) {
-    this.#barrier = barrier;
+    this.barrier = barrier;
     this.differences = differences;
-    this.#decrypt = decrypt;
+    this.decrypt = decrypt;
   }
 
   /** Whether both sites have the same value, though they wrote it apart. */
   async isEqual(key: string): Promise<boolean> {
-    const [replaced, surviving] = [await this.#barrier.get(key), await this.#surviving(key)];
+    const [replaced, surviving] = [await this.barrier.get(key), await this.surviving(key)];
     return replaced !== undefined && surviving !== undefined && Buffer.compare(replaced, surviving) === 0;
   }
 
   /** The same objects for the same storage prefix, so that describers can cache by them. */
   views(prefix: string): Views {
     const views = this.#views.get(prefix) ?? {
-      replaced: this.#view(prefix, (key) => this.#barrier.get(key)),
-      surviving: this.#view(prefix, (key) => this.#surviving(key)),
+      replaced: this.#view(prefix, (key) => this.barrier.get(key)),
+      surviving: this.#view(prefix, (key) => this.surviving(key)),
     };
     this.#views.set(prefix, views);
     return views;
   }
 
-  #surviving(key: string): MaybePromise<Uint8Array | undefined> {
+  /** Returns the value in the surviving state. A record that does not differ is read from the replaced one. */
+  surviving(key: string): MaybePromise<Uint8Array | undefined> {
     const difference = this.differences.get(key);
-    return difference ? difference.surviving && this.#decrypt(key, difference.surviving) : this.#barrier.get(key);
+    return difference ? difference.surviving && this.decrypt(key, difference.surviving) : this.barrier.get(key);
   }
 
   #view(prefix: string, get: (key: string) => MaybePromise<Uint8Array | undefined>): ComparedView {
@@ -55,7 +56,7 @@ export class ComparedStates {
   }
 
   async #list(prefix: string): Promise<readonly string[]> {
-    const names = new Set(await this.#barrier.list(prefix));
+    const names = new Set(await this.barrier.list(prefix));
     for (const key of this.differences.keys())
       if (key.startsWith(prefix)) names.add(key.slice(prefix.length, key.indexOf('/', prefix.length) + 1 || undefined));
     return [...names];

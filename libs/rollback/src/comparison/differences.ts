@@ -6,6 +6,7 @@ import type { Fork } from '@coffer/replication';
 import { compareKeys } from '@coffer/storage';
 
 const BYTES_MAX = 128 << 20;
+const BULK_BYTES_MAX = 64 << 20;
 /** What an entry takes in memory beside its key and value. */
 const ENTRY_BYTES = 200;
 
@@ -21,7 +22,12 @@ export interface Difference {
 export interface Differences {
   readonly byKey: ReadonlyMap<string, Difference>;
   readonly isTruncated: boolean;
+  /** Not all differences of bulk records are in `byKey`. */
+  readonly isBulkTruncated: boolean;
 }
+
+/** Bulk records have a budget of their own, so that no amount of them displaces the others. */
+export type Priority = 'essential' | 'bulk' | 'ignored';
 
 type Pages = AsyncIterable<readonly StateRecord[]>;
 type Pair = readonly [key: string, replaced: Uint8Array | undefined, surviving: Uint8Array | undefined];
@@ -31,7 +37,8 @@ interface States {
   readonly surviving: Pages;
   /** See `movedRecordCheck`. */
   readonly isMoved?: (key: string) => boolean;
-  readonly isIgnored?: (key: string) => boolean;
+  /** Without it, all records are essential. */
+  readonly priorityOf?: (key: string) => Priority;
   /** Once true, the comparison ends as truncated. */
   readonly isLate?: () => boolean;
 }
@@ -77,16 +84,23 @@ export async function findDifferences(
   bytesMax = BYTES_MAX,
 ): Promise<Differences> {
   const byKey = new Map<string, Difference>();
-  let bytes = 0;
+  const bytes = { essential: 0, bulk: 0 };
+  const result = (isTruncated: boolean): Differences => ({
+    byKey,
+    isTruncated,
+    isBulkTruncated: bytes.bulk > BULK_BYTES_MAX,
+  });
   for await (const [key, replaced, surviving] of unequalRecords(states)) {
     if (states.isLate?.()) break;
-    if (states.isIgnored?.(key)) continue;
+    const priority = states.priorityOf?.(key) ?? 'essential';
+    if (priority === 'ignored') continue;
     const isUnderSharedKey = surviving !== undefined && termOf(surviving) <= sharedTerm;
     const isFromBeforeFork = fork.isPromotion && isUnderSharedKey;
     const isPossible = !fork.isLogComplete && (replaced !== undefined || isUnderSharedKey);
     if (!fork.written.has(key) && !isFromBeforeFork && !isPossible && !states.isMoved?.(key)) continue;
-    bytes += ENTRY_BYTES + key.length + (surviving?.length ?? 0);
-    if (bytes > bytesMax) return { byKey, isTruncated: true };
+    bytes[priority] += ENTRY_BYTES + key.length + (surviving?.length ?? 0);
+    if (bytes.essential > bytesMax) return result(true);
+    if (priority === 'bulk' && bytes.bulk > BULK_BYTES_MAX) continue;
     // The copy lets go of the record's page.
     byKey.set(key, {
       isInReplaced: replaced !== undefined,
@@ -94,5 +108,5 @@ export async function findDifferences(
       isFromBeforeFork,
     });
   }
-  return { byKey, isTruncated: states.isLate?.() === true };
+  return result(states.isLate?.() === true);
 }

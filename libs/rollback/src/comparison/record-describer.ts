@@ -2,7 +2,7 @@ import { isRecordOf, isStaged, namespaceIdOfKey } from '@coffer/core-records';
 import { prefixOf } from '@coffer/core-router';
 import type { Comparison, MountEntry } from '@coffer/core-api';
 import { leaseRecords } from '@coffer/core-leases';
-import { mountOfRecord } from '@coffer/core-mounts';
+import { mountOfRecord, mountRecordKey } from '@coffer/core-mounts';
 import { namespacePathIn } from '@coffer/core-namespaces';
 import type { Fork } from '@coffer/replication';
 import type { LostObject, LostRecord } from '@coffer/sdk';
@@ -85,6 +85,15 @@ export class RecordDescriber {
     for (const entry of this.#mounts.values()) this.#byAccessor.set(entry.accessor, entry);
   }
 
+  /** Returns the entries of a mount that both states have. @param id its uuid or its accessor */
+  sharedEntries(id: string): Record<'replaced' | 'surviving', MountEntry> | undefined {
+    const replaced = this.#replaced.mounts.get(this.#byAccessor.get(id)?.uuid ?? id);
+    if (!replaced) return undefined;
+    const differs = this.#states.differences.has(mountRecordKey(replaced));
+    const surviving = differs ? this.#differingMounts.find(({ uuid }) => uuid === replaced.uuid) : replaced;
+    return surviving && { replaced, surviving };
+  }
+
   /** In either state. */
   hasMount(uuid: string): boolean {
     return this.#mounts.has(uuid);
@@ -140,7 +149,8 @@ export class RecordDescriber {
       key: key.slice(root.length),
       wasWritten: (this.#written.get(key)?.writes ?? 0) > 0,
       name,
-      change: changeOf(difference),
+      // A restore may have added the record to the surviving state.
+      change: changeOf({ ...difference, surviving: difference.surviving ?? (await this.#states.surviving(key)) }),
     };
     const described = await describe(record, this.comparison);
     // Access that both sites have withdrawn may have been used in between.

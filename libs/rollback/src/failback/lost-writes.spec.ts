@@ -42,7 +42,7 @@ describe('the differences of two states', () => {
 
   it('say when they are truncated', async () => {
     expect([(await compare({})).isTruncated, (await compare({}, 500)).isTruncated]).toEqual([false, true]);
-    expect(await compare({}, undefined, () => true)).toEqual({ byKey: new Map(), isTruncated: true });
+    expect(await compare({}, undefined, () => true)).toMatchObject({ byKey: new Map(), isTruncated: true });
   });
 });
 

@@ -1,4 +1,4 @@
-import type { StateRecord } from '@coffer/cluster';
+import type { SnapshotLookup, StateRecord } from '@coffer/cluster';
 import type { ArchiveMeta } from '@coffer/snapshot';
 
 /** A verified snapshot, with the options of its restore. */
@@ -8,4 +8,6 @@ export interface ComparedSnapshot {
   /** Of the token that asked for the restore. */
   readonly callerAccessor: string | undefined;
   readonly pages: () => AsyncIterable<readonly StateRecord[]>;
+  /** Reads the ciphertext that a comparison does not hold in memory. */
+  readonly lookup: Pick<SnapshotLookup, 'get' | 'keys'>;
 }

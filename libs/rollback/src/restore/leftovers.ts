@@ -1,5 +1,6 @@
 /* What restores have left in other systems. The records are site-local, so a later restore keeps them. */
 import { createHash } from 'node:crypto';
+import type { Renewal } from '@coffer/core-leases';
 import { keyPages, parseFrozen } from '@coffer/core-records';
 import type { OwnedWork } from '@coffer/core-records';
 import { loopShare } from '@coffer/kernel';
@@ -7,7 +8,6 @@ import { SITE_PREFIX } from '@coffer/replication';
 import { schema } from '@coffer/sdk';
 import type { Infer } from '@coffer/sdk';
 import type { RollbackDeps } from '../rollback-deps.ts';
-import type { Renewal } from './renewals.ts';
 
 export const LEFTOVERS_PATH = 'sys/storage/raft/restore-leftovers';
 export const LEFTOVERS_PREFIX = `${SITE_PREFIX}restore-leftovers/`;

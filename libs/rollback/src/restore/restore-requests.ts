@@ -6,12 +6,14 @@ import { hasNamespaceIn } from '@coffer/core-namespaces';
 import { entityByName, entityOfToken } from '@coffer/core-parts';
 import { namespaceIdOf } from '@coffer/core-records';
 import { BATCH_KEY_TYPE } from '@coffer/core-tokens';
-import type { LostObject } from '@coffer/sdk';
-import type { ComparedStates } from '../comparison/compared-states.ts';
+import { keepPresent } from '@coffer/sdk';
+import type { LostObject, ReadableView } from '@coffer/sdk';
+import type { RestoredStates } from './restored-states.ts';
 
 /** What the requests of one restore depend on. */
 export interface RestoreFacts {
-  readonly states: ComparedStates;
+  readonly states: RestoredStates;
+  readonly replaced: ReadableView;
   /** The snapshot has a derivation key that has been replaced since. */
   readonly hasFormerDerivationKey: boolean;
 }
@@ -40,10 +42,17 @@ async function withNewEntity(object: LostObject, { states }: RestoreFacts): Prom
 }
 
 /** Returns an object with the request that a restore sends, or undefined if the snapshot gives no access back. */
-export async function withRestoreRequest(object: LostObject, facts: RestoreFacts): Promise<LostObject | undefined> {
+export async function withRestoreRequest(
+  object: LostObject,
+  key: string,
+  facts: RestoreFacts,
+): Promise<LostObject | undefined> {
   if (object.repeatAfterRestore) return { ...object, repeat: object.repeatAfterRestore };
-  if (object.type === BATCH_KEY_TYPE)
-    return facts.hasFormerDerivationKey ? DERIVATION_KEY : { ...object, survivesRestore: true };
+  if (object.type === BATCH_KEY_TYPE) {
+    if (facts.hasFormerDerivationKey) return DERIVATION_KEY;
+    await keepPresent({ key, replaced: facts.replaced, surviving: facts.states.writable('') });
+    return undefined;
+  }
   const isNewDisabledEntity = object.type === 'entity' && object.change === 'disabled' && !object.repeat;
   return isNewDisabledEntity ? withNewEntity(object, facts) : object;
 }

@@ -42,6 +42,7 @@ export class UndoneSummary {
   readonly #external: Kinds = new Map();
   readonly #unknown = new Set<string>();
   #unclassified = 0;
+  #isRollbackPartial = false;
 
   /** @param mayBeNewer the snapshot may have credentials that the replaced data never had */
   constructor(log: Pick<Log, 'warn'>, mayBeNewer = false) {
@@ -65,6 +66,11 @@ export class UndoneSummary {
     this.#unknown.add(reason);
   }
 
+  /** Not all bulk records were compared. None of them ends a credential. */
+  notePartialRollback(): void {
+    this.#isRollbackPartial = true;
+  }
+
   /** Of the revocations that the restore undoes, by kind. */
   get counts(): Record<string, number> {
     return Object.fromEntries([...this.#kinds].map(([kind, { count }]) => [kind, count]));
@@ -85,6 +91,7 @@ export class UndoneSummary {
         `Whether the restore undid ${sentences.length > 0 ? 'more' : 'any'} revocations is unknown: ${unknown.join('; ')}.`,
       );
     if (this.#rolledBack.size > 0) sentences.push(`Rolled back: ${listOf(this.#rolledBack, LIST_LENGTH_MAX)}.`);
+    if (this.#isRollbackPartial) sentences.push('More secrets were rolled back than could be listed.');
     if (this.#external.size > 0)
       sentences.push(
         `These stay in other systems, and are listed in ${LEFTOVERS_PATH}: ${listOf(this.#external, EXTERNAL_LENGTH_MAX)}.`,

@@ -19,6 +19,7 @@ export * from './grant-names.ts';
 export type * from './role-kind.ts';
 export * from './login-grant.ts';
 export * from './lost-writes.ts';
+export * from './record-keeper.ts';
 export * from './record-kinds.ts';
 export * from './value-search.ts';
 export type * from './mount-condition.ts';

@@ -79,8 +79,6 @@ export interface LostObject {
   readonly rights?: { readonly policies: readonly string[]; readonly entityId?: string } | undefined;
   /** Of a policy: the prefixes of all paths that it grants. They are not shown. */
   readonly paths?: readonly string[] | undefined;
-  /** A restore keeps the record as it is now, since it only counts down what a credential may do. It is not shown. */
-  readonly survivesRestore?: boolean;
   /** From this wall-clock time on, the loss does not matter. */
   readonly expiresMs?: number;
 }

@@ -3,11 +3,17 @@
  * and in the search for a leaked value. A record that no declaration covers fails `record-kinds.spec.ts` of the server.
  */
 import type { CredentialFinder, LostRecordDescriber } from './lost-writes.ts';
+import type { RecordKeeper } from './record-keeper.ts';
 import { settingsAt } from './value-search.ts';
 import type { SearchedRecords, ValueSearch } from './value-search.ts';
 
-/** The declaration of the records below one storage prefix. The core's parts get more context, as `C` and `S`. */
-export interface RecordKind<C = unknown, S = SearchedRecords> {
+/** The declaration of the records below one storage prefix. The core's parts get more context, as `C`, `S` and `R`. */
+export interface RecordKind<C = unknown, S = SearchedRecords, R = unknown> {
+  /**
+   * Carries over what a restore must not roll back, such as a password that another system has now. It runs if both
+   * states have the mount, and not in an exact rollback. `describe` then reports only what it has not kept.
+   */
+  readonly keep?: RecordKeeper<R>;
   /**
    * Names the object and the remedy in the report of a restore or a DR failback. Null for derived data, such as an
    * index, which is not reported. Without it, the record is listed for review by its storage key.
@@ -29,7 +35,7 @@ export interface RecordKind<C = unknown, S = SearchedRecords> {
 }
 
 /** By storage prefix, or by the key of a single record. The longest prefix counts. */
-export type RecordKinds<C = unknown, S = SearchedRecords> = Readonly<Record<string, RecordKind<C, S>>>;
+export type RecordKinds = Readonly<Record<string, RecordKind>>;
 
 /** An index, a counter, or a part of an object that another record stands for. */
 export const DERIVED = { describe: null } as const satisfies RecordKind;

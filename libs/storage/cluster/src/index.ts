@@ -18,3 +18,4 @@ export * from './membership.ts';
 export * from './open-raft-node.ts';
 export * from './transport/index.ts';
 export { decodePayload, encodeBatch } from './disk/payload.codec.ts';
+export { SnapshotLookup } from './disk/snapshot-lookup.ts';

@@ -1,3 +1,4 @@
+import type { DueIndex } from '@coffer/core-scheduler';
 import { NO_JITTER, assert, backoffMs, loopShare, mapInSlices, whenReady } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import { BegunIntents, callEngine, faultOf, notingIntents } from '@coffer/core-engine-host';
@@ -9,29 +10,16 @@ import {
   isInEffect,
   isRestored,
   isRotation,
-  parseFrozen,
   pauseOf,
 } from '@coffer/core-records';
-import type { OwnedWork } from '@coffer/core-records';
-import { DueIndex, EMPTY, dueMsFor, dueTime } from '@coffer/core-scheduler';
+import { dueMsFor, dueTime } from '@coffer/core-scheduler';
 import type { LiveMount } from '@coffer/core-api';
 import type { EngineType, StorageView, Tasks } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
-import { dutiesPrefixOf } from './duty-keys.ts';
 import { isInterrupted } from './is-interrupted.ts';
 import type { DutyDeps, MountIntents } from './mount-intents.ts';
-
-interface StoredTask extends OwnedWork {
-  /** Of the next attempt: where it stands in the index. */
-  readonly dueMs: number;
-  /** When it was to run. */
-  readonly wantedMs: number;
-  readonly failures: number;
-  /** When its time was chosen; absent in those of early versions. */
-  readonly plannedMs?: number;
-  /** Its last attempt was postponed. */
-  readonly lacksSecondary?: boolean | undefined;
-}
+import { dueIndexOf, parseTask, plannedIndexOf, recordsOf, replaceTask } from './stored-task.ts';
+import type { StoredTask } from './stored-task.ts';
 
 const TASK_MS_MAX = 60_000;
 const FIRST_PAUSE_MS = 10_000;
@@ -66,7 +54,7 @@ export class MountTasks implements Tasks {
     this.#intents = intents;
     this.#records = recordsOf(deps.uuid);
     this.index = dueIndexOf(deps.uuid);
-    this.#planned = new DueIndex(`${dutiesPrefixOf(deps.uuid)}planned/`);
+    this.#planned = plannedIndexOf(deps.uuid);
   }
 
   /** @param id as it stands in the index */
@@ -85,7 +73,7 @@ export class MountTasks implements Tasks {
       // A restored task does not become this cluster's own by being scheduled again.
       const createdOn = before ? before.createdOn : creatingCluster(this.#deps);
       const plannedMs = this.#deps.clock.nowMs();
-      this.#replace(store, id, before, { dueMs, wantedMs, failures: 0, plannedMs, createdOn });
+      replaceTask(store, this.#deps.uuid, id, before, { dueMs, wantedMs, failures: 0, plannedMs, createdOn });
     });
   }
 
@@ -94,7 +82,7 @@ export class MountTasks implements Tasks {
     const store = MountView.storeOf(view);
     this.failing.delete(id);
     return whenReady(store.getParsed(this.#records + id, parseTask), (before) => {
-      if (before) this.#replace(store, id, before, undefined);
+      if (before) replaceTask(store, this.#deps.uuid, id, before, undefined);
     });
   }
 
@@ -141,15 +129,6 @@ export class MountTasks implements Tasks {
     return task?.dueMs === dueMs ? task.plannedMs : undefined;
   }
 
-  #replace(store: Transaction, id: string, before: StoredTask | undefined, next: StoredTask | undefined): void {
-    if (before) store.delete(this.index.key(before.dueMs, id));
-    if (before?.plannedMs !== undefined) store.delete(this.#planned.key(before.plannedMs, id));
-    if (!next) return store.delete(this.#records + id);
-    store.put(this.#records + id, encodeJson(next));
-    store.put(this.index.key(next.dueMs, id), EMPTY);
-    if (next.plannedMs !== undefined) store.put(this.#planned.key(next.plannedMs, id), EMPTY);
-  }
-
   /**
    * Brings forward what was planned while the clock was ahead: it would be late by as much.
    *
@@ -172,7 +151,7 @@ export class MountTasks implements Tasks {
           transaction.delete(key);
           if (task?.plannedMs === undefined || this.#planned.key(task.plannedMs, id) !== key) continue;
           const [dueMs, wantedMs] = [Math.max(0, task.dueMs - aheadMs), task.wantedMs - aheadMs];
-          this.#replace(transaction, id, task, { ...task, dueMs, wantedMs, plannedMs: nowMs });
+          replaceTask(transaction, this.#deps.uuid, id, task, { ...task, dueMs, wantedMs, plannedMs: nowMs });
         }
       });
     }
@@ -285,14 +264,10 @@ export class MountTasks implements Tasks {
     return this.#deps.transactor.run(async (transaction) => {
       const current = await transaction.getParsed(this.#records + id, parseTask);
       transaction.delete(this.index.key(dueMs, id));
-      if (current?.dueMs === dueMs) this.#replace(transaction, id, current, next);
+      if (current?.dueMs === dueMs) replaceTask(transaction, this.#deps.uuid, id, current, next);
     });
   }
 }
-
-const recordsOf = (uuid: string): string => `${dutiesPrefixOf(uuid)}task/`;
-const dueIndexOf = (uuid: string): DueIndex => new DueIndex(`${dutiesPrefixOf(uuid)}due/`);
-const parseTask = (bytes: Uint8Array): StoredTask => parseFrozen(bytes) as StoredTask;
 
 /** The times, in order, for which a mount's imminent rotations were scheduled. A retry is always imminent. */
 export async function pendingRotations(

@@ -1,5 +1,13 @@
-import { DERIVED, lostAccessRecord, lostVersions, recordsAt, settingsAt } from '@coffer/sdk';
-import type { ComparedView, LostObject, LostRecord, RecordKinds, SearchedRecords, ValueHolder } from '@coffer/sdk';
+import { DERIVED, keepWithdrawal, lostAccessRecord, lostVersions, recordsAt, settingsAt } from '@coffer/sdk';
+import type {
+  ComparedView,
+  DifferingRecord,
+  LostObject,
+  LostRecord,
+  RecordKinds,
+  SearchedRecords,
+  ValueHolder,
+} from '@coffer/sdk';
 import { destroyedSecretIds, forgottenUpToMs, roleIds, roles, secretIdAccessors, secretIds } from './role.ts';
 import type { Role, SecretId } from './role.ts';
 
@@ -53,8 +61,14 @@ async function lostUses(record: LostRecord): Promise<LostObject | undefined> {
     impact: 'review',
     details,
     remedy,
-    survivesRestore: true,
   };
+}
+
+/** A restore gives a secret ID no uses back. A custom one may have been registered anew, with another accessor. */
+async function keepUses(record: DifferingRecord): Promise<void> {
+  const replaced = await secretIds.get(record.replaced, record.name);
+  const surviving = await secretIds.get(record.surviving, record.name);
+  if (replaced?.accessor === surviving?.accessor) await keepWithdrawal(record);
 }
 
 async function lostRole(record: LostRecord): Promise<LostObject> {
@@ -86,7 +100,7 @@ export const records: RecordKinds = {
   [roleIds.prefix]: DERIVED,
   [destroyedSecretIds.prefix]: DERIVED,
   [forgottenUpToMs.key]: DERIVED,
-  [secretIds.prefix]: { describe: lostUses, search: { isUnused: true, holders: secretIdsIn } },
+  [secretIds.prefix]: { keep: keepUses, describe: lostUses, search: { isUnused: true, holders: secretIdsIn } },
   [secretIdAccessors.prefix]: {
     describe: lostAccessor,
     credentials: ({ name, isNew }) =>

@@ -45,8 +45,8 @@ export interface DefinedTask<E> extends TaskType<E> {
    * Has the task of that name run at that time, in the place of any earlier wish. Stored with what the handler writes,
    * so it survives the node. A task runs once: one that is to come again calls `at` in its own last transaction.
    */
-  at(mount: MountContext, view: StorageView, name: string, dueMs: number): MaybePromise<void>;
-  cancel(mount: MountContext, view: StorageView, name: string): MaybePromise<void>;
+  at(mount: Pick<MountContext, 'tasks'>, view: StorageView, name: string, dueMs: number): MaybePromise<void>;
+  cancel(mount: Pick<MountContext, 'tasks'>, view: StorageView, name: string): MaybePromise<void>;
 }
 
 /**

@@ -25,10 +25,10 @@ export interface SnapshotRestore extends OpenRestore {
   readonly pages: AsyncIterable<readonly SnapshotRecord[]>;
 }
 
-const MAGIC = 'coffer-snapshot/1\n';
+export const MAGIC = 'coffer-snapshot/1\n';
 
 const HEADER = 1;
-const RECORDS = 2;
+export const RECORDS = 2;
 const END = 3;
 const RESTORE = 4;
 const RESTORE_RECORDS = 5;
@@ -38,7 +38,7 @@ const RESTORE_RECORDS = 5;
  * (`max_entry_size`), and a page of others.
  */
 const FRAME_BYTES_MAX = 80 << 20;
-const FRAME_HEAD_BYTES = 5;
+export const FRAME_HEAD_BYTES = 5;
 
 /**
  * Streams a snapshot: a magic line, then frames (length in 4 bytes, kind, contents): header, records, those of a
@@ -184,7 +184,7 @@ function readRestore(body: Uint8Array): OpenRestore {
   return restore;
 }
 
-function readRecords(body: Uint8Array): SnapshotRecord[] {
+export function readRecords(body: Uint8Array): SnapshotRecord[] {
   const reader = new ByteReader(body, corrupt('snapshot'));
   const records: SnapshotRecord[] = [];
   while (reader.remaining > 0) {

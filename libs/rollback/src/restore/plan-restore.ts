@@ -1,0 +1,196 @@
+/*
+ * Works out what a restore keeps, repeats and leaves behind. It changes nothing, so it also serves a dry run.
+ *
+ * 1. The keepers of the declarations write into the surviving state.
+ * 2. The describers report what still differs from the replaced state.
+ * 3. Of that, revocations go into a plan, and changes in other systems into the list of leftovers.
+ */
+import { hasNamespaceIn } from '@coffer/core-namespaces';
+import { ReadOnlyMountView, namespaceIdOfKey } from '@coffer/core-records';
+import { AssertionFailure, confirmedMs } from '@coffer/kernel';
+import type { LostObject } from '@coffer/sdk';
+import type { Difference } from '../comparison/differences.ts';
+import { inTurns } from '../comparison/in-turns.ts';
+import { withSafeRequest } from '../comparison/safe-request.ts';
+import { declaresCredentials } from '../failback/mount-exposure.ts';
+import { digestOf } from '../failback/stored-report.ts';
+import type { StoredObject } from '../failback/stored-report.ts';
+import type { RollbackDeps } from '../rollback-deps.ts';
+import { accessOfDeletedEntities } from './deleted-entities.ts';
+import type { Found } from './deleted-entities.ts';
+import { aliasesOfDisabledEntities } from './disabled-aliases.ts';
+import { expiryOf } from './expiry-of.ts';
+import { keepCaller } from './kept-caller.ts';
+import { keepRetention } from './kept-retention.ts';
+import { LeftoverWriter } from './leftover-writer.ts';
+import { applyLostRenewals } from './lost-renewals.ts';
+import { beginPhase, compareWithSnapshot, hasPlan } from './restore-comparison.ts';
+import type { Restore, RestoreComparison } from './restore-comparison.ts';
+import { withRestoreRequest } from './restore-requests.ts';
+import type { Changes } from './restored-states.ts';
+import { isRevocation, planRecords } from './revocation-plan.ts';
+import { runKeepers } from './run-keepers.ts';
+import type { KeptEntry } from './run-keepers.ts';
+import type { UndoneSummary } from './undone-summary.ts';
+
+/** Only the report of a DR failover needs these. */
+const NO_FAILOVER = { id: '', snapshotPath: '', nodeId: '', promotedMs: 0, sharedTerm: Number.MAX_SAFE_INTEGER };
+const CLOCK_IN_DOUBT =
+  'after a clock jump or an outage, credentials may only appear expired (correct the clock, or run "coffer operator ' +
+  'clock confirm")';
+const NO_TRACE = 'certificates and batch tokens revoked in a mount or namespace before its deletion left no record';
+const UNREADABLE = 'some records could not be read';
+const LIMIT_REACHED = 'the comparison reached its limit of time or memory';
+
+export interface RestorePlan {
+  /** To be installed with the snapshot. They include the records of the revocations and the leftovers. */
+  readonly changes: Changes;
+  kept: readonly KeptEntry[];
+  /** To be repeated before any node serves. */
+  readonly revocations: StoredObject[];
+  /** What is rolled back, not repeated, left in other systems, or unknown. */
+  readonly summary: UndoneSummary;
+  /** Why the caller's token is not kept. */
+  callerWarning?: string | undefined;
+}
+
+class Planner {
+  readonly #comparison: RestoreComparison;
+  readonly #plan: RestorePlan;
+  readonly #leftovers: LeftoverWriter;
+  readonly #hasFormerDerivationKey: boolean;
+  /** What expires up to this time has ended anyway. */
+  readonly #expiredUntilMs: number;
+
+  constructor(comparison: RestoreComparison, plan: RestorePlan, hasFormerDerivationKey: boolean) {
+    this.#comparison = comparison;
+    this.#plan = plan;
+    this.#leftovers = new LeftoverWriter(comparison);
+    this.#hasFormerDerivationKey = hasFormerDerivationKey;
+    this.#expiredUntilMs = Math.min(confirmedMs(comparison.deps.clock), comparison.nowMs);
+  }
+
+  async run(): Promise<void> {
+    const { deps, restore, states, priorityOf, nowMs, isTruncated, isBulkTruncated } = this.#comparison;
+    const { summary } = this.#plan;
+    await keepRetention(states, restore.systemPrefix).catch(this.#noteUnreadable);
+    if (restore.snapshot.repeatRevocations) await this.#keep();
+    const isLate = beginPhase(deps, restore);
+    // Tokens and policies have the last keys.
+    const { essential = [], bulk = [] } = Object.groupBy([...states.differences].reverse(), ([key]) => priorityOf(key));
+    await this.#report(essential, isLate);
+    if (restore.snapshot.repeatRevocations) await this.#reportAccessOfEntities(isLate);
+    if (isTruncated || isLate()) summary.addUnknown(LIMIT_REACHED);
+    else if (this.#expiredUntilMs < nowMs) summary.addUnknown(CLOCK_IN_DOUBT);
+    await this.#report(bulk, isLate);
+    if (isBulkTruncated || isLate()) summary.notePartialRollback();
+  }
+
+  readonly #noteUnreadable = (error: unknown): undefined => {
+    if (error instanceof AssertionFailure) throw error;
+    this.#plan.summary.addUnknown(UNREADABLE);
+    return undefined;
+  };
+
+  readonly #describe = async (key: string, difference: Difference): Promise<readonly LostObject[]> =>
+    (await this.#comparison.describer.describe(key, difference).catch(this.#noteUnreadable)) ?? [];
+
+  async #keep(): Promise<void> {
+    const { restore, present, states } = this.#comparison;
+    const { services } = present;
+    const { callerAccessor } = restore.snapshot;
+    const { kept, hasFailed } = await runKeepers(this.#comparison);
+    this.#plan.kept = kept;
+    if (hasFailed) this.#plan.summary.addUnknown(UNREADABLE);
+    await applyLostRenewals(states).catch(this.#noteUnreadable);
+    if (hasPlan(restore) && callerAccessor)
+      this.#plan.callerWarning = await keepCaller({ services, states, describe: this.#describe }, callerAccessor);
+  }
+
+  async #report(differences: readonly (readonly [string, Difference])[], isLate: () => boolean): Promise<void> {
+    for await (const [key, difference] of inTurns(differences)) {
+      if (isLate()) return;
+      for (const described of await this.#describe(key, difference)) {
+        const object = await this.#withEffect(described, key);
+        if (!object) continue;
+        const found = { object, place: await this.#comparison.describer.locate(key), key, difference };
+        if (object.impact === 'external') await this.#addLeftover(found);
+        else await this.#addFinding(found);
+      }
+    }
+  }
+
+  /** Returns an object with the request that repeats it, or undefined if its rollback has no effect. */
+  async #withEffect(described: LostObject, key: string): Promise<LostObject | undefined> {
+    const { deps, restore, states, describer } = this.#comparison;
+    const { surviving } = states.views('');
+    const replaced = new ReadOnlyMountView(deps.barrier, '');
+    const facts = { states, replaced, hasFormerDerivationKey: this.#hasFormerDerivationKey };
+    const object = hasPlan(restore) ? await withRestoreRequest(described, key, facts) : described;
+    if (!object) return undefined;
+    if (isRevocation(object) && !(await hasNamespaceIn(surviving, namespaceIdOfKey(key)))) return undefined;
+    // A token is accepted until the expiry of its ancestor has been carried out, which may take a while.
+    const countsAncestors = !hasPlan(restore) || object.type === 'lease';
+    if ((await expiryOf(object, key, surviving, countsAncestors)) <= this.#expiredUntilMs) return undefined;
+    return (await describer.belongsToImportSource(object, key)) ? undefined : object;
+  }
+
+  async #addLeftover(found: Found): Promise<void> {
+    const isOwn = await this.#leftovers.add(found).catch(this.#noteUnreadable);
+    if (isOwn) this.#plan.summary.add(found.object, found.place);
+  }
+
+  async #addFinding({ object, place, key, difference }: Found): Promise<void> {
+    const { summary, revocations } = this.#plan;
+    if (await this.#hidesRevocations(object)) summary.addUnknown(NO_TRACE);
+    // This snapshot has the record that an earlier restore rolled back.
+    if (!difference.isInReplaced) this.#leftovers.remove(key, object.name);
+    if (!hasPlan(this.#comparison.restore) || !isRevocation(object)) return summary.add(object, place);
+    // With a plan, the snapshot precedes the present state, also where it lacks a record.
+    const { repeat } = withSafeRequest(object, { isFromBeforeFork: true }, true);
+    const digest = digestOf(difference.surviving);
+    revocations.push({ ...object, ...place, ...NO_FAILOVER, repeat, contents: [], key, digest });
+  }
+
+  /** Whether an object has taken the records of revocations with it. */
+  async #hidesRevocations({ type, change, details }: LostObject): Promise<boolean> {
+    const { deps, isBulkTruncated } = this.#comparison;
+    if (change === 'deleted') return type === 'namespace' || type === 'issuer';
+    // The issuers of a disabled mount count as bulk records, so they may not have been compared.
+    if (type !== 'mount' || change !== 'disabled' || !isBulkTruncated) return false;
+    return declaresCredentials(await deps.plugins.engine('secret', String(details?.type)));
+  }
+
+  /** Adds the access that comes back with an entity's record, though no record of its own differs. */
+  async #reportAccessOfEntities(isLate: () => boolean): Promise<void> {
+    const { present, states, describer } = this.#comparison;
+    for (const find of [accessOfDeletedEntities, aliasesOfDisabledEntities])
+      for await (const found of find(present, states, describer)) {
+        await this.#addFinding(found);
+        if (isLate()) return;
+      }
+  }
+}
+
+/**
+ * A comparison that fails returns the plan as far as it got, with the reason in its summary: the present state may be
+ * damaged, and the restore its repair.
+ *
+ * @param summary logs what is added to it
+ */
+export async function planRestore(deps: RollbackDeps, restore: Restore, summary: UndoneSummary): Promise<RestorePlan> {
+  const { barrier } = deps;
+  const plan: RestorePlan = { changes: new Map(), kept: [], revocations: [], summary };
+  try {
+    await barrier.withOtherKeyring(restore.keyring, async (keyring) => {
+      const comparison = await compareWithSnapshot(deps, restore, keyring, plan.changes);
+      await new Planner(comparison, plan, keyring.derivationVersion < barrier.derivationVersion()).run();
+    });
+  } catch (error) {
+    if (error instanceof AssertionFailure) throw error;
+    // Its message could quote plaintext.
+    summary.addUnknown(`the comparison failed (${(error as Error).name})`);
+  }
+  for (const [key, page] of planRecords(plan.revocations)) plan.changes.set(key, page);
+  return plan;
+}

@@ -1,0 +1,92 @@
+/* Compares a snapshot with the present state. The snapshot is like a new primary that lacks the later writes. */
+import type { OtherKeyring } from '@coffer/barrier';
+import type { Fork } from '@coffer/replication';
+import type { Declaration } from '../comparison/declarations.ts';
+import { mountOfKey } from '../comparison/describe-key.ts';
+import { findDifferences } from '../comparison/differences.ts';
+import type { Differences, Priority } from '../comparison/differences.ts';
+import { PresentState } from '../comparison/present-state.ts';
+import { RecordDescriber } from '../comparison/record-describer.ts';
+import type { RollbackDeps } from '../rollback-deps.ts';
+import type { ComparedSnapshot } from './compared-snapshot.ts';
+import { RestoredStates } from './restored-states.ts';
+import type { Changes } from './restored-states.ts';
+
+/** For finding the differences, and again for describing them. Clients time out after a minute. */
+const PHASE_MS_MAX = 10_000;
+/** What is kept or repeated must be complete, and the CLI waits for 15 minutes. */
+const KEEPING_PHASE_MS_MAX = 120_000;
+const FORK = { wal: undefined, isLogComplete: false, written: new Map() };
+
+/** A snapshot that this cluster can decrypt, and how it relates to the present state. */
+export interface Restore {
+  readonly snapshot: ComparedSnapshot;
+  /** Of the snapshot, serialized. */
+  readonly keyring: Uint8Array;
+  /** Why the present state is not known to descend from the snapshot. */
+  readonly doubt: string | undefined;
+  /** The present state knows other systems as they are after the snapshot. A descendant always does. */
+  readonly isPresentNewer: boolean;
+  /** The storage prefix of the `sys/` mount. */
+  readonly systemPrefix: string;
+}
+
+export interface RestoreComparison extends Omit<Differences, 'byKey'> {
+  readonly deps: RollbackDeps;
+  readonly restore: Restore;
+  readonly present: PresentState;
+  readonly states: RestoredStates;
+  readonly describer: RecordDescriber;
+  readonly declarationOf: (key: string) => Declaration | undefined;
+  readonly priorityOf: (key: string) => Priority;
+  /** When the comparison began. */
+  readonly nowMs: number;
+}
+
+/** Whether a restore repeats revocations. All of the snapshot then precedes the present state. */
+export const hasPlan = ({ snapshot, doubt }: Restore): boolean => snapshot.repeatRevocations && doubt === undefined;
+
+/** Begins a phase, and returns the function that tells whether its time is over. */
+export function beginPhase({ clock }: RollbackDeps, { snapshot, isPresentNewer }: Restore): () => boolean {
+  const endMs =
+    clock.monotonicMs() + (snapshot.repeatRevocations && isPresentNewer ? KEEPING_PHASE_MS_MAX : PHASE_MS_MAX);
+  return () => clock.monotonicMs() > endMs;
+}
+
+function priorityOfRecord(key: string, declared: Declaration | undefined, present: PresentState): Priority {
+  const { keep, describe, isBulk } = declared?.kind ?? {};
+  if (keep) return 'essential';
+  if (isBulk) return describe === null ? 'ignored' : 'bulk';
+  // Describers list the indexes of the core.
+  if (!mountOfKey(key) || describe) return 'essential';
+  if (describe === null) return 'ignored';
+  // An auth method that was disabled since comes back with credentials that have ended.
+  return key.startsWith('auth/') && !present.mountOf(key) ? 'essential' : 'bulk';
+}
+
+/** @param changes gets what is written to the surviving state */
+export async function compareWithSnapshot(
+  deps: RollbackDeps,
+  restore: Restore,
+  { decrypt }: OtherKeyring,
+  changes: Changes,
+): Promise<RestoreComparison> {
+  const { pages, lookup } = restore.snapshot;
+  const nowMs = deps.clock.nowMs();
+  const fork: Fork = { ...FORK, isPromotion: hasPlan(restore), endMs: nowMs };
+  const present = await PresentState.of(deps);
+  const isLate = beginPhase(deps, restore);
+  const declarationOf = await present.declarations();
+  const priorityOf = (key: string): Priority => priorityOfRecord(key, declarationOf(key), present);
+  const own = await deps.raft.snapshot();
+  const sides = { replaced: own.pages(), surviving: pages(), priorityOf, isLate };
+  const { byKey, isTruncated, isBulkTruncated } = await findDifferences(sides, fork, Infinity).finally(() =>
+    own.close(),
+  );
+  const isComplete = { essential: !isTruncated, bulk: !isTruncated && !isBulkTruncated, ignored: false };
+  const isCompared = (key: string): boolean => isComplete[priorityOf(key)];
+  const states = new RestoredStates(deps.barrier, { differences: byKey, decrypt, lookup, isCompared }, changes);
+  const describer = new RecordDescriber(present, states, fork);
+  await describer.load();
+  return { deps, restore, present, states, describer, declarationOf, priorityOf, nowMs, isTruncated, isBulkTruncated };
+}

@@ -1,0 +1,75 @@
+/* Lets each kind of record carry over what a restore must not roll back. */
+import type { RestoreContext, SharedMount } from '@coffer/core-api';
+import { storagePrefixOf, tasksIn } from '@coffer/core-mounts';
+import { hasNamespaceIn } from '@coffer/core-namespaces';
+import { ReadOnlyMountView, isStaged, namespaceIdOfKey } from '@coffer/core-records';
+import { prefixOf } from '@coffer/core-router';
+import { AssertionFailure, assert } from '@coffer/kernel';
+import type { KeptObject } from '@coffer/sdk';
+import { mountOfKey } from '../comparison/describe-key.ts';
+import { inTurns } from '../comparison/in-turns.ts';
+import { readToken } from '../comparison/stored-tokens.ts';
+import type { RestoreComparison } from './restore-comparison.ts';
+
+/** Something that a restore keeps, with the paths of its namespace and its mount. */
+export type KeptEntry = KeptObject & Readonly<Record<'namespace' | 'mount', string>>;
+
+function contextOf({ deps, present, states, describer }: RestoreComparison): RestoreContext {
+  const sharedMount = async (id: string): Promise<SharedMount | undefined> => {
+    const entries = describer.sharedEntries(id);
+    if (!entries || isStaged(entries.replaced)) return undefined;
+    const { replaced, surviving: entry } = entries;
+    const root = storagePrefixOf(entry);
+    return {
+      entry,
+      hasMoved: entry.namespace.id !== replaced.namespace.id || prefixOf(entry) !== prefixOf(replaced),
+      type: await present.typeOf(replaced),
+      replaced: new ReadOnlyMountView(deps.barrier, root),
+      surviving: states.writable(root),
+    };
+  };
+  return { sharedMount, readToken };
+}
+
+/** Runs the keeper of one record, if it has one and the snapshot has its mount or namespace. */
+async function keep(comparison: RestoreComparison, context: RestoreContext, key: string): Promise<KeptObject | void> {
+  const { deps, restore, states, declarationOf, nowMs } = comparison;
+  const declared = declarationOf(key);
+  const keeper = restore.isPresentNewer ? declared?.kind.keep : declared?.kind.keepInDoubt;
+  if (!declared || !keeper) return;
+  const whole = states.writable('');
+  const place = mountOfKey(key);
+  const isShared = place ? await context.sharedMount(place.uuid) : await hasNamespaceIn(whole, namespaceIdOfKey(key));
+  if (!isShared) return;
+  const { root, name } = declared;
+  const owner = place ?? mountOfKey(restore.systemPrefix);
+  assert(owner !== undefined, 'the system mount has a storage prefix like any other');
+  const record = {
+    key: key.slice(root.length),
+    name,
+    replaced: new ReadOnlyMountView(deps.barrier, root),
+    surviving: states.writable(root),
+    tasks: tasksIn(whole, owner.uuid, nowMs),
+    isDescendant: restore.doubt === undefined,
+    nowMs,
+  };
+  return keeper(record, context);
+}
+
+/** It goes on after a failure, because one damaged record must not cost the others. */
+export async function runKeepers(
+  comparison: RestoreComparison,
+): Promise<{ readonly kept: readonly KeptEntry[]; readonly hasFailed: boolean }> {
+  const context = contextOf(comparison);
+  const kept: KeptEntry[] = [];
+  let hasFailed = false;
+  for await (const key of inTurns(comparison.states.differences.keys()))
+    try {
+      const object = await keep(comparison, context, key);
+      if (object) kept.push({ ...object, ...(await comparison.describer.locate(key)) });
+    } catch (error) {
+      if (error instanceof AssertionFailure) throw error;
+      hasFailed = true;
+    }
+  return { kept, hasFailed };
+}
