@@ -13,34 +13,6 @@
 /** @type {ExpectedFailure[]} */
 export const EXPECTED_FAILURES = [
   {
-    name: "a restore loses a connection's root password",
-    after: 'restore',
-    invariant: 'served',
-    subjects: ['root-password'],
-    steps: ['rotate-root', 'restore'],
-  },
-  {
-    name: "a restore serves a static role's former password",
-    after: 'restore',
-    invariant: 'served',
-    subjects: ['static-role'],
-    steps: ['rotate-role role=single', 'restore'],
-  },
-  {
-    name: 'a restore serves a revoked API key',
-    after: 'restore',
-    invariant: 'served',
-    subjects: ['api-key'],
-    steps: ['rotate-api-key', 'revoke-former-api-keys', 'restore'],
-  },
-  {
-    name: 'a restore loses newer transit keys',
-    after: 'restore',
-    invariant: 'durable',
-    subjects: ['ciphertext'],
-    steps: ['rotate-transit-key', 'encrypt', 'restore'],
-  },
-  {
     name: 'a restore brings a replaced password back',
     after: 'restore',
     invariant: 'ended',
@@ -53,41 +25,6 @@ export const EXPECTED_FAILURES = [
     invariant: 'ended',
     subjects: ['member', 'lease-renewal'],
     steps: ['remove-member user=ann role=all', 'restore'],
-  },
-  {
-    name: 'a lease that is newer than the snapshot never ends',
-    after: 'restore',
-    invariant: 'ended',
-    subjects: ['lease'],
-    steps: ['get-credentials user=ann role=app', 'restore', 'wait time=1d'],
-  },
-  {
-    name: 'a report takes a lease that is newer than the snapshot for ended',
-    after: 'restore',
-    invariant: 'verdict',
-    subjects: ['lease'],
-    steps: ['get-credentials user=ann role=app', 'restore', 'offboard user=ann'],
-  },
-  {
-    name: 'a second restore drops the API keys that the first has listed',
-    after: 'second restore',
-    invariant: 'known',
-    subjects: ['api-key'],
-    steps: ['rotate-api-key', 'restore', 'rotate-api-key', 'restore'],
-  },
-  {
-    name: 'a restore within a rotation loses its new API key',
-    after: 'restore within an action',
-    invariant: 'known',
-    subjects: ['api-key'],
-    steps: ['rotate-api-key during=restore at=call-1'],
-  },
-  {
-    name: 'a promotion drops the list of what restores have left in other systems',
-    after: 'promotion',
-    invariant: 'known',
-    subjects: ['leftover'],
-    steps: ['get-credentials user=ann role=app', 'restore', 'switch-over'],
   },
 ];
 

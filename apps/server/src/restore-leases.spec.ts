@@ -16,6 +16,7 @@ const json = async (call: Parameters<TestServer['call']>[0]) => JSON.parse((awai
 const save = async () => buffer(await server.begin({ path: SNAPSHOT }));
 const restore = async (body: Buffer) =>
   (await json({ method: 'POST', path: SNAPSHOT, body, headers: { prefer: 'return=representation' } })).data;
+const rollBack = (body: Buffer) => server.must({ method: 'POST', path: `${SNAPSHOT}?repeat_revocations=false`, body });
 const takeOver = () => server.must({ method: 'DELETE', path: 'sys/storage/raft/restore-hold' });
 const isValid = async (token: string) => (await server.call({ path: 'auth/token/lookup-self', token })).status === 200;
 const newToken = async (body: object, parent?: string) =>
@@ -89,21 +90,27 @@ it('keeps the last renewal of a token, whether it extends or shortens', async ()
   expect(await Promise.all([extended, shortened].map(expiryOf))).toEqual(expiries);
 });
 
-it('keeps the renewals of a lease and its tokens through the restore of a snapshot that lacks them', async () => {
-  const wrong = await save();
-  const parent = await newToken({ ttl: '1h' });
-  const lease = await issue(await newToken({ ttl: '1h' }, parent));
-  await server.write('auth/token/renew', { token: parent, increment: 3 });
-  const witness = await newToken({ ttl: 3 });
-  const right = await save();
-  await server.write('auth/token/renew', { token: parent, increment: '1h' });
-  await eventually('the stored expiry has passed', async () => !(await isValid(witness)));
-  await restore(wrong);
-  expect(await leftovers()).toEqual([expect.not.objectContaining({ renewals: expect.anything() })]);
-  await restore(right);
-  await settleLeases();
-  expect([await isValid(parent), await exists(lease), await leftovers()]).toEqual([true, true, []]);
-});
+it.each([
+  ['a restore', restore, 0],
+  ['an exact rollback', rollBack, 1],
+])(
+  'keeps the renewals of a lease and its tokens through %s to a snapshot that lacks them',
+  async (_, goBack, listed) => {
+    const wrong = await save();
+    const parent = await newToken({ ttl: '1h' });
+    const lease = await issue(await newToken({ ttl: '1h' }, parent));
+    await server.write('auth/token/renew', { token: parent, increment: 3 });
+    const witness = await newToken({ ttl: 3 });
+    const right = await save();
+    await server.write('auth/token/renew', { token: parent, increment: '1h' });
+    await eventually('the stored expiry has passed', async () => !(await isValid(witness)));
+    await goBack(wrong);
+    expect(await leftovers()).toEqual(Array(listed).fill(expect.not.objectContaining({ renewals: expect.anything() })));
+    await restore(right);
+    await settleLeases();
+    expect([await isValid(parent), await exists(lease), await leftovers()]).toEqual([true, true, []]);
+  },
+);
 
 it('repeats the revocation of children whose parent has expired by its stored time', async () => {
   const parent = await newToken({ ttl: '1h' });
@@ -181,7 +188,7 @@ it("on a copy, lists the original's credentials as leftovers only after the take
   expect([await leftovers(), await hasCondition()]).toEqual([[], false]);
 
   const own = await issue();
-  await restore(monday);
+  await rollBack(monday);
   expect(await leftovers()).toEqual([expect.objectContaining({ name: own })]);
   await server.must({ method: 'DELETE', path: `${LEFTOVERS}/all` });
   await takeOver();
@@ -199,7 +206,7 @@ it('gives remedies that need no failover', async () => {
     password: 'password',
     verify_connection: false,
   });
-  await restore(snapshot);
+  await rollBack(snapshot);
   const remedies = (await leftovers()).map(({ remedy }) => remedy);
   expect(remedies).toHaveLength(2);
   expect(remedies.join()).not.toMatch(/primary|saved snapshot/);

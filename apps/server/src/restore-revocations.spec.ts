@@ -263,7 +263,8 @@ it('lists the leases that it loses, until they are dismissed or restored', async
   await issue();
   const newer = await save();
   const lost = await issue();
-  await restore(older);
+  await remove(`${LEFTOVERS}/all`);
+  await server.must({ method: 'POST', path: 'sys/storage/raft/snapshot?repeat_revocations=false', body: older });
   expect(Object.keys(await listed())).toHaveLength(2);
   await restore(newer);
   const left = await listed();

@@ -47,7 +47,7 @@ async function concludeRestore(world, isComplete) {
   const { site, backup, kinds } = world;
   world.ledger = world.ledger.rolledBackTo(backup.ledger, (now, before) => {
     const { afterRestore = () => before } = kinds[now.kind];
-    const entry = afterRestore(now, before);
+    const entry = afterRestore(now, before, isComplete);
     const mayBeBack = !isComplete && entry?.status === ENDED && ['token', 'grant', 'certificate'].includes(now.kind);
     return mayBeBack ? { ...entry, status: UNKNOWN } : entry;
   });

@@ -3,10 +3,10 @@
  *
  * @import {World} from '../world/world.mjs'
  */
-import { check, excuse, forEachFeature } from '../checks.mjs';
+import { check, forEachFeature } from '../checks.mjs';
 import { unlock } from '../features/namespaces.mjs';
 import { leftoversOf } from '../features/outputs.mjs';
-import { Violation } from '../violation.mjs';
+import { Violation, ensure } from '../violation.mjs';
 import { SECOND } from '../world/clock.mjs';
 
 /** Ends all disturbances but those that keep the link to the secondary cut. @param {World} world */
@@ -56,9 +56,7 @@ export async function keepingLeftovers(world, promotion) {
   const after = await leftoversOf(world);
   const isDropped = (name) => before.includes(`"${name}"`) && !after.includes(`"${name}"`);
   const dropped = [...(await outsideNames(world))].filter(isDropped);
-  if (dropped.length === 0) return;
-  excuse(world, new Violation('known', 'leftover', `${dropped.join(', ')} is no longer listed`), 'promotion');
-  for (const name of dropped) world.lostNames.add(name);
+  ensure(dropped.length === 0, 'known', 'leftover', `${dropped.join(', ')} is no longer listed`);
 }
 
 /**

@@ -17,7 +17,8 @@
  * @typedef {object} Kind Of entry in the ledger.
  * @property {(tenant: Tenant, entry: Entry) => Promise<void>} [check] holds at any time
  * @property {(tenant: Tenant, entry: Entry) => Promise<void>} [converge] holds once nothing is disturbed for a while
- * @property {(now: Entry, before?: Entry) => Entry | undefined} [afterRestore] by default, what the snapshot has
+ * @property {(now: Entry, before: Entry | undefined, isComplete: boolean) => Entry | undefined} [afterRestore] by
+ *   default, what the snapshot has. An incomplete restore may have kept nothing
  * @property {(now: Entry, before?: Entry) => Entry | undefined} [afterDisaster] by default, what the secondary has
  *
  * @typedef {object} Feature

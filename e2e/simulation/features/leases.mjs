@@ -166,7 +166,7 @@ export const leases = {
         tenant.update(lease, { status: ENDED });
       },
       afterDisaster: inDoubt,
-      afterRestore: (now, before) => (before || now.status === ENDED ? now : { ...now, lostTo: 'restore' }),
+      afterRestore: (now, before, isComplete) => (before || now.status === ENDED || isComplete ? now : inDoubt(now)),
     },
   },
   async repair(tenant) {

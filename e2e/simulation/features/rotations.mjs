@@ -153,7 +153,7 @@ export const rotations = {
           'a key that was read still works',
         );
       },
-      afterRestore: (now) => ({ ...now, lostTo: 'restore' }),
+      afterRestore: (now, _, isComplete) => (isComplete ? now : { ...now, lostTo: 'restore' }),
     },
   },
   /** An endpoint whose owner has no right supplies no key, apart from one that was under way. */

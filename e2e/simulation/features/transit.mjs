@@ -1,6 +1,6 @@
 /** Ciphertexts that clients keep, while their key is rotated and its old versions are retired. */
 import { describeResponse, isSuccess } from '../client.mjs';
-import { VALID } from '../ledger.mjs';
+import { VALID, inDoubt } from '../ledger.mjs';
 import { ensure } from '../violation.mjs';
 import { pathOf } from './mounts.mjs';
 
@@ -48,6 +48,9 @@ export const transit = {
   },
   kinds: {
     'transit-key': {},
-    ciphertext: { check: checkCiphertext, afterRestore: (now) => ({ ...now, lostTo: 'restore' }) },
+    ciphertext: {
+      check: checkCiphertext,
+      afterRestore: (now, before, isComplete) => (before || isComplete ? now : inDoubt(now)),
+    },
   },
 };

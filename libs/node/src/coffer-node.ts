@@ -236,15 +236,17 @@ export class CofferNode implements NodeOperations, NodeStatus {
   /** Resolves when this node serves that state, or has sealed itself. The members go on trusting each other. */
   async #restore(snapshot: ReceivedSnapshot): Promise<RestoreResult> {
     const { cluster, backend: storage } = this.#parts;
-    const system = this.#life.current?.router.mount(ROOT_NAMESPACE, 'sys/');
-    if (!system) throw new RequestError('sealed');
+    const services = this.#life.current;
+    const system = services?.router.mount(ROOT_NAMESPACE, 'sys/');
+    if (!services || !system) throw new RequestError('sealed');
+    const { transactor } = services;
     const caution = await checkRestorable(this.#life.window, this.#barrier, snapshot);
     const replication = this.#replication;
     assert(replication !== undefined, 'storage that has snapshots can be replicated');
     const target = { storage, barrier: this.#barrier, seal: this.sealServices, systemPrefix: system.storagePrefix };
     const withRole = (role: ReadonlyMap<string, Uint8Array>): Promise<RestoreResult> =>
       restoreSite(
-        { ...target, comparison: { ...replication.deps, clock: this.#life.clockHold.clock }, role },
+        { ...target, transactor, comparison: { ...replication.deps, clock: this.#life.clockHold.clock }, role },
         snapshot,
       );
     const restore = (): Promise<RestoreResult> => replication.keepingRole(knownFormat(snapshot.meta.Format), withRole);

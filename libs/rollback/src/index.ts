@@ -6,7 +6,7 @@ export { buildReport } from './failback/build-report.ts';
 export { objectShape, reportResponse } from './failback/responses.ts';
 export { REPORT_PREFIX, digestOf, dismissalKey, encodeReport, readReport } from './failback/stored-report.ts';
 export type { Report, StoredObject } from './failback/stored-report.ts';
-export { LEFTOVERS_PATH, LEFTOVERS_PREFIX, leftoverPages, leftoverShape } from './restore/leftovers.ts';
+export { leftoverShape, listedLeftovers } from './restore/leftovers.ts';
 export type { Leftover } from './restore/leftovers.ts';
 export { repeatRevocation } from './restore/repeat-revocation.ts';
 export type { RepeatFailure } from './restore/repeat-revocation.ts';

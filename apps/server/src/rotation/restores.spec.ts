@@ -29,23 +29,78 @@ async function rotated(name: string, settings = {}): Promise<void> {
   await server.write(`sys/secrets/rotations/kv/${name}`, { ...endpoint.settings, ...settings });
 }
 
-it('lists the IDs that a restore has forgotten, and their remedy ends with the recorded keys', async () => {
+const EXACT = '?repeat_revocations=false';
+const LEFTOVERS = 'sys/storage/raft/restore-leftovers';
+const leftovers = async () =>
+  Object.values(JSON.parse((await server.call({ path: `${LEFTOVERS}?list=true` })).text).data?.key_info ?? {});
+const dataOf = async (name: string) => (await server.must({ path: `kv/data/${name}` })).data.data as unknown as object;
+afterEach(() => server.must({ method: 'DELETE', path: `${LEFTOVERS}/all` }));
+
+it('lists the IDs that exact rollbacks have forgotten, and their remedy ends with the recorded keys', async () => {
   await rotated('app');
   await rotate('app');
   const snapshot = await save();
-  const forgotten = await rotate('app');
-  await server.write('sys/secrets/revoke-former/kv/app');
-  await restore(snapshot);
-  const { key_info: leftovers } = (await server.must({ path: 'sys/storage/raft/restore-leftovers?list=true' })).data;
-  expect(Object.values(leftovers ?? {})).toMatchObject([
-    { type: 'secret-rotation', name: 'kv/app', change: 'rotated', details: { ids: [forgotten] } },
-  ]);
+  const forgotten = [];
+  for (let round = 0; round < 2; round++) {
+    forgotten.push(await rotate('app'));
+    await server.write('sys/secrets/revoke-former/kv/app');
+    await restore(snapshot, EXACT);
+  }
+  const entryOf = (id: unknown) => expect.objectContaining({ name: 'kv/app', details: { ids: [id] } });
+  expect(await leftovers()).toEqual(expect.arrayContaining(forgotten.map(entryOf)));
   const current = await rotate('app');
-  await server.write('sys/secrets/revoke-former/kv/app', { id: forgotten });
+  await server.write('sys/secrets/revoke-former/kv/app');
+  for (const id of forgotten) await server.write('sys/secrets/revoke-former/kv/app', { id });
   expect(endpoint.ids).toEqual([current]);
 });
 
-it('gives an overlap to a key that was being created in the snapshot, and rotates again', async () => {
+it("keeps the vendor's current key, and rolls the rest of the secret back", async () => {
+  await rotated('kept');
+  // So long a value has a record of its own, which the comparison does not hold.
+  const note = 'n'.repeat(500);
+  await server.write('kv/data/kept', { data: { NOTE: note } });
+  await rotate('kept');
+  const snapshot = await save();
+  const current = await rotate('kept');
+  await server.write('sys/secrets/revoke-former/kv/kept');
+  const served = await dataOf('kept');
+  await server.write('kv/data/kept', { data: { NOTE: 'a mistake' } });
+  await restore(snapshot);
+  expect(await dataOf('kept')).toEqual({ ...served, NOTE: note });
+  expect(await status('kept')).toMatchObject({ status: 'active', current_id: current, former_values: [] });
+  expect(await leftovers()).toEqual([]);
+});
+
+it('lists and rotates a key that may have been revoked before its rotation was unset', async () => {
+  await rotated('unset');
+  const revoked = await rotate('unset');
+  const snapshot = await save();
+  await rotate('unset');
+  await server.write('sys/secrets/revoke-former/kv/unset');
+  await server.must({ method: 'DELETE', path: 'sys/secrets/rotations/kv/unset' });
+  await restore(snapshot);
+  expect(await leftovers()).toMatchObject([{ name: 'kv/unset', details: { ids: [revoked] } }]);
+  await eventually('the secret has a valid key', async () =>
+    endpoint.keys.has((await status('unset')).current_id ?? ''),
+  );
+});
+
+it('knows the key of a rotation within which the restore falls', async () => {
+  await rotated('within');
+  await rotate('within');
+  const snapshot = await save();
+  endpoint.intercept = async ({ action }) => {
+    if (action !== 'test') return;
+    endpoint.fail();
+    await restore(snapshot);
+  };
+  const known = new Set(endpoint.ids);
+  await server.call({ method: 'POST', path: 'sys/secrets/rotate/kv/within', body: {} });
+  const created = endpoint.ids.find((id) => !known.has(id)) ?? '';
+  await eventually('the key is known', async () => JSON.stringify(await status('within')).includes(created));
+});
+
+it('gives an overlap to a key that was being created in the snapshot of an exact rollback', async () => {
   await rotated('in-flight');
   await rotate('in-flight');
   let snapshot = Buffer.alloc(0);
@@ -53,7 +108,7 @@ it('gives an overlap to a key that was being created in the snapshot, and rotate
   const served = await rotate('in-flight');
   endpoint.fail();
   await server.write('sys/secrets/revoke-former/kv/in-flight');
-  await restore(snapshot);
+  await restore(snapshot, EXACT);
   await eventually('the secret has a valid key', async () =>
     endpoint.keys.has((await status('in-flight')).current_id ?? ''),
   );

@@ -42,6 +42,7 @@ import type { LeaseRight } from './lease-rights.ts';
 import { LeaseSurvey } from './lease-survey.ts';
 import type { LeaseSurveyDeps } from './lease-survey.ts';
 import { deleteLease, putLease, putToken } from './lease-writer.ts';
+import { listedBelow, listedWarning } from './listed-leases.ts';
 import {
   BATCH_OWNER_KEYS,
   DUE_INDEX,
@@ -453,6 +454,7 @@ export class LeaseService implements LeaseManager {
         await this.#revokeBelow(namespace, each, options);
         if (options.force) await dismissUnconfirmed(this.#deps, namespace, each);
         else warnings.push(...(await unconfirmedBelow(this.#deps.backend, namespace, each)));
+        warnings.push(...(await listedBelow(this.#deps.backend, namespace, each)));
       }
       if (options.force) await this.#confirmed.forgetDismissed();
     };
@@ -485,8 +487,9 @@ export class LeaseService implements LeaseManager {
     return undefined;
   }
 
-  revocationWarning(namespace: NamespaceRef, id: string): Promise<string | undefined> {
-    return unconfirmedOf(this.#deps.backend, namespace, id);
+  async revocationWarning(namespace: NamespaceRef, id: string): Promise<string | undefined> {
+    const { backend } = this.#deps;
+    return (await unconfirmedOf(backend, namespace, id)) ?? listedWarning(backend, namespace, id);
   }
 
   async #revokeBelow(namespace: NamespaceRef, prefix: string, options: RevokeOptions): Promise<void> {

@@ -50,7 +50,7 @@ export function putToken(tx: Transaction, lease: TokenLease): string {
 }
 
 /** Lists a lease that is being written with a `revokeError`. */
-export function indexFailure(tx: Transaction, { secret, namespace, id }: StoredLease): void {
+export function indexFailure(tx: Pick<Transaction, 'put'>, { secret, namespace, id }: StoredLease): void {
   if (secret) tx.put(failingOf(namespace.id) + id, EMPTY);
 }
 

@@ -1,7 +1,7 @@
 import type { Comparison, LeaseEntry, PartRecordKinds } from '@coffer/core-api';
-import { DERIVED } from '@coffer/sdk';
+import { DERIVED, DERIVED_KEPT } from '@coffer/sdk';
 import type { LostObject, LostRecord } from '@coffer/sdk';
-import { keepExpiry } from './kept-leases.ts';
+import { keepExpiry, keepLease } from './kept-leases.ts';
 import { readLease } from './read-lease.ts';
 import { AWAITED_KEYS, AWAY_KEYS, BATCH_OWNER_KEYS, DUE_INDEX, HOLDER_KEYS } from './records.ts';
 
@@ -49,7 +49,7 @@ async function lostLease(record: LostRecord, comparison: Comparison): Promise<Lo
 }
 
 export const leaseRecordKinds: PartRecordKinds = {
-  'sys/expire/id/': { keep: keepExpiry, keepInDoubt: keepExpiry, describe: lostLease },
+  'sys/expire/id/': { keep: keepLease, keepInDoubt: keepExpiry, describe: lostLease },
   [AWAITED_KEYS]: DERIVED,
   [AWAY_KEYS]: DERIVED,
   [BATCH_OWNER_KEYS]: DERIVED,
@@ -59,5 +59,5 @@ export const leaseRecordKinds: PartRecordKinds = {
   'sys/expire/holder-index/': DERIVED,
   'sys/expire/irrevocable/': DERIVED,
   'sys/expire/token/': DERIVED,
-  'sys/expire/unconfirmed/': DERIVED,
+  'sys/expire/unconfirmed/': DERIVED_KEPT,
 };

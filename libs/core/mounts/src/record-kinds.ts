@@ -3,6 +3,7 @@ import { DUTIES, MOUNT_RECORDS, storagePrefixOf } from '@coffer/core-records';
 import { prefixOf } from '@coffer/core-router';
 import { DERIVED, ROLLED_BACK, lostVersions, recordsAt } from '@coffer/sdk';
 import type { LostObject, LostRecord, ValueHolder } from '@coffer/sdk';
+import { keepDuty } from './duties/kept-duties.ts';
 import { AT_WORK, MOVE_RECORDS } from './mount-record.ts';
 
 async function lostMount(
@@ -58,7 +59,7 @@ async function* descriptionsIn(records: SearchedPartRecords): AsyncGenerator<Val
 
 export const mountRecordKinds: PartRecordKinds = {
   [MOUNT_RECORDS]: { describe: lostMount, search: { isUnused: true, holders: descriptionsIn } },
-  [DUTIES]: { describe: lostDuty },
+  [DUTIES]: { keep: keepDuty, describe: lostDuty },
   [AT_WORK]: DERIVED,
   [MOVE_RECORDS]: DERIVED,
   'core/import-cut-over/': ROLLED_BACK,

@@ -23,3 +23,4 @@ export * from './tenant-cache.ts';
 export * from './entry-revision.ts';
 export { ENTERPRISE_EDITION_RECORD } from './reported-edition.ts';
 export * from './cluster-record-kinds.ts';
+export * from './restore-leftovers.ts';

@@ -225,7 +225,7 @@ export class AesGcmBarrier implements Barrier, RecordDecrypter {
    * @throws BarrierError `sealed`, `corrupt`
    */
   opsUnderKeyring(serialized: Uint8Array, values: ReadonlyMap<string, Uint8Array>): WriteOp[] {
-    return this.#keys.opsUnderKeyring(serialized, values);
+    return this.#keys.opsUnderKeyring(serialized, values, this.#wrap);
   }
 
   /** Lends another site's keyring to `work`, and wipes it afterwards. @throws BarrierError `sealed`, `corrupt` */

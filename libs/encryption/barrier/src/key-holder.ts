@@ -5,7 +5,7 @@ import { StorageError } from '@coffer/storage';
 import type { AppliedBatch, Backend, HaCoordinator, WriteOp } from '@coffer/storage';
 import { DERIVATION_KEY, KEYRING_KEY, KEY_USAGE_KEY, RESTORED_KEY, ROOT_KEY_COPY_KEY } from './barrier-keys.ts';
 import { BarrierError } from './barrier.ts';
-import type { KeyStatus, RotateOptions } from './barrier.ts';
+import type { KeyStatus, RotateOptions, ValueWrap } from './barrier.ts';
 import { openEnvelope, termOf } from './envelope.ts';
 import { KeyUsage } from './key-usage.ts';
 import { KEY_BYTES, Keyring } from './keyring.ts';
@@ -245,14 +245,18 @@ export class KeyHolder {
   }
 
   /** See `AesGcmBarrier.opsUnderKeyring`. */
-  opsUnderKeyring(serialized: Uint8Array, values: ReadonlyMap<string, Uint8Array>): WriteOp[] {
+  opsUnderKeyring(serialized: Uint8Array, values: ReadonlyMap<string, Uint8Array>, wrap?: ValueWrap): WriteOp[] {
     const { rootKey } = this.open();
     const other = this.#successor(serialized);
+    const seal = ([key, value]: readonly [string, Uint8Array]): WriteOp =>
+      wrap?.covers(key)
+        ? sealedOp(other, key, wrap.wrap(key, value), this.#deps.random, true)
+        : this.#sealedOp(other, key, value);
     try {
       return [
         keyringOp(other, rootKey, this.#deps.random),
         this.#sealedOp(other, ROOT_KEY_COPY_KEY, rootKey),
-        ...[...values].map(([key, value]) => this.#sealedOp(other, key, value)),
+        ...[...values].map(seal),
       ];
     } finally {
       other.wipe();

@@ -2,7 +2,8 @@
 import type { Comparison, PartRecordKinds, SearchedPartRecords } from '@coffer/core-api';
 import { DERIVED, lostVersions, recordsAt } from '@coffer/sdk';
 import type { LostObject, LostRecord, ValueHolder } from '@coffer/sdk';
-import { INDEXES_PREFIX, RECORDS_PREFIX } from './rotation-store.ts';
+import { MAY_BE_REVOKED, keepRotation } from './kept-rotation.ts';
+import { INDEXES_PREFIX, RECORDS_PREFIX, rotationById } from './rotation-store.ts';
 import type { Rotation } from './rotation.ts';
 import { ROTATIONS_PATH } from './secret-rotations.ts';
 
@@ -16,9 +17,13 @@ const settingsOf = ({ endpoint, keys, periodSeconds, overlapSeconds, isUnset }: 
   JSON.stringify([endpoint, keys, periodSeconds, overlapSeconds, isUnset]);
 
 async function lostRotation(record: LostRecord, { replacedMounts }: Comparison): Promise<LostObject | undefined> {
-  const [lost, kept] = await lostVersions<Rotation>(record);
-  const rotation = lost ?? kept;
+  const [replaced, surviving] = await lostVersions<Rotation>(record);
+  const rotation = replaced ?? surviving;
   if (!rotation) return undefined;
+  // One side may have moved the secret, and with it the record.
+  const lost = replaced ?? (await rotationById(record.replaced, rotation.id));
+  const kept = surviving ?? (await rotationById(record.surviving, rotation.id));
+  if (lost && !replaced) return undefined;
   const mount = replacedMounts.values().find(({ accessor }) => accessor === rotation.accessor);
   const name = (mount?.path ?? `${rotation.accessor}/`) + rotation.name;
   const object = { type: 'secret-rotation', name, change: record.change };
@@ -32,6 +37,12 @@ async function lostRotation(record: LostRecord, { replacedMounts }: Comparison):
       'IDs with "coffer kv rotation revoke -id=ID".';
     return { ...object, change: kept ? 'rotated' : 'created', impact: 'external', details: { ids }, remedy };
   }
+  if (kept?.failure?.message === MAY_BE_REVOKED && !lost) {
+    const remedy =
+      'Its rotation was unset, so its value may be revoked, and is rotated at once. If the provider has a key that ' +
+      'was created after this ID, revoke that there.';
+    return { ...object, change: 'rotated', impact: 'external', details: { ids: idsOf(kept) }, remedy };
+  }
   if (!kept) return { ...object, impact: 'review', remedy: 'Set it again if it is needed.' };
   if (lost && settingsOf(lost) === settingsOf(kept)) return undefined;
   return { ...object, impact: 'access', remedy: 'Its earlier endpoint supplies values again. Set or unset it again.' };
@@ -43,6 +54,6 @@ async function* endpointsIn(records: SearchedPartRecords): AsyncGenerator<ValueH
 }
 
 export const rotationRecordKinds: PartRecordKinds = {
-  [RECORDS_PREFIX]: { describe: lostRotation, search: { holders: endpointsIn } },
+  [RECORDS_PREFIX]: { keep: keepRotation, describe: lostRotation, search: { holders: endpointsIn } },
   [INDEXES_PREFIX]: DERIVED,
 };

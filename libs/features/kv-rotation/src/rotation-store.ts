@@ -2,7 +2,7 @@ import { MountView, ReadOnlyMountView, keyPages, placeOf } from '@coffer/core-re
 import type { ParsingReader } from '@coffer/core-records';
 import { loopShare } from '@coffer/kernel';
 import { collection, singleton } from '@coffer/sdk';
-import type { ReadableView } from '@coffer/sdk';
+import type { ReadableView, StorageView, Tasks } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { RotationDeps } from './deps.ts';
 import { nextRotationMs, nextToCheck, withValues } from './rotation.ts';
@@ -31,6 +31,54 @@ const viewOf = (reader: ParsingReader): ReadableView => new ReadOnlyMountView(re
 const raisesCondition = ({ failure, formerValues }: Rotation): boolean =>
   failure !== undefined || formerValues.some((former) => former.failure !== undefined || former.status !== 'overlap');
 
+/** The whole store, and the tasks of the `sys/` mount in it. */
+interface Store {
+  readonly view: StorageView;
+  readonly tasks: Tasks;
+}
+
+/** @param view covers the whole store */
+export async function rotationById(view: Pick<ReadableView, 'getJson'>, id: string): Promise<Rotation | undefined> {
+  const key = await view.getJson<string>(keysById.key(id));
+  return key === undefined ? undefined : view.getJson<Rotation>(key);
+}
+
+async function removeRotation(store: Store, rotation: Rotation): Promise<void> {
+  const { view } = store;
+  records.delete(view, keyOf(rotation));
+  keysById.delete(view, rotation.id);
+  keysWithCondition.delete(view, rotation.id);
+  await rotationTask.cancel(store, view, taskNameOf(rotation));
+  await revocationTask.cancel(store, view, taskNameOf(rotation));
+}
+
+/** See `RotationStore.put`. */
+export async function writeRotation(
+  store: Store,
+  before: Rotation | undefined,
+  rotation: Rotation,
+  nowMs: number,
+): Promise<void> {
+  const { view } = store;
+  const key = keyOf(rotation);
+  const name = taskNameOf(rotation);
+  const isOver = rotation.isUnset && rotation.formerValues.length === 0;
+  if (before && (isOver || keyOf(before) !== key || taskNameOf(before) !== name)) await removeRotation(store, before);
+  if (isOver) return;
+
+  records.put(view, key, withValues(rotation, []));
+  keysById.put(view, rotation.id, key);
+  if (raisesCondition(rotation)) keysWithCondition.put(view, rotation.id, key);
+  else if (before && raisesCondition(before)) keysWithCondition.delete(view, rotation.id);
+
+  const rotationMs = nextRotationMs(rotation, nowMs);
+  if (rotationMs === undefined) await rotationTask.cancel(store, view, name);
+  else await rotationTask.at(store, view, name, rotationMs);
+  const checkMs = nextToCheck(rotation)?.checkMs;
+  if (checkMs === undefined) await revocationTask.cancel(store, view, name);
+  else await revocationTask.at(store, view, name, checkMs);
+}
+
 /** Stores rotations, and keeps their indexes and tasks in step with them. */
 export class RotationStore {
   readonly #deps: Pick<RotationDeps, 'barrier' | 'clock' | 'router' | 'transactor'>;
@@ -43,9 +91,8 @@ export class RotationStore {
     return records.get(viewOf(reader), keyOf(source));
   }
 
-  async byId(id: string, reader: ParsingReader = this.#deps.barrier): Promise<Rotation | undefined> {
-    const key = await keysById.get(viewOf(reader), id);
-    return key === undefined ? undefined : records.get(viewOf(reader), key);
+  byId(id: string, reader: ParsingReader = this.#deps.barrier): Promise<Rotation | undefined> {
+    return rotationById(viewOf(reader), id);
   }
 
   /** The rotations of a namespace, or of one of its mounts. */
@@ -85,34 +132,16 @@ export class RotationStore {
    */
   async put(tx: Transaction, before: Rotation | undefined, rotation: Rotation): Promise<void> {
     const { context } = systemMount(this.#deps);
-    const view = new MountView(tx, '');
-    const key = keyOf(rotation);
-    const name = taskNameOf(rotation);
-    const isOver = rotation.isUnset && rotation.formerValues.length === 0;
-    if (before && (isOver || keyOf(before) !== key || taskNameOf(before) !== name)) await this.remove(tx, before);
-    if (isOver) return;
-
-    records.put(view, key, withValues(rotation, []));
-    keysById.put(view, rotation.id, key);
-    if (raisesCondition(rotation)) keysWithCondition.put(view, rotation.id, key);
-    else if (before && raisesCondition(before)) keysWithCondition.delete(view, rotation.id);
-
-    const rotationMs = nextRotationMs(rotation, this.#deps.clock.nowMs());
-    if (rotationMs === undefined) await rotationTask.cancel(context, view, name);
-    else await rotationTask.at(context, view, name, rotationMs);
-    const checkMs = nextToCheck(rotation)?.checkMs;
-    if (checkMs === undefined) await revocationTask.cancel(context, view, name);
-    else await revocationTask.at(context, view, name, checkMs);
+    await writeRotation(
+      { view: new MountView(tx, ''), tasks: context.tasks },
+      before,
+      rotation,
+      this.#deps.clock.nowMs(),
+    );
   }
 
-  async remove(tx: Transaction, rotation: Rotation): Promise<void> {
-    const { context } = systemMount(this.#deps);
-    const view = new MountView(tx, '');
-    records.delete(view, keyOf(rotation));
-    keysById.delete(view, rotation.id);
-    keysWithCondition.delete(view, rotation.id);
-    await rotationTask.cancel(context, view, taskNameOf(rotation));
-    await revocationTask.cancel(context, view, taskNameOf(rotation));
+  remove(tx: Transaction, rotation: Rotation): Promise<void> {
+    return removeRotation({ view: new MountView(tx, ''), tasks: systemMount(this.#deps).context.tasks }, rotation);
   }
 
   /** Records that the state may lack writes that were acknowledged. */

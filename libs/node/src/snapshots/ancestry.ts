@@ -1,5 +1,6 @@
 /* Whether the present state has grown out of a snapshot. Only then was a credential that it lacks revoked since. */
 import { encodeJson, parseFrozen } from '@coffer/core-records';
+import { TAKEOVER_PENDING_KEY } from '@coffer/replication';
 import { digestOf } from '@coffer/rollback';
 import type { ReplicationDeps } from '../replication/replication-deps.ts';
 import { REPLACED_KEY } from '../replication/site-records.ts';
@@ -16,11 +17,15 @@ interface History {
   /** The digest of `REPLACED_KEY` during that time. */
   readonly mark: string;
   readonly index: number;
+  /** The restore that went back to this index has kept what other systems depend on. */
+  readonly hasKept?: boolean;
 }
 
 export interface Ancestry {
   /** Why the snapshot is not known to be an ancestor of the present state; undefined if it is one. */
   readonly doubt: string | undefined;
+  /** See `Restore.isPresentNewer`. */
+  readonly isPresentNewer: boolean;
   /** The plaintext of `REPLACED_KEY` for the restored state. */
   readonly record: Uint8Array;
 }
@@ -35,23 +40,45 @@ async function presentHistories({ raft, barrier }: ReplicationDeps): Promise<rea
   return [...earlier, own];
 }
 
-async function historyOf({ meta, pages }: ReceivedSnapshot): Promise<History> {
-  let mark: Uint8Array | undefined;
-  for await (const page of pages()) mark ??= page.find(([key]) => key === REPLACED_KEY)?.[1];
-  return { clusterId: meta.ClusterID, mark: digestOf(mark), index: meta.Index };
+const historyOf = ({ meta, replacementMark }: ReceivedSnapshot): History => ({
+  clusterId: meta.ClusterID,
+  mark: digestOf(replacementMark),
+  index: meta.Index,
+});
+
+const isSameHistory = (one: History, other: History): boolean =>
+  one.clusterId === other.clusterId && one.mark === other.mark;
+
+/**
+ * For a snapshot of this cluster or of another of its sites that is no ancestor: whether the present state has taken
+ * over what the snapshot knows of other systems. It has not after an exact rollback, or with a disk from a backup.
+ */
+function hasFollowedOtherSystems(histories: readonly History[], saved: History): boolean {
+  const restores = histories.slice(0, -1);
+  const at = histories.findLastIndex((history) => isSameHistory(history, saved));
+  if (at === restores.length) return false;
+  return restores.slice(at < 0 ? -1 : at).every(({ hasKept }) => hasKept === true);
 }
 
 /** Damage to the present state is a doubt and no error, because the restore may be its repair. */
 export async function ancestryOf(deps: ReplicationDeps, snapshot: ReceivedSnapshot): Promise<Ancestry> {
-  const saved = await historyOf(snapshot);
-  const unrelated = (doubt: string): Ancestry => ({ doubt, record: encodeJson([saved]) });
+  const saved = historyOf(snapshot);
+  const recordOf = (earlier: readonly History[], isPresentNewer: boolean): Uint8Array => {
+    const hasKept = isPresentNewer && snapshot.repeatRevocations;
+    return encodeJson([...earlier, { ...saved, hasKept }].slice(-ANCESTORS_MAX));
+  };
+  const unrelated = (doubt: string, isPresentNewer = false): Ancestry => ({
+    doubt,
+    isPresentNewer,
+    record: recordOf([], isPresentNewer),
+  });
   if (knownFormat(snapshot.meta.Format) <= UNMARKED_FORMAT_MAX)
     return unrelated('the snapshot has a data format below 7');
   const histories = await presentHistories(deps).catch(() => undefined);
   if (!histories) return unrelated('the record of earlier restores could not be read');
-  const at = histories.findLastIndex(
-    ({ clusterId, mark, index }) => clusterId === saved.clusterId && mark === saved.mark && saved.index <= index,
-  );
-  if (at < 0) return unrelated('the present data is not known to descend from the snapshot');
-  return { doubt: undefined, record: encodeJson([...histories.slice(0, at), saved].slice(-ANCESTORS_MAX)) };
+  const at = histories.findLastIndex((history) => isSameHistory(history, saved) && saved.index <= history.index);
+  if (at >= 0) return { doubt: undefined, isPresentNewer: true, record: recordOf(histories.slice(0, at), true) };
+  const isCopy = (await deps.raft.get(TAKEOVER_PENDING_KEY)) !== undefined;
+  const isPresentNewer = snapshot.isOwn && !isCopy && hasFollowedOtherSystems(histories, saved);
+  return unrelated('the present data is not known to descend from the snapshot', isPresentNewer);
 }

@@ -17,6 +17,7 @@ import { StorageError } from '@coffer/storage';
 import type { FormatKeeper } from '../format-keeper.ts';
 import { requireIntact } from '../integrity/decrypt-records.ts';
 import { DECRYPTION_DUE_KEY } from '../integrity/decryption-check.ts';
+import { REPLACED_KEY } from '../replication/site-records.ts';
 import { COMPATIBILITY_RECORD } from '../upgrade/compatibility-guard.ts';
 import { RESTORE_MARK } from './restoring.ts';
 import type { ReceivedSnapshot } from './site-restore.ts';
@@ -79,7 +80,7 @@ const AWAITS_TAKEOVER =
   'The data is from another cluster, so the expiry of its leases and its scheduled rotations wait. If this cluster ' +
   'replaces that one, run "operator raft snapshot release-hold". (condition: takeover-pending)';
 
-interface ReceivedState extends Pick<ReceivedSnapshot, 'meta' | 'keys' | 'compatibilityRecord'> {
+interface ReceivedState extends Pick<ReceivedSnapshot, 'meta' | 'keys' | 'compatibilityRecord' | 'replacementMark'> {
   readonly wasAwaitingTakeover: boolean;
 }
 
@@ -230,7 +231,8 @@ export class ClusterSnapshots implements NodeSnapshots {
       await rm(folder, { recursive: true, force: true });
       await makeFolders(folder, 0o700);
       const file = join(folder, `${random.uuid()}.state`);
-      const { meta, keys, wasAwaitingTakeover, compatibilityRecord } = await this.#receive(archive, force, file);
+      const { wasAwaitingTakeover, ...received } = await this.#receive(archive, force, file);
+      const { meta } = received;
       const id = meta.ID;
       // Only a release ends a hold: the next snapshot of a drill has production's credentials too.
       const isHeld = hold || this.#deps.isHeld();
@@ -241,9 +243,8 @@ export class ClusterSnapshots implements NodeSnapshots {
       if (awaitsTakeover) marks.push([TAKEOVER_PENDING_KEY, EMPTY]);
       log.warn('restoring a snapshot', { id, force, hold: isHeld });
       const result = await restoring({
-        keys,
-        meta,
-        compatibilityRecord,
+        ...received,
+        isOwn,
         skipSealCheck,
         repeatRevocations,
         callerAccessor,
@@ -274,6 +275,7 @@ export class ClusterSnapshots implements NodeSnapshots {
     const keys = new SnapshotKeys();
     let wasAwaitingTakeover = false;
     let compatibilityRecord: Uint8Array | undefined;
+    let replacementMark: Uint8Array | undefined;
     const handle = await open(file, 'wx', 0o600);
     try {
       const meta = await readArchive(archive, {
@@ -285,12 +287,13 @@ export class ClusterSnapshots implements NodeSnapshots {
             keys.collect(page);
             wasAwaitingTakeover ||= page.some(([key]) => key === TAKEOVER_PENDING_KEY);
             compatibilityRecord ??= page.find(([key]) => key === COMPATIBILITY_RECORD)?.[1];
+            replacementMark ??= page.find(([key]) => key === REPLACED_KEY)?.[1];
           }
         },
         ...(force ? {} : { unseal: (sealed: Uint8Array) => this.#deps.openSums(keys.stored, sealed) }),
       });
       if (!keys.stored) throw badRequest('the snapshot is not from an initialized cluster');
-      return { meta, keys: keys.stored, wasAwaitingTakeover, compatibilityRecord };
+      return { meta, keys: keys.stored, wasAwaitingTakeover, compatibilityRecord, replacementMark };
     } finally {
       await handle.close();
     }

@@ -1,24 +1,33 @@
 import { defineCorePath } from '@coffer/core-define-part';
-import { LEFTOVERS_PREFIX, leftoverPages, leftoverShape } from '@coffer/rollback';
-import type { Leftover } from '@coffer/rollback';
-import { RequestError, field, returns } from '@coffer/sdk';
+import { LEFTOVERS_PREFIX, SITE_LEFTOVERS_PREFIX } from '@coffer/core-records';
+import type { Site } from '@coffer/replication';
+import { leftoverShape, listedLeftovers } from '@coffer/rollback';
+import { RequestError, badRequest, field, returns } from '@coffer/sdk';
 import type { PathDeclaration, ResponseWith } from '@coffer/sdk';
 import type { NodeReplication } from '../replication/node-replication.ts';
 import { operate, supported } from '../replication/operation-path.ts';
 
-async function readLeftovers(replication: NodeReplication): Promise<Record<string, Leftover>> {
-  const pages = await Array.fromAsync(leftoverPages(replication));
-  return Object.fromEntries(pages.flatMap((page) => [...page]));
+const DISMISSED_AT_ONCE = 256;
+
+async function deleteLeftovers(site: Site, replication: NodeReplication, ids: readonly string[]): Promise<void> {
+  const { barrier, services } = replication.deps;
+  const replicated: string[] = [];
+  for (const id of ids) if (await barrier.get(LEFTOVERS_PREFIX + id)) replicated.push(LEFTOVERS_PREFIX + id);
+  if (replicated.length > 0) {
+    if (replication.records.site?.mode === 'secondary') throw badRequest('dismiss leftovers on the primary cluster');
+    const transactor = services()?.transactor;
+    if (!transactor) throw new RequestError('sealed');
+    await transactor.run((tx) => replicated.forEach((key) => tx.delete(key)));
+  }
+  const ops = ids.map((id) => ({ kind: 'delete' as const, key: SITE_LEFTOVERS_PREFIX + id }));
+  await site.context.update(() => ({ ops }));
 }
 
 function dismiss(available: NodeReplication | undefined, id: string): ResponseWith<never> {
   return operate(available, async (site, replication) => {
-    const remove = (ids: readonly string[]): Promise<unknown> =>
-      site.context.update(() => ({
-        ops: ids.map((one) => ({ kind: 'delete' as const, key: LEFTOVERS_PREFIX + one })),
-      }));
-    if (id !== 'all') await remove([id]);
-    else for await (const page of leftoverPages(replication)) await remove([...page.keys()]);
+    const ids = id === 'all' ? await Array.fromAsync(listedLeftovers(replication), ([each]) => each) : [id];
+    for (let at = 0; at < ids.length; at += DISMISSED_AT_ONCE)
+      await deleteLeftovers(site, replication, ids.slice(at, at + DISMISSED_AT_ONCE));
   });
 }
 
@@ -33,7 +42,7 @@ export const leftoverPaths = (replication: NodeReplication | undefined): readonl
       summary: 'List what restores have left in other systems',
       response: returns.keyInfo(leftoverShape),
       handler: async () => {
-        const byId = await readLeftovers(supported(replication));
+        const byId = Object.fromEntries(await Array.fromAsync(listedLeftovers(supported(replication))));
         const keys = Object.keys(byId);
         if (keys.length === 0) throw new RequestError('not-found');
         return { data: { keys, key_info: byId } };

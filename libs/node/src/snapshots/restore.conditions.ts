@@ -1,5 +1,5 @@
-import { END_COMMANDS, awaitsTakeover } from '@coffer/core-records';
-import { LEFTOVERS_PATH, leftoverPages } from '@coffer/rollback';
+import { END_COMMANDS, LEFTOVERS_PATH, awaitsTakeover } from '@coffer/core-records';
+import { listedLeftovers } from '@coffer/rollback';
 import type { NodeCondition } from '../conditions/node-subject.ts';
 
 export const takeoverPending: NodeCondition = {
@@ -24,7 +24,7 @@ export const restoreLeftovers: NodeCondition = {
   runbook: 'operations/backups.md#what-stays-in-other-systems',
   detect: async ({ life }) => {
     if (!life.current || !life.replication) return [];
-    const first = await leftoverPages(life.replication).next();
+    const first = await listedLeftovers(life.replication).next();
     const message = 'A restore has rolled back the records of changes that remain in other systems.';
     return first.done ? [] : [{ message, command: ['coffer delete', `${LEFTOVERS_PATH}/all`] }];
   },

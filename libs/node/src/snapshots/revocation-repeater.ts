@@ -66,7 +66,8 @@ export class RevocationRepeater {
       .filter(Boolean)
       .join(' ');
     const notRepeated = { ...result.plan.notRepeated, ...this.#left.counts };
-    return { ...result, warning, revocations: { complete, repeated: this.#repeated, not_repeated: notRepeated } };
+    const { kept } = result.plan;
+    return { ...result, warning, revocations: { complete, kept, repeated: this.#repeated, not_repeated: notRepeated } };
   }
 
   async #run(): Promise<void> {

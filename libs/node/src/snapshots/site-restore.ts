@@ -1,6 +1,7 @@
 import { SEAL_KEY_COPY_KEY, WRAP_KEYS_KEY, decodeSealConfig } from '@coffer/barrier';
 import type { AesGcmBarrier, StoredKeys } from '@coffer/barrier';
 import type { StateRecord } from '@coffer/cluster';
+import { LEFTOVERS_PREFIX } from '@coffer/core-records';
 import { EMPTY } from '@coffer/core-scheduler';
 import { SHARE_BACKUP_KEYS, UNVERIFIED_SNAPSHOTS } from '@coffer/core-system';
 import type { RestoreResult } from '@coffer/core-system';
@@ -9,7 +10,7 @@ import { POSITION_KEY, SITE_KEY, isSiteLocal } from '@coffer/replication';
 import { carryOutRestore } from '@coffer/rollback';
 import type { ComparedSnapshot } from '@coffer/rollback';
 import { badRequest } from '@coffer/sdk';
-import type { Reader } from '@coffer/storage';
+import type { OptimisticTransactor, Reader } from '@coffer/storage';
 import type { ReplicationDeps } from '../replication/replication-deps.ts';
 import { REPLACED_KEY, siteRecords } from '../replication/site-records.ts';
 import type { NodeSeal } from '../seals/node-seal.ts';
@@ -20,6 +21,10 @@ export interface ReceivedSnapshot extends ComparedSnapshot {
   readonly keys: StoredKeys;
   /** The encrypted `COMPATIBILITY_RECORD`, if the snapshot has one. */
   readonly compatibilityRecord: Uint8Array | undefined;
+  /** The encrypted `REPLACED_KEY`, if it has one. */
+  readonly replacementMark: Uint8Array | undefined;
+  /** This cluster has saved it, or another site of its replication set. */
+  readonly isOwn: boolean;
   /** Install it even if the configured seals cannot decrypt it. */
   readonly skipSealCheck: boolean;
   /** Replaces the state on every node; see `RaftNode.restore`. */
@@ -32,6 +37,7 @@ export interface RestoreTarget {
   readonly storage: Reader;
   readonly barrier: AesGcmBarrier;
   readonly seal: NodeSeal;
+  readonly transactor: Pick<OptimisticTransactor, 'guard'>;
   /** For comparing the snapshot with the present state. */
   readonly comparison: ReplicationDeps;
   /** The storage prefix of the `sys/` mount. */
@@ -76,7 +82,7 @@ async function keepingSeal(
   keyring: Uint8Array,
 ): Promise<RestoreResult> {
   const { keys, skipSealCheck, pages, install } = snapshot;
-  const { storage, barrier, seal, systemPrefix, role } = target;
+  const { storage, barrier, seal, transactor, systemPrefix, role } = target;
   const { merged, unreadableCount } = await seal.manager.wrap.mergedWith(keys, pages);
   const unreadable =
     `No configured seal can decrypt ${String(unreadableCount)} of the snapshot's seal-wrapped values. Add the ` +
@@ -88,16 +94,19 @@ async function keepingSeal(
   const backups = SHARE_BACKUP_KEYS.map((name) => systemPrefix + name);
   // Snapshots that failed since this one was saved would otherwise count towards `retain`, and displace it.
   const unverified = systemPrefix + UNVERIFIED_SNAPSHOTS;
-  for (const key of [...backups, ...(await storage.keys({ from: unverified, to: `${unverified}\u{10ffff}` }))]) {
+  const folders = [unverified, LEFTOVERS_PREFIX];
+  const inFolders = await Promise.all(folders.map(async (from) => storage.keys({ from, to: `${from}\u{10ffff}` })));
+  for (const key of [...backups, ...inFolders.flat()]) {
     const value = await barrier.get(key);
     if (value) values.set(key, new Uint8Array(value));
   }
-  const isKept = (key: string): boolean => isSiteLocal(key) || backups.includes(key) || key.startsWith(unverified);
+  const isKept = (key: string): boolean =>
+    isSiteLocal(key) || backups.includes(key) || folders.some((folder) => key.startsWith(folder));
   const isSameSeal = await hasSameSealKey(target, keys);
-  const { doubt, record } = await ancestryOf(target.comparison, snapshot);
+  const { doubt, isPresentNewer, record } = await ancestryOf(target.comparison, snapshot);
   values.set(REPLACED_KEY, record);
-  const restore = { snapshot, keyring, doubt, isPresentNewer: doubt === undefined, systemPrefix };
-  const undone = await carryOutRestore(target.comparison, restore, async (changes) => {
+  const restore = { snapshot, keyring, doubt, isPresentNewer, systemPrefix };
+  const undone = await carryOutRestore({ ...target.comparison, transactor }, restore, async (changes) => {
     for (const [key, value] of changes) if (value) values.set(key, value);
     const isRemoved = (key: string): boolean => changes.has(key) && changes.get(key) === undefined;
     const kept = await siteRecords(storage, barrier, keyring, values);

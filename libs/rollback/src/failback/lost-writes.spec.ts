@@ -40,6 +40,14 @@ describe('the differences of two states', () => {
     expect(await keysOf({ isPromotion: false })).toContain('a-deleted');
   });
 
+  it('give bulk records none of the budget of the others', async () => {
+    const surviving = state({ 'logical/a': 1, 'logical/b': 1, 'logical/c': 1, 'sys/token': 1 });
+    const priorityOf = (key: string) => (key.startsWith('logical/') ? 'bulk' : 'essential');
+    const fork = { wal: 1, endMs: 0, isPromotion: true, isLogComplete: false, written: new Map() };
+    const { byKey, isTruncated } = await findDifferences({ replaced: state({}), surviving, priorityOf }, fork, 1, 500);
+    expect([byKey.has('sys/token'), isTruncated]).toEqual([true, false]);
+  });
+
   it('say when they are truncated', async () => {
     expect([(await compare({})).isTruncated, (await compare({}, 500)).isTruncated]).toEqual([false, true]);
     expect(await compare({}, undefined, () => true)).toMatchObject({ byKey: new Map(), isTruncated: true });

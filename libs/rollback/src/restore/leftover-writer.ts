@@ -1,10 +1,11 @@
+import { leaseRecords } from '@coffer/core-leases';
+import { LEFTOVERS_PREFIX, LEFTOVER_PREFIXES, leftoverId, readLeftover } from '@coffer/core-records';
 import type { OwnedWork } from '@coffer/core-records';
 import { isoTime } from '@coffer/kernel';
 import { TAKEOVER_PENDING_KEY } from '@coffer/replication';
 import type { Found } from './deleted-entities.ts';
-import { leftoverKey } from './leftovers.ts';
-import type { StoredLeftover } from './leftovers.ts';
 import { renewalsOfLease } from './lost-renewals.ts';
+import type { RenewedLeftover } from './lost-renewals.ts';
 import type { RestoreComparison } from './restore-comparison.ts';
 
 /** Changes the list of leftovers in the surviving state. */
@@ -21,16 +22,31 @@ export class LeftoverWriter {
     const { replaced } = states.views('');
     const { type, change, name, details = {}, remedy } = object;
     const createdOn = await this.#ownerOf(key);
-    const renewals = type === 'lease' ? await renewalsOfLease(replaced, key) : undefined;
+    const lease = type === 'lease' ? await replaced.getParsed(key, leaseRecords.parseLease) : undefined;
+    const ofLease = lease && { holderIds: lease.holderIds, renewals: await renewalsOfLease(replaced, key) };
     const origin = { restore_time: isoTime(nowMs), createdOn };
-    const leftover: StoredLeftover = { type, change, ...place, name, details, remedy, ...origin, renewals };
-    states.writable('').putJson(leftoverKey(key, name), leftover);
+    const leftover: RenewedLeftover = { type, change, ...place, name, details, remedy, ...origin, ...ofLease };
+    const id = await this.#idOf(key, leftover);
+    this.#removeId(id);
+    states.writable('').putJson(LEFTOVERS_PREFIX + id, leftover);
     return createdOn === deps.raft.clusterId();
   }
 
   /** @param key of the record that an earlier restore has rolled back */
   remove(key: string, name: string): void {
-    this.#comparison.states.writable('').delete(leftoverKey(key, name));
+    this.#removeId(leftoverId(key, name));
+  }
+
+  #removeId(id: string): void {
+    for (const prefix of LEFTOVER_PREFIXES) this.#comparison.states.writable('').delete(prefix + id);
+  }
+
+  /** An entry of an earlier restore stays if it names something else in the other system, such as other keys. */
+  async #idOf(key: string, { name, details }: RenewedLeftover): Promise<string> {
+    const id = leftoverId(key, name);
+    const names = JSON.stringify(details);
+    const earlier = await readLeftover(this.#comparison.deps.barrier, id);
+    return earlier && JSON.stringify(earlier.details) !== names ? leftoverId(key, name + names) : id;
   }
 
   /** Before a takeover, a change that the snapshot lacks may be the original's, which still has its record. */

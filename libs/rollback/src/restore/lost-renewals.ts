@@ -2,16 +2,21 @@
 import type { TokenEntry } from '@coffer/core-api';
 import { applyRenewal, leaseRecords, readRenewal } from '@coffer/core-leases';
 import type { Renewal } from '@coffer/core-leases';
+import { leftoverId, readLeftover } from '@coffer/core-records';
+import type { ParsingReader, StoredLeftover } from '@coffer/core-records';
 import { tokenRecords } from '@coffer/core-tokens';
 import type { ComparedView, StorageView } from '@coffer/sdk';
 import { inTurns } from '../comparison/in-turns.ts';
 import { readToken } from '../comparison/stored-tokens.ts';
-import { leftoverKey } from './leftovers.ts';
-import type { StoredLeftover } from './leftovers.ts';
 import type { RestoredStates } from './restored-states.ts';
 
 const { idKey, leaseIdOfKey, parseLease, tokenLeaseId } = leaseRecords;
 const { encode, tokenKey } = tokenRecords;
+
+export interface RenewedLeftover extends StoredLeftover {
+  /** Of a lease: see `renewalsOfLease`. */
+  readonly renewals?: readonly Renewal[] | undefined;
+}
 
 /** Returns the storage key of the lease that belongs to a stored token. */
 export const leaseKeyOf = ({ namespace, path, saltedId }: TokenEntry): string =>
@@ -42,13 +47,12 @@ async function extend(surviving: StorageView, renewal: Renewal): Promise<void> {
 }
 
 /** Gives the leases and tokens that come back from an earlier restore their last known expiry, if that is later. */
-export async function applyLostRenewals(states: RestoredStates): Promise<void> {
-  const { replaced } = states.views('');
+export async function applyLostRenewals(replaced: ParsingReader, states: RestoredStates): Promise<void> {
   const surviving = states.writable('');
   for await (const [key, { isInReplaced }] of inTurns(states.differences)) {
     const leaseId = isInReplaced ? undefined : leaseIdOfKey(key);
     if (leaseId === undefined) continue;
-    const leftover = await replaced.getJson<StoredLeftover>(leftoverKey(key, leaseId));
+    const leftover: RenewedLeftover | undefined = await readLeftover(replaced, leftoverId(key, leaseId));
     for (const renewal of leftover?.renewals ?? [])
       if (states.differences.get(renewal.leaseKey)?.isInReplaced === false) await extend(surviving, renewal);
   }

@@ -24,6 +24,7 @@ import { keepCaller } from './kept-caller.ts';
 import { keepRetention } from './kept-retention.ts';
 import { LeftoverWriter } from './leftover-writer.ts';
 import { applyLostRenewals } from './lost-renewals.ts';
+import { addTokensOfLeases } from './newer-tokens.ts';
 import { beginPhase, compareWithSnapshot, hasPlan } from './restore-comparison.ts';
 import type { Restore, RestoreComparison } from './restore-comparison.ts';
 import { withRestoreRequest } from './restore-requests.ts';
@@ -41,6 +42,12 @@ const CLOCK_IN_DOUBT =
 const NO_TRACE = 'certificates and batch tokens revoked in a mount or namespace before its deletion left no record';
 const UNREADABLE = 'some records could not be read';
 const LIMIT_REACHED = 'the comparison reached its limit of time or memory';
+const LOST_KEY = {
+  impact: 'external',
+  remedy:
+    'This key material is gone. If data or certificates depend on it, restore a later snapshot into an isolated ' +
+    'cluster, and export it or decrypt the data there. Otherwise replace all that was made with it.',
+} as const;
 
 export interface RestorePlan {
   /** To be installed with the snapshot. They include the records of the revocations and the leftovers. */
@@ -96,15 +103,16 @@ class Planner {
     (await this.#comparison.describer.describe(key, difference).catch(this.#noteUnreadable)) ?? [];
 
   async #keep(): Promise<void> {
-    const { restore, present, states } = this.#comparison;
+    const { deps, restore, present, states } = this.#comparison;
     const { services } = present;
     const { callerAccessor } = restore.snapshot;
     const { kept, hasFailed } = await runKeepers(this.#comparison);
     this.#plan.kept = kept;
     if (hasFailed) this.#plan.summary.addUnknown(UNREADABLE);
-    await applyLostRenewals(states).catch(this.#noteUnreadable);
+    await applyLostRenewals(deps.barrier, states).catch(this.#noteUnreadable);
     if (hasPlan(restore) && callerAccessor)
       this.#plan.callerWarning = await keepCaller({ services, states, describe: this.#describe }, callerAccessor);
+    await addTokensOfLeases(services, states).catch(this.#noteUnreadable);
   }
 
   async #report(differences: readonly (readonly [string, Difference])[], isLate: () => boolean): Promise<void> {
@@ -114,7 +122,8 @@ class Planner {
         const object = await this.#withEffect(described, key);
         if (!object) continue;
         const found = { object, place: await this.#comparison.describer.locate(key), key, difference };
-        if (object.impact === 'external') await this.#addLeftover(found);
+        if (object.impact === 'key') await this.#addLeftover({ ...found, object: { ...object, ...LOST_KEY } });
+        else if (object.impact === 'external') await this.#addLeftover(found);
         else await this.#addFinding(found);
       }
     }

@@ -1,5 +1,6 @@
 /* Compares a snapshot with the present state. The snapshot is like a new primary that lacks the later writes. */
 import type { OtherKeyring } from '@coffer/barrier';
+import { LEFTOVERS_PREFIX } from '@coffer/core-records';
 import type { Fork } from '@coffer/replication';
 import type { Declaration } from '../comparison/declarations.ts';
 import { mountOfKey } from '../comparison/describe-key.ts';
@@ -55,6 +56,7 @@ export function beginPhase({ clock }: RollbackDeps, { snapshot, isPresentNewer }
 
 function priorityOfRecord(key: string, declared: Declaration | undefined, present: PresentState): Priority {
   const { keep, describe, isBulk } = declared?.kind ?? {};
+  if (key.startsWith(LEFTOVERS_PREFIX)) return 'ignored';
   if (keep) return 'essential';
   if (isBulk) return describe === null ? 'ignored' : 'bulk';
   // Describers list the indexes of the core.

@@ -8,7 +8,7 @@ import { ComparedStates } from '../comparison/compared-states.ts';
 import type { Difference } from '../comparison/differences.ts';
 import type { ComparedSnapshot } from './compared-snapshot.ts';
 
-/** What a restore installs with the snapshot, in plaintext. Undefined omits a record of the snapshot or of this site. */
+/** What a restore installs with the snapshot, in plaintext. Undefined omits the snapshot's or the site's record. */
 export type Changes = Map<string, Uint8Array | undefined>;
 
 interface RestoredSnapshot extends Pick<OtherKeyring, 'decrypt'>, Pick<ComparedSnapshot, 'lookup'> {

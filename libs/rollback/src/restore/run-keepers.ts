@@ -20,6 +20,8 @@ function contextOf({ deps, present, states, describer }: RestoreComparison): Res
     if (!entries || isStaged(entries.replaced)) return undefined;
     const { replaced, surviving: entry } = entries;
     const root = storagePrefixOf(entry);
+    // The barrier knows only the mounts that are loaded, and must wrap what is kept of any.
+    if (entry.sealWrap && !present.builtInType(entry)) deps.barrier.wrapBelow(root);
     return {
       entry,
       hasMoved: entry.namespace.id !== replaced.namespace.id || prefixOf(entry) !== prefixOf(replaced),

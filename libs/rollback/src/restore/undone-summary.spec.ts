@@ -2,7 +2,7 @@ import { UndoneSummary } from './undone-summary.ts';
 
 it('counts all that a restore undoes, and bounds the header and the log', () => {
   let lines = 0;
-  const summary = new UndoneSummary({ warn: () => void lines++ });
+  const summary = new UndoneSummary({ info: () => undefined, warn: () => void lines++ });
   const user = { type: 'user', name: 'a'.repeat(3000), change: 'deleted', impact: 'access', remedy: '' } as const;
   for (let at = 0; at < 6000; at++) summary.add(user, { namespace: '', mount: 'auth/people/' });
   expect([lines, summary.warning]).toEqual([5000, expect.stringContaining(': 6000 deleted user. ')]);
@@ -10,7 +10,7 @@ it('counts all that a restore undoes, and bounds the header and the log', () => 
 
 it('names what stays in other systems, apart from the withdrawals', () => {
   const logged: unknown[] = [];
-  const summary = new UndoneSummary({ warn: (_, fields) => void logged.push(fields) });
+  const summary = new UndoneSummary({ info: () => undefined, warn: (_, fields) => void logged.push(fields) });
   const binding = {
     type: 'binding',
     name: 'editor',

@@ -1,7 +1,8 @@
+import { LEFTOVERS_PATH } from '@coffer/core-records';
 import type { Log } from '@coffer/kernel';
 import type { LostObject } from '@coffer/sdk';
-import { LEFTOVERS_PATH } from './leftovers.ts';
 import { isRevocation } from './revocation-plan.ts';
+import type { KeptEntry } from './run-keepers.ts';
 
 const LOGGED_PER_KIND = 5000;
 const NAMED_PER_KIND = 3;
@@ -35,7 +36,7 @@ function listOf(kinds: Kinds, lengthMax: number, namesMax = NAMED_PER_KIND): str
 
 /** Logs what a restore undoes, and sums it up in a warning that fits an HTTP header. */
 export class UndoneSummary {
-  readonly #log: Pick<Log, 'warn'>;
+  readonly #log: Pick<Log, 'info' | 'warn'>;
   readonly #mayBeNewer: boolean;
   readonly #kinds: Kinds = new Map();
   readonly #rolledBack: Kinds = new Map();
@@ -45,7 +46,7 @@ export class UndoneSummary {
   #isRollbackPartial = false;
 
   /** @param mayBeNewer the snapshot may have credentials that the replaced data never had */
-  constructor(log: Pick<Log, 'warn'>, mayBeNewer = false) {
+  constructor(log: Pick<Log, 'info' | 'warn'>, mayBeNewer = false) {
     this.#log = log;
     this.#mayBeNewer = mayBeNewer;
   }
@@ -60,6 +61,17 @@ export class UndoneSummary {
       this.#log.warn('the restore undoes the record of a change in another system', { ...fields, remedy });
     if (impact === 'access' && tally(isRevocation(object) ? this.#kinds : this.#rolledBack, kind, `${mount} ${name}`))
       this.#log.warn('the restore undoes a withdrawal of access', fields);
+  }
+
+  logKept(kept: readonly KeptEntry[]): void {
+    const kinds: Kinds = new Map();
+    for (const { type, namespace, mount, name } of kept)
+      if (tally(kinds, type, name))
+        this.#log.info('the restore keeps what another system depends on', {
+          kind: type,
+          mount: namespace + mount,
+          object: name,
+        });
   }
 
   addUnknown(reason: string): void {

@@ -1,6 +1,7 @@
 import { assert } from '@coffer/kernel';
 import type { MaybePromise } from '@coffer/kernel';
 import type { RequestContext } from './context.ts';
+import type { KeptViews } from './record-keeper.ts';
 import type { LeaseTerms, RenewalContext, SecretGrant, SecretType } from './secret-type.ts';
 
 /** What a grant leaves out is the mount's or the system's default. Seconds. */
@@ -36,6 +37,11 @@ export function defineSecretType<E, I extends object>(
     /** The members of `internal` by which the other system knows the credential. Reports show them. */
     readonly namedBy?: readonly string[];
     /**
+     * A restore keeps a lease that is newer than its snapshot. This carries over the records that `revoke` needs, after
+     * the mount's own keepers. With false, the lease is listed as a leftover instead.
+     */
+    readonly keep?: (internal: I, views: KeptViews) => MaybePromise<boolean>;
+    /**
      * How long it lives from now on; bounded by the mount's and the grant's maximum. `incrementSeconds` is 0 where the
      * client names no time, and a `ttlSeconds` of 0 is what the lease got last.
      */
@@ -47,7 +53,7 @@ export function defineSecretType<E, I extends object>(
   assert(type !== '', 'a secret type has a name');
   return Object.freeze({
     // What comes back with the lease is what `grant` took: the type that the leases forget.
-    ...(spec as unknown as Pick<SecretType<E>, 'namedBy' | 'renew' | 'revoke'>),
+    ...(spec as unknown as Pick<SecretType<E>, 'namedBy' | 'keep' | 'renew' | 'revoke'>),
     type,
     grant: (
       internal: I,

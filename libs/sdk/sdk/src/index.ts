@@ -56,6 +56,7 @@ export * from './outbound/external-account.ts';
 export { FormerConfigs } from './outbound/former-configs.ts';
 export { DEFAULT_CONNECTION, revokeOnServer } from './outbound/lease-server.ts';
 export type { LeaseServer } from './outbound/lease-server.ts';
+export * from './outbound/kept-config.ts';
 export * from './outbound/lease-servers.ts';
 export * from './outbound/opened-addresses.ts';
 export * from './paths/define-path.ts';

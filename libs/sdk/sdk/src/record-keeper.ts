@@ -21,6 +21,8 @@ export interface DifferingRecord {
   readonly nowMs: number;
 }
 
+export type KeptViews = Pick<DifferingRecord, 'replaced' | 'surviving'>;
+
 /** An entry in the report of a restore. It must hold no secret. */
 export interface KeptObject {
   readonly type: string;
@@ -42,7 +44,7 @@ export async function keepPresent({
   key,
   replaced,
   surviving,
-}: Pick<DifferingRecord, 'key' | 'replaced' | 'surviving'>): Promise<void> {
+}: KeptViews & Pick<DifferingRecord, 'key'>): Promise<void> {
   const value = await replaced.get(key);
   if (value) surviving.put(key, value);
 }

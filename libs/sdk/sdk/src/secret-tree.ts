@@ -90,6 +90,13 @@ export interface RotatableSecrets {
     name: string,
     values: Readonly<Record<string, string>>,
   ) => Promise<number>;
+  /** As `patch`, in a state that a restore is about to install. It sends no event. */
+  readonly patchRestored: (
+    view: StorageView,
+    name: string,
+    values: JsonObject,
+    mount: { readonly options: Readonly<Record<string, string>>; readonly nowMs: number },
+  ) => Promise<number>;
   readonly events: Readonly<Record<'rotated' | 'failed', MountEvent['type']>>;
 }
 

@@ -1,5 +1,6 @@
 import type { MaybePromise } from '@coffer/kernel';
 import type { RequestContext } from './context.ts';
+import type { KeptViews } from './record-keeper.ts';
 
 /** Asks for a lease on what an answer holds; made by `DefinedSecretType.grant`. */
 export interface SecretGrant {
@@ -37,6 +38,7 @@ export interface RenewalContext extends RequestContext {
 export interface SecretType<E> {
   readonly type: string;
   readonly namedBy?: readonly string[];
+  readonly keep?: (internal: Readonly<Record<string, unknown>>, views: KeptViews) => MaybePromise<boolean>;
   readonly renew?: (
     engine: E,
     internal: Readonly<Record<string, unknown>>,

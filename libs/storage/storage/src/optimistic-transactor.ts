@@ -51,7 +51,7 @@ export class OptimisticTransactor implements Transactor {
   readonly #onTheirWay = new Map<string, Promise<unknown>>();
   /** The end of the queue of each contended key. */
   readonly #queues = new Map<string, Promise<unknown>>();
-  readonly #guards: CommitGuard[] = [];
+  #guards: readonly CommitGuard[] = [];
   readonly #unsubscribe: () => void;
   #closed = false;
 
@@ -73,9 +73,10 @@ export class OptimisticTransactor implements Transactor {
     this.#unsubscribe();
   }
 
-  /** Adds a guard for all later commits. */
-  guard(guard: CommitGuard): void {
-    this.#guards.push(guard);
+  /** Adds a guard for all later commits. @returns the function that removes it */
+  guard(guard: CommitGuard): () => void {
+    this.#guards = [...this.#guards, guard];
+    return () => void (this.#guards = this.#guards.filter((each) => each !== guard));
   }
 
   async run<T>(body: Body<T>): Promise<T> {

@@ -167,7 +167,7 @@ function reportRevocations({ print }: CommandContext, data: ApiResponse['data'])
       .map(([kind, count]) => `${String(count)} ${kind}`)
       .join(', ') || 'none';
   if (data && !print.value(data))
-    print.line(`Repeated: ${list(data.repeated)}\nNot repeated: ${list(data.not_repeated)}`);
+    print.line(`Kept: ${list(data.kept)}\nRepeated: ${list(data.repeated)}\nNot repeated: ${list(data.not_repeated)}`);
   if (data?.complete === true) return 0;
   throw new CommandError('The snapshot was installed, but some withdrawn access is or may be valid again.', 3);
 }

@@ -12,9 +12,14 @@ export interface RestoreResult {
     readonly count: number;
     readonly isComplete: boolean;
     readonly notRepeated: Record<string, number>;
+    /** What other systems depend on and was not rolled back, as counts by type. */
+    readonly kept: Record<string, number>;
   };
   /** What became of them, as counts by kind. */
-  readonly revocations?: { readonly complete: boolean } & Record<'repeated' | 'not_repeated', Record<string, number>>;
+  readonly revocations?: { readonly complete: boolean } & Record<
+    'kept' | 'repeated' | 'not_repeated',
+    Record<string, number>
+  >;
 }
 
 /** See the fields of the routes. */
@@ -52,8 +57,8 @@ const fields = {
     { default: false },
   ),
   repeat_revocations: field.bool(
-    'For a restore, in the query string: false brings back the credentials that were revoked after the snapshot. ' +
-      'By default they are revoked again before any node serves. With true, the response also counts them.',
+    'For a restore, in the query string: false rolls back exactly. By default, revocations are repeated before any ' +
+      'node serves, and newer passwords, keys and leases are kept. With true, the response also counts them.',
     { protection: 'safety-option' },
   ),
   take_over: field.bool(

@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto';
-import type { KnownParts, LeaseEntry, LiveMount } from '@coffer/core-api';
+import type { KnownParts, LeaseEntry, LiveMount, PartContext } from '@coffer/core-api';
+import { storedLeftovers } from '@coffer/core-records';
 import { isWithin } from '@coffer/core-router';
 import { assert, inParallel, loopShare } from '@coffer/kernel';
 import { collection } from '@coffer/sdk';
@@ -10,7 +11,7 @@ import type { PersonTokens } from './person-tokens.ts';
 import type { Person } from './person.ts';
 import type { Removal, Step } from './removal.ts';
 
-type Deps = Pick<KnownParts, 'leases' | 'router' | 'tokens'>;
+type Deps = Pick<KnownParts, 'leases' | 'namespaces' | 'router' | 'tokens'> & Pick<PartContext, 'barrier'>;
 type Lease = Pick<LeaseEntry, 'namespace' | 'id'> & Pick<Step, 'list'>;
 
 /**
@@ -56,6 +57,18 @@ export class PersonLeases {
     }
     for (const id of this.#person.entityIds)
       for await (const lease of leases.ofBatchTokens(id)) this.add(lease, 'access');
+    await this.#addListed();
+  }
+
+  /** Adds the leases that a restore has lost. Their credentials may still work, which `finish` reports. */
+  async #addListed(): Promise<void> {
+    const { barrier, namespaces } = this.#deps;
+    const { entityIds } = this.#person;
+    for await (const [, { namespace: path, name: id, holderIds = [] }] of storedLeftovers(barrier)) {
+      if (!holderIds.some((holderId) => entityIds.includes(holderId))) continue;
+      for await (const namespace of namespaces.within(this.#person.namespace))
+        if (namespace.path === path) this.add({ namespace, id }, 'access');
+    }
   }
 
   async steps(): Promise<readonly Step[]> {

@@ -1,5 +1,14 @@
-import { ROOT_CREDENTIAL_RECORDS } from '@coffer/schedule';
-import { CONFIGURATION, ROLLED_BACK, configAccount, lostAccessRecord, roleGrants, settingsAt } from '@coffer/sdk';
+import { ROOT_CREDENTIAL_RECORDS, rootAccessKey } from '@coffer/schedule';
+import {
+  CONFIGURATION,
+  ROLLED_BACK,
+  configAccount,
+  keepConfig,
+  lostAccessRecord,
+  lostRootCredential,
+  roleGrants,
+  settingsAt,
+} from '@coffer/sdk';
 import type {
   AuthMethodType,
   LoginGrant,
@@ -16,6 +25,7 @@ import { AwsMount } from './aws-mount.ts';
 import { certificatePath, certificatesPath } from './certificates.path.ts';
 import { clientConfigPath } from './client-config.path.ts';
 import { clientConfig, keyUse } from './client-config.ts';
+import type { ClientConfig } from './client-config.ts';
 import { denylistPaths } from './denylist.path.ts';
 import { identityConfigPath } from './identity-config.path.ts';
 import { importPaths } from './import.path.ts';
@@ -40,6 +50,13 @@ export class AwsMethod implements AuthMethodType<AwsMount> {
   readonly externalAccounts = configAccount(clientConfig, keyUse);
   readonly records: RecordKinds = {
     config: CONFIGURATION,
+    'config/client': {
+      keep: keepConfig({ credential: rootAccessKey<ClientConfig>() }),
+      describe: lostRootCredential<ClientConfig>(({ accessKey, secretKey }) => ({
+        username: accessKey,
+        secret: secretKey,
+      })),
+    },
     'role/': { describe: lostAccessRecord('role', 'role/'), search: settingsAt('role/') },
     'identity-accesslist/': ROLLED_BACK,
     'roletag-denylist/': ROLLED_BACK,

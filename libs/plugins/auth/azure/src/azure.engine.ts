@@ -6,12 +6,13 @@ import {
   lostSecretConfig,
   renewingSecret,
   rootRotation,
+  rootSecret,
   rotateRootPath,
   scheduleRenewal,
   secretAccount,
   switchingSecret,
 } from '@coffer/schedule/azure';
-import { CONFIGURATION, DERIVED, lostAccessRecord, roleGrants, settingsAt, trustGrants } from '@coffer/sdk';
+import { CONFIGURATION, DERIVED, keepConfig, lostAccessRecord, roleGrants, settingsAt, trustGrants } from '@coffer/sdk';
 import type {
   AuthMethodType,
   IntentType,
@@ -45,7 +46,7 @@ export class AzureMethod implements AuthMethodType<AzureMount> {
   };
   readonly externalAccounts = secretAccount;
   readonly records: RecordKinds = {
-    config: { ...CONFIGURATION, describe: lostSecretConfig },
+    config: { ...CONFIGURATION, keep: keepConfig({ credential: rootSecret }), describe: lostSecretConfig },
     'role/': { describe: lostAccessRecord('role', 'role/'), search: settingsAt('role/') },
     'secret-renewal': DERIVED,
     ...ROOT_CREDENTIAL_RECORDS,

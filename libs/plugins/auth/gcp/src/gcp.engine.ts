@@ -1,8 +1,8 @@
 import { ROOT_CREDENTIAL_RECORDS } from '@coffer/schedule';
-import { keyAccount, lostKeyConfig } from '@coffer/schedule/google';
+import { keyAccount, lostKeyConfig, rootKey } from '@coffer/schedule/google';
 import type { Connect } from '@coffer/cloud-client';
 import { httpClient } from '@coffer/http-client';
-import { CONFIGURATION, lostAccessRecord, roleGrants, settingsAt } from '@coffer/sdk';
+import { CONFIGURATION, keepConfig, lostAccessRecord, roleGrants, settingsAt } from '@coffer/sdk';
 import type {
   AuthMethodType,
   LoginGrant,
@@ -23,6 +23,7 @@ import { roles } from './role.ts';
 import { rolePaths } from './roles.path.ts';
 import { creatingKey, deletingFormerKey, keyReplacement, rootRotation, rotateRootPath } from './rotate-root.path.ts';
 import { configOf } from './config.ts';
+import { isMoved } from './trusted-endpoints.ts';
 
 /** Logs in service accounts and Compute Engine instances of Google Cloud. */
 @AuthMethod()
@@ -34,7 +35,7 @@ export class GcpMethod implements AuthMethodType<GcpMount> {
   };
   readonly externalAccounts = keyAccount;
   readonly records: RecordKinds = {
-    config: { ...CONFIGURATION, describe: lostKeyConfig },
+    config: { ...CONFIGURATION, keep: keepConfig({ credential: rootKey(isMoved) }), describe: lostKeyConfig },
     'role/': { describe: lostAccessRecord('role', 'role/'), search: settingsAt('role/') },
     ...ROOT_CREDENTIAL_RECORDS,
   };

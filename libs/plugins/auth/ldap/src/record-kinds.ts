@@ -1,5 +1,6 @@
+import { rootBindPassword } from '@coffer/ldap-client';
 import { ROOT_CREDENTIAL_RECORDS } from '@coffer/schedule';
-import { CONFIGURATION, lostAccessRecord, lostRootCredential, settingsAt } from '@coffer/sdk';
+import { CONFIGURATION, keepConfig, lostAccessRecord, lostRootCredential, settingsAt } from '@coffer/sdk';
 import type { RecordKinds } from '@coffer/sdk';
 import type { LdapConfig } from './config.ts';
 
@@ -10,7 +11,7 @@ const lostConfig = lostRootCredential<LdapConfig>(({ directory }) => ({
 
 /** See `EngineType.records`. */
 export const records: RecordKinds = {
-  config: { ...CONFIGURATION, describe: lostConfig },
+  config: { ...CONFIGURATION, keep: keepConfig({ credential: rootBindPassword<LdapConfig>() }), describe: lostConfig },
   'user/': { describe: lostAccessRecord('user'), search: settingsAt('users/') },
   'group/': { describe: lostAccessRecord('group'), search: settingsAt('groups/') },
   ...ROOT_CREDENTIAL_RECORDS,

@@ -1,16 +1,22 @@
-import { ROOT_CREDENTIAL_RECORDS } from '@coffer/schedule';
+import { isDeepStrictEqual } from 'node:util';
+import { ROOT_CREDENTIAL_RECORDS, rootAccessKey } from '@coffer/schedule';
 import {
   CONFIGURATION,
   DERIVED,
+  DERIVED_KEPT,
   LEASE_SERVER_RECORDS,
   SHARED_SECRET_RECORDS,
+  keepConfig,
   lostAccessRecord,
   lostAccountRecord,
   lostRootCredential,
+  putMerged,
 } from '@coffer/sdk';
-import type { RecordKinds } from '@coffer/sdk';
+import type { DifferingRecord, KeptObject, RecordKinds } from '@coffer/sdk';
 import type { Root } from './root.ts';
+import { staticRoles } from './static-role.ts';
 import type { StaticRole } from './static-role.ts';
+import { rotatingKey } from './static-rotation.ts';
 
 const lostRoot = lostRootCredential<Root>(({ accessKey, secretKey }) => ({ username: accessKey, secret: secretKey }));
 
@@ -20,15 +26,26 @@ const lostStaticRole = lostAccountRecord<StaticRole>(
   () => "The served key is outdated. Delete the role and the user's access keys, and create the role again.",
 );
 
+async function keepStaticRole(record: DifferingRecord): Promise<KeptObject | undefined> {
+  const { name, replaced, surviving } = record;
+  const present = await staticRoles.get(replaced, name);
+  const saved = await staticRoles.get(surviving, name);
+  if (!present || present.username !== saved?.username || isDeepStrictEqual(present.key, saved.key)) return undefined;
+  const nextMs = present.nextMs + (saved.periodSeconds - present.periodSeconds) * 1000;
+  await putMerged(record, { ...saved, key: present.key, nextMs });
+  await rotatingKey.at(record, surviving, name, nextMs);
+  return { type: 'static-role', name };
+}
+
 /** See `EngineType.records`. */
 export const records: RecordKinds = {
   config: CONFIGURATION,
-  'config/root': { describe: lostRoot },
-  'static-role/': { describe: lostStaticRole },
+  'config/root': { keep: keepConfig({ credential: rootAccessKey<Root>(), hasLeases: true }), describe: lostRoot },
+  'static-role/': { keep: keepStaticRole, describe: lostStaticRole },
   'role/': { describe: lostAccessRecord('role', 'roles/') },
   'key-user': DERIVED,
-  'emptied-user/': DERIVED,
-  'retired-keys/': DERIVED,
+  'emptied-user/': DERIVED_KEPT,
+  'retired-keys/': DERIVED_KEPT,
   ...ROOT_CREDENTIAL_RECORDS,
   ...LEASE_SERVER_RECORDS,
   ...SHARED_SECRET_RECORDS,

@@ -1,10 +1,11 @@
 import { ROOT_CREDENTIAL_RECORDS } from '@coffer/schedule';
-import { lostSecretConfig } from '@coffer/schedule/azure';
+import { lostSecretConfig, rootSecret } from '@coffer/schedule/azure';
 import {
   CONFIGURATION,
   DERIVED,
   LEASE_SERVER_RECORDS,
   SHARED_SECRET_RECORDS,
+  keepConfig,
   lostAccessRecord,
   lostVersions,
 } from '@coffer/sdk';
@@ -21,7 +22,11 @@ async function lostRole(record: LostRecord): Promise<LostObject> {
 
 /** See `EngineType.records`. */
 export const records: RecordKinds = {
-  config: { ...CONFIGURATION, describe: lostSecretConfig },
+  config: {
+    ...CONFIGURATION,
+    keep: keepConfig({ credential: rootSecret, hasLeases: true }),
+    describe: lostSecretConfig,
+  },
   'role/': { describe: lostRole },
   'deletions/': DERIVED,
   'secret-renewal': DERIVED,

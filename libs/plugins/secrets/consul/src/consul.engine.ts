@@ -1,4 +1,4 @@
-import { CONFIGURATION, LEASE_SERVER_RECORDS, SHARED_SECRET_RECORDS, lostAccessRecord } from '@coffer/sdk';
+import { CONFIGURATION, LEASE_SERVER_RECORDS, SHARED_SECRET_RECORDS, keepConfig, lostAccessRecord } from '@coffer/sdk';
 import type { EngineType, MountContext, RecordKinds } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
 import { accessPath, bootstrapping } from './access.path.ts';
@@ -20,6 +20,7 @@ export class ConsulEngine implements EngineType<Consul> {
   readonly roles = [{ records: roles, folder: 'roles/', usedBy: /^creds\// }];
   readonly records: RecordKinds = {
     config: CONFIGURATION,
+    'config/access': { keep: keepConfig({ hasLeases: true }) },
     'role/': { describe: lostAccessRecord('role', 'roles/') },
     ...LEASE_SERVER_RECORDS,
     ...SHARED_SECRET_RECORDS,

@@ -40,6 +40,13 @@ export function keepRole(database: Database, { view, nowMs }: Write, name: strin
 const isOtherLogin = ({ details: before }: Connection, { details: after }: Connection): boolean =>
   before.username !== after.username || before.connection_url !== after.connection_url;
 
+/** No task could terminate sessions later, since the connection is gone by then. */
+export const asHiddenCopy = (connection: Connection, nowMs: number): Connection => ({
+  ...connection,
+  terminatesSessions: connection.terminatesSessions ?? true,
+  retiredMs: nowMs,
+});
+
 /** Call it before a connection is written or deleted. @param after left out for a deletion */
 export async function keepConnection(
   database: Database,
@@ -51,11 +58,8 @@ export async function keepConnection(
   if (!before) return;
   if (after && !database.servers.isLeaving(before, after) && !isOtherLogin(before, after)) return;
   // The stored password may not work yet. It is kept last, and so is tried first.
-  for (const connection of [...(await database.fallbacks.list(before, name)), before]) {
-    // No task could terminate sessions later, since the connection is gone by then.
-    const terminatesSessions = connection.terminatesSessions ?? true;
-    await database.servers.keep(context, { ...connection, terminatesSessions, retiredMs: context.nowMs }, name);
-  }
+  for (const connection of [...(await database.fallbacks.list(before, name)), before])
+    await database.servers.keep(context, asHiddenCopy(connection, context.nowMs), name);
   for (const roleName of await roles.list(context.view)) {
     const role = await roles.get(context.view, roleName);
     if (role?.dbName === name) await keepRole(database, context, roleName, role);

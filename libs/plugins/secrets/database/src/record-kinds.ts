@@ -1,9 +1,12 @@
-import { ROOT_CREDENTIAL_RECORDS, describeUsers, lostRotationRemedy } from '@coffer/schedule';
+import { ROOT_CREDENTIAL_RECORDS, describeUsers, keepStaticPassword, lostRotationRemedy } from '@coffer/schedule';
 import {
   DERIVED,
+  DERIVED_KEPT,
   FORMER_CONFIGS,
   LEASE_SERVER_RECORDS,
   SHARED_SECRET_RECORDS,
+  keepConfig,
+  keepFormerConfigs,
   lostAccessRecord,
   lostAccountRecord,
   lostRootCredential,
@@ -12,7 +15,10 @@ import {
 } from '@coffer/sdk';
 import type { LostObject, LostRecord, RecordKinds } from '@coffer/sdk';
 import type { Connection } from './connection.ts';
+import { asHiddenCopy } from './former-connections.ts';
+import { connectionPassword } from './retired-password.ts';
 import type { StaticRole } from './static-role.ts';
+import { staticPasswords } from './static-rotation.ts';
 
 /** The hidden copies of one connection: see `FormerConfigs`. */
 type Copies = readonly { readonly config: Connection; readonly keptMs: number }[];
@@ -54,17 +60,29 @@ const lostStaticRole = lostAccountRecord<StaticRole>(
   lostRotationRemedy,
 );
 
+const keepStaticRole = keepStaticPassword(staticPasswords, {
+  hasSameServer: (present, saved) =>
+    present.dbName === saved.dbName &&
+    present.addressChanges === saved.addressChanges &&
+    present.credential.type === saved.credential.type,
+  rotatedMembers: ({ privateKey }) => ({ privateKey }),
+});
+
 /** See `EngineType.records`. */
 export const records: RecordKinds = {
   ...ROOT_CREDENTIAL_RECORDS,
   ...LEASE_SERVER_RECORDS,
   ...SHARED_SECRET_RECORDS,
-  'config/': { describe: lostConnection, search: settingsAt('config/') },
-  [FORMER_CONFIGS]: { describe: lostCopyPassword },
-  'static-role/': { describe: lostStaticRole },
+  'config/': {
+    keep: keepConfig({ credential: connectionPassword, hasLeases: asHiddenCopy }),
+    describe: lostConnection,
+    search: settingsAt('config/'),
+  },
+  [FORMER_CONFIGS]: { keep: keepFormerConfigs, describe: lostCopyPassword },
+  'static-role/': { keep: keepStaticRole, describe: lostStaticRole },
   'role/': { describe: lostAccessRecord('role', 'roles/') },
-  'named-user/': DERIVED,
-  'former-role/': DERIVED,
-  'delayed-sessions/': DERIVED,
+  'named-user/': DERIVED_KEPT,
+  'former-role/': { ...DERIVED, keep: keepFormerConfigs },
+  'delayed-sessions/': DERIVED_KEPT,
   'reported-rights/': DERIVED,
 };

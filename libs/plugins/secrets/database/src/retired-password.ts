@@ -1,6 +1,6 @@
 import { RetiredCredentials, keepsStoredPassword } from '@coffer/schedule';
 import type { CredentialSpec } from '@coffer/schedule';
-import type { RequestContext, StorageView } from '@coffer/sdk';
+import type { RequestContext, RootCredential, StorageView } from '@coffer/sdk';
 import { connections } from './connection.ts';
 import type { Connection } from './connection.ts';
 import type { Database } from './database.ts';
@@ -36,6 +36,17 @@ export const rootCredential = (database: Database): CredentialSpec<Connection> =
   authenticate: (connection, signal) =>
     database.logIn(connection, connection.details.username ?? '', passwordOf(connection), signal),
 });
+
+/** The same for a restore. */
+export const connectionPassword: RootCredential<Connection> = {
+  hasSecret: (connection) => passwordOf(connection) !== '',
+  isMoved,
+  withCredentialOf: (connection, from) => ({
+    ...withPassword(connection, passwordOf(from)),
+    nextPassword: from.nextPassword,
+    restartPasswords: from.restartPasswords,
+  }),
+};
 
 /** Records that a rotation has replaced the password of `former`. */
 export async function retirePassword(

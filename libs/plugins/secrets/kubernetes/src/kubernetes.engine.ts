@@ -1,5 +1,5 @@
 import { PodFiles } from '@coffer/kubernetes-api';
-import { CONFIGURATION, DERIVED, LEASE_SERVER_RECORDS, lostAccessRecord } from '@coffer/sdk';
+import { CONFIGURATION, DERIVED_KEPT, LEASE_SERVER_RECORDS, keepConfig, lostAccessRecord } from '@coffer/sdk';
 import type { EngineType, MountContext, RecordKinds } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
 import { checkPath } from './check.path.ts';
@@ -19,9 +19,9 @@ export class KubernetesEngine implements EngineType<Cluster> {
   };
   readonly roles = [{ records: roles, folder: 'roles/', usedBy: /^creds\// }];
   readonly records: RecordKinds = {
-    config: CONFIGURATION,
+    config: { ...CONFIGURATION, keep: keepConfig({ hasLeases: true }) },
     'role/': { describe: lostAccessRecord('role', 'roles/') },
-    'leased-object/': DERIVED,
+    'leased-object/': DERIVED_KEPT,
     ...LEASE_SERVER_RECORDS,
   };
   readonly periodicWork = 'maintenance';

@@ -93,6 +93,8 @@ export interface CheckOut extends LeaseServer {
 
 export const checkOutSecret = defineSecretType('checkout-creds', {
   namedBy: ['username'],
+  keep: async ({ id, username }: CheckOut, { surviving }) =>
+    (await libraryAccounts.get(surviving, accountKey(username)))?.borrower?.id === id,
   renew: async (_: Ldap, { id, library: name, username }: CheckOut, { view, incrementSeconds }) => {
     const library = await libraries.get(view, name);
     if (!library) throw badRequest(`"${name}" doesn't exist`);

@@ -1,17 +1,29 @@
-import { ROOT_CREDENTIAL_RECORDS, describeUsers, lostRotationRemedy } from '@coffer/schedule';
+import { rootBindPassword } from '@coffer/ldap-client';
+import {
+  ROOT_CREDENTIAL_RECORDS,
+  configuredUsers,
+  describeUsers,
+  keepStaticPassword,
+  lostRotationRemedy,
+} from '@coffer/schedule';
 import {
   CONFIGURATION,
   DERIVED,
+  DERIVED_KEPT,
   LEASE_SERVER_RECORDS,
   SHARED_SECRET_RECORDS,
+  keepConfig,
   lostAccessRecord,
   lostAccountRecord,
   lostRootCredential,
+  putMerged,
 } from '@coffer/sdk';
-import type { RecordKinds } from '@coffer/sdk';
+import type { DifferingRecord, KeptObject, RecordKinds } from '@coffer/sdk';
 import type { Config } from './config.ts';
+import { libraryAccounts } from './library.ts';
 import type { LibraryAccount } from './library.ts';
 import type { StaticRole } from './static-role.ts';
+import { staticPasswords } from './static-rotation.ts';
 
 const lostConfig = lostRootCredential<Config>(({ directory }) => ({
   username: directory.bindDn,
@@ -34,14 +46,30 @@ const lostLibraryAccount = lostAccountRecord<LibraryAccount>(
   () => 'The stored password is outdated. Check the account out and in, which rotates it.',
 );
 
+const keepStaticRole = keepStaticPassword(staticPasswords, {
+  hasSameServer: (present, saved) => configuredUsers(present).primary.dn === configuredUsers(saved).primary.dn,
+  rotatedMembers: ({ formerPassword }) => ({ formerPassword }),
+});
+
+/** The borrower is kept with the password, and so is the lease of the check-out. */
+async function keepLibraryAccount(record: DifferingRecord): Promise<KeptObject | undefined> {
+  const present = await libraryAccounts.get(record.replaced, record.name);
+  if (!present || !(await libraryAccounts.has(record.surviving, record.name))) return undefined;
+  return (await putMerged(record, present)) ? { type: 'library-account', name: present.username } : undefined;
+}
+
 /** See `EngineType.records`. */
 export const records: RecordKinds = {
-  config: { ...CONFIGURATION, describe: lostConfig },
-  'static-role/': { describe: lostStaticRole },
-  'library-account/': { describe: lostLibraryAccount },
+  config: {
+    ...CONFIGURATION,
+    keep: keepConfig({ credential: rootBindPassword<Config>(), hasLeases: true }),
+    describe: lostConfig,
+  },
+  'static-role/': { keep: keepStaticRole, describe: lostStaticRole },
+  'library-account/': { keep: keepLibraryAccount, describe: lostLibraryAccount },
   'role/': { describe: lostAccessRecord('role', 'role/') },
   'library/': { describe: lostAccessRecord('library') },
-  'leased-account/': DERIVED,
+  'leased-account/': DERIVED_KEPT,
   'managed/': DERIVED,
   'managed-entry/': DERIVED,
   ...ROOT_CREDENTIAL_RECORDS,

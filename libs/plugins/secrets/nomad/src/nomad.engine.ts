@@ -1,4 +1,4 @@
-import { CONFIGURATION, LEASE_SERVER_RECORDS, lostAccessRecord } from '@coffer/sdk';
+import { CONFIGURATION, LEASE_SERVER_RECORDS, keepConfig, lostAccessRecord } from '@coffer/sdk';
 import type { EngineType, MountContext, RecordKinds } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
 import { accessPath, bootstrapping } from './access.path.ts';
@@ -19,6 +19,7 @@ export class NomadEngine implements EngineType<Nomad> {
   readonly roles = [{ records: roles, folder: 'role/', usedBy: /^creds\// }];
   readonly records: RecordKinds = {
     config: CONFIGURATION,
+    'config/access': { keep: keepConfig({ hasLeases: true }) },
     'role/': { describe: lostAccessRecord('role', 'role/') },
     ...LEASE_SERVER_RECORDS,
   };

@@ -1,4 +1,11 @@
-import { CONFIGURATION, DERIVED, LEASE_SERVER_RECORDS, SHARED_SECRET_RECORDS, lostAccessRecord } from '@coffer/sdk';
+import {
+  CONFIGURATION,
+  DERIVED_KEPT,
+  LEASE_SERVER_RECORDS,
+  SHARED_SECRET_RECORDS,
+  keepConfig,
+  lostAccessRecord,
+} from '@coffer/sdk';
 import type { EngineType, MountContext, RecordKinds } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
 import { checkPath } from './check.path.ts';
@@ -21,8 +28,9 @@ export class RabbitmqEngine implements EngineType<Rabbitmq> {
   readonly roles = [{ records: roles, folder: 'roles/', usedBy: /^creds\// }];
   readonly records: RecordKinds = {
     config: CONFIGURATION,
+    'config/connection': { keep: keepConfig({ hasLeases: true }) },
     'role/': { describe: lostAccessRecord('role', 'roles/') },
-    'named-user/': DERIVED,
+    'named-user/': DERIVED_KEPT,
     ...LEASE_SERVER_RECORDS,
     ...SHARED_SECRET_RECORDS,
   };

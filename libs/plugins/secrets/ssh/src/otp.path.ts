@@ -1,7 +1,7 @@
 import { createHmac } from 'node:crypto';
 import { SocketAddress, isIP } from 'node:net';
 import { secretKeyOf } from '@coffer/kernel';
-import { badRequest, collection, definePath, defineSecretType, field, inCidrs } from '@coffer/sdk';
+import { badRequest, collection, definePath, defineSecretType, field, inCidrs, keepPresent } from '@coffer/sdk';
 import type { MountContext, ReadableView, Response } from '@coffer/sdk';
 import { openRoles } from './open-roles.path.ts';
 import { namesIn, roles } from './role.ts';
@@ -24,6 +24,10 @@ export const keyFor = (mount: MountContext, otp: string): string =>
     .digest('hex');
 
 export const otpSecret = defineSecretType('secret_otp_type', {
+  async keep({ key }: { readonly key: string }, views) {
+    await keepPresent({ ...views, key: otps.key(key) });
+    return true;
+  },
   revoke: (_: Ssh, { key }: { readonly key: string }, { view }): void => {
     otps.delete(view, key);
   },

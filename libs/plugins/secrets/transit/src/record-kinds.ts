@@ -1,5 +1,6 @@
 import { CONFIGURATION, ROLLED_BACK, lostAccessRecord, lostVersions, settingsAt } from '@coffer/sdk';
 import type { LostObject, LostRecord, RecordKinds } from '@coffer/sdk';
+import { displacedName, keepKey } from './keys/kept-key.ts';
 import { keys } from './keys/key.ts';
 import type { Key } from './keys/key.ts';
 
@@ -7,6 +8,10 @@ const RECOVER =
   'Only the saved snapshot has these versions, and the new primary gives their numbers to other keys. Restore the ' +
   'snapshot into an isolated cluster, back the key up there, and restore it here under another name. Decrypt with ' +
   'that one what this key rejects, and encrypt it again. Rotate this key if the rotation had a reason.';
+
+const DISPLACED =
+  'The snapshot has another key of this name. Decrypt with the key in kept_as what this one rejects, and encrypt it ' +
+  'again.';
 
 const settingsOf = (key: Key): Readonly<Record<string, unknown>> => ({
   min_decryption_version: key.minDecryptionVersion,
@@ -33,13 +38,18 @@ async function lostKey(record: LostRecord): Promise<readonly LostObject[]> {
   const changed = { ...object, details: Object.fromEntries(settings) };
   if (lost.length === 0) return [changed];
   const change = surviving ? 'rotated' : 'created';
-  const versions: LostObject = { ...object, change, impact: 'key', details: { lost_versions: lost }, remedy: RECOVER };
+  const keptAs = displacedName(record.name, replaced);
+  const isKept = (await record.surviving.getJson(keys.key(keptAs))) !== undefined;
+  const outcome = isKept
+    ? { impact: 'external' as const, details: { lost_versions: lost, kept_as: keptAs }, remedy: DISPLACED }
+    : { impact: 'key' as const, details: { lost_versions: lost }, remedy: RECOVER };
+  const versions: LostObject = { ...object, change, ...outcome };
   return settings.length > 0 ? [changed, versions] : [versions];
 }
 
 /** See `EngineType.records`. */
 export const records: RecordKinds = {
   config: CONFIGURATION,
-  [keys.prefix]: { describe: lostKey, search: settingsAt('keys/'), isKeyMaterial: true },
+  [keys.prefix]: { keep: keepKey, describe: lostKey, search: settingsAt('keys/'), isKeyMaterial: true },
   'wrapping-key': ROLLED_BACK,
 };

@@ -43,7 +43,13 @@ export {
   rotationState,
 } from './bind-password.ts';
 export type { BindAccount, RotatingConfig } from './bind-password.ts';
-export { bindCredential, hasNewRotationUrl, withBindPassword, withValidBindPassword } from './retired-bind-password.ts';
+export {
+  bindCredential,
+  hasNewRotationUrl,
+  rootBindPassword,
+  withBindPassword,
+  withValidBindPassword,
+} from './retired-bind-password.ts';
 export { defineBindRotation } from './rotate-root.path.ts';
 export type { BindRotation } from './rotate-root.path.ts';
 export { SCHEMAS } from './password-changes.ts';

@@ -1,7 +1,7 @@
 import { RetiredCredentials, keepsStoredPassword } from '@coffer/schedule';
 import type { CredentialSpec } from '@coffer/schedule';
 import { RequestError } from '@coffer/sdk';
-import type { Collection, MountContext, RequestContext, StorageView } from '@coffer/sdk';
+import type { Collection, MountContext, RequestContext, RootCredential, StorageView } from '@coffer/sdk';
 import type { RotatingConfig } from './bind-password.ts';
 import { DirectoryError } from './directory-error.ts';
 import { leadsElsewhere } from './directory-fields.ts';
@@ -54,6 +54,18 @@ export const bindCredential = <C extends BindConfig>(
   isMoved,
   acceptsFormer: true,
   authenticate: (config, signal) => bind(config, bindNameOf(config), signal),
+});
+
+/** The same for a restore. */
+export const rootBindPassword = <C extends BindConfig>(): RootCredential<C> => ({
+  hasSecret: ({ directory }) => directory.bindPassword !== '',
+  isMoved,
+  withCredentialOf: (config, { directory, nextPassword, formerPassword, changedMs }) => ({
+    ...withPassword(config, directory.bindPassword),
+    nextPassword,
+    formerPassword,
+    changedMs,
+  }),
 });
 
 /** The configuration after a rotation that began with `former`, whose password is recorded as retired. */

@@ -36,7 +36,7 @@ export {
   rootRotationStatusShape,
 } from './root-rotation.ts';
 export type { RootRotation, RootSchedule, RotationContext, StoreCredential } from './root-rotation.ts';
-export { RetiredAccessKeys, accessKeyCredential } from './retired-access-keys.ts';
+export { RetiredAccessKeys, accessKeyCredential, rootAccessKey } from './retired-access-keys.ts';
 export { RetiredCredentials } from './retired-credentials.ts';
 export { keepsStoredPassword } from './retired-passwords.ts';
 export { IMPORT_HEADER } from '@coffer/sdk';
@@ -44,3 +44,4 @@ export { accessKeyId, accessKeyUse } from './access-key-use.ts';
 export { FallbackCredentials, singleConfig } from './fallback-credentials.ts';
 export type { CredentialSpec } from './fallback-credentials.ts';
 export * from './root-credential-records.ts';
+export * from './kept-password.ts';

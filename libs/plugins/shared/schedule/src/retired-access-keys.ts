@@ -1,4 +1,4 @@
-import type { MountContext, RequestContext, StorageView } from '@coffer/sdk';
+import type { MountContext, RequestContext, RootCredential, StorageView } from '@coffer/sdk';
 import type { CredentialSpec } from './fallback-credentials.ts';
 import { RetiredCredentials } from './retired-credentials.ts';
 
@@ -31,6 +31,12 @@ export const accessKeyCredential = <C extends AwsConfig>(): Omit<CredentialSpec<
   withCredential: (config, { accessKey, secretKey }) => ({ ...config, accessKey, secretKey }),
   isMoved: hasNewEndpoint,
 });
+
+/** The same for a restore. */
+export const rootAccessKey = <C extends AwsConfig>(): RootCredential<C> => {
+  const { secretOf, withCredential, isMoved } = accessKeyCredential<C>();
+  return { hasSecret: (config) => secretOf(config) !== '', isMoved, withCredentialOf: withCredential };
+};
 
 /** `RetiredCredentials` for both halves of an AWS access key: Terraform may send an outdated half alone. */
 export class RetiredAccessKeys {

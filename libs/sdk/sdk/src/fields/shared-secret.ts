@@ -4,7 +4,7 @@ import { defineSecretType } from '../define-secret-type.ts';
 import type { DefinedSecretType } from '../define-secret-type.ts';
 import type { MountContext } from '../engine.ts';
 import { badRequest } from '../errors.ts';
-import { DERIVED } from '../record-kinds.ts';
+import { DERIVED_KEPT } from '../record-kinds.ts';
 import type { RecordKinds } from '../record-kinds.ts';
 import { field } from './field.ts';
 import { MadeOnce } from '../work/made-once.ts';
@@ -46,7 +46,7 @@ const shared = collection<Shared>('shared-secret/last/');
 const holders = collection<true>('shared-secret/holder/');
 
 /** What a mount stores for `defineSharedSecret`. */
-export const SHARED_SECRET_RECORDS: RecordKinds = { 'shared-secret/': DERIVED };
+export const SHARED_SECRET_RECORDS: RecordKinds = { 'shared-secret/': DERIVED_KEPT };
 
 export interface SharingRole {
   readonly name: string;

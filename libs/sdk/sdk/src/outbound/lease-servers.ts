@@ -1,11 +1,12 @@
 import type { RequestContext } from '../context.ts';
 import type { MountContext } from '../engine.ts';
 import { RequestError, badRequest } from '../errors.ts';
-import { DERIVED } from '../record-kinds.ts';
+import { DERIVED, DERIVED_KEPT } from '../record-kinds.ts';
 import type { RecordKinds } from '../record-kinds.ts';
 import type { SecretGrant } from '../secret-type.ts';
 import type { ReadableView } from '../storage-view.ts';
 import { FormerConfigs, usableCopies } from './former-configs.ts';
+import { FORMER_CONFIGS, keepFormerConfigs } from './kept-config.ts';
 import {
   DEFAULT_CONNECTION,
   firstServers,
@@ -14,9 +15,6 @@ import {
   warnUnconfirmed,
 } from './lease-server.ts';
 import type { RevokedCredential } from './lease-server.ts';
-
-/** The storage prefix of the hidden copies. */
-export const FORMER_CONFIGS = 'former-config/';
 
 /** How a mount's configuration `C` leads to the server that has the credentials of its leases. */
 export interface LeaseServersSpec<C> {
@@ -67,9 +65,9 @@ interface Outcome {
 
 /** What a mount with `LeaseServers` stores for them. */
 export const LEASE_SERVER_RECORDS: RecordKinds = {
-  [FORMER_CONFIGS]: DERIVED,
+  [FORMER_CONFIGS]: { ...DERIVED, keep: keepFormerConfigs },
   [firstServers.prefix]: DERIVED,
-  [removedCredentials.prefix]: DERIVED,
+  [removedCredentials.prefix]: DERIVED_KEPT,
 };
 
 /** Revokes credentials where they are, also after their configuration was deleted or pointed to another server. */
@@ -239,7 +237,12 @@ export class LeaseServers<C> {
   async #routes(name: string, lease: Parameters<typeof usableCopies>[1]): Promise<readonly ServerRoute<C>[]> {
     const current = await this.#current(name);
     const copies = usableCopies(await this.copies.list(name), lease, current?.server);
-    const former = copies.map(({ config, server }) => ({ config, server, isFormer: true }));
+    // A copy that a restore has made names no server.
+    const former = copies.map(({ config, server = this.#spec.serverOf(config) }) => ({
+      config,
+      server,
+      isFormer: true,
+    }));
     return current ? [current, ...former] : former;
   }
 }

@@ -83,7 +83,7 @@ export const configOf = async ({ mount }: Kv2, view: ReadableView): Promise<Kv2C
   return config ?? firstConfig(mount.options());
 };
 
-const firstConfig = (options: Readonly<Record<string, string>>): Kv2Config =>
+export const firstConfig = (options: Readonly<Record<string, string>>): Kv2Config =>
   options.cas_required === 'true' ? { ...NO_CONFIG, casRequired: true } : NO_CONFIG;
 
 const encoder = new TextEncoder();

@@ -1,13 +1,26 @@
 import { assert } from '@coffer/kernel';
-import type { RotatableSecrets } from '@coffer/sdk';
+import type { JsonObject, RotatableSecrets, StorageView } from '@coffer/sdk';
 import { readVersion } from './data.path.ts';
-import { configOf, versionOf } from './records.ts';
-import type { Author } from './records.ts';
+import { configOf, configRecord, firstConfig, versionOf } from './records.ts';
+import type { Author, KeyRecord, Kv2Config } from './records.ts';
 import { secretOfEvent, tellNewest } from './tell.ts';
 import { writeVersion } from './write-version.ts';
 
 /** No client writes a rotated value. */
 const ROTATION: Author = { actor: 'rotation', client_id: '', operation: 'patch' };
+
+async function writePatched(
+  view: StorageView,
+  name: string,
+  values: JsonObject,
+  config: Kv2Config,
+  nowMs: number,
+): Promise<KeyRecord> {
+  // The caller has checked the deletion time, which may pass at any moment.
+  const found = await readVersion(view, name, 0, 0);
+  assert(found?.data !== undefined, 'a rotated secret has a current version');
+  return writeVersion(view, name, found.key, config, { ...found.data, ...values }, nowMs, ROTATION);
+}
 
 /** A rotation merges in one transaction, so it overwrites no other change, and needs no `cas`. */
 export const rotatable: RotatableSecrets = {
@@ -22,13 +35,13 @@ export const rotatable: RotatableSecrets = {
   },
 
   async patch(mount, view, name, values) {
-    const nowMs = mount.clock.nowMs();
-    // The caller has checked the deletion time, which may pass at any moment.
-    const found = await readVersion(view, name, 0, 0);
-    assert(found?.data !== undefined, 'a rotated secret has a current version');
-    const config = await configOf({ mount }, view);
-    const after = writeVersion(view, name, found.key, config, { ...found.data, ...values }, nowMs, ROTATION);
+    const after = await writePatched(view, name, values, await configOf({ mount }, view), mount.clock.nowMs());
     await tellNewest({ mount }, view, 'data-patch', name, after);
     return after.currentVersion;
+  },
+
+  async patchRestored(view, name, values, { options, nowMs }) {
+    const config = (await configRecord.get(view)) ?? firstConfig(options);
+    return (await writePatched(view, name, values, config, nowMs)).currentVersion;
   },
 };

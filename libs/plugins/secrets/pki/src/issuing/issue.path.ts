@@ -1,14 +1,14 @@
 import { badRequest, definePath, defineSecretType, field, samePaths, trustedMs } from '@coffer/sdk';
 import type { Field, PathLookup, RequestContext, ResponseOf } from '@coffer/sdk';
 import type { CertificateRequest } from '@coffer/x509';
-import { certificates } from '../inventory/certificate-store.ts';
+import { certificates, keepCertificate } from '../inventory/certificate-store.ts';
 import { signAndKeep, wantedFor, wantedVerbatim } from './certify.ts';
 import type { Wanted } from './certify.ts';
 import { formatFields, formatted } from './formats.ts';
 import { checkLeafFormat, pkcs12Data, pkcs12Fields } from './pkcs12.ts';
 import type { LeafForm } from './pkcs12.ts';
 import { chainOf } from '../issuers/issuer-chain.ts';
-import { keyIdOf, signingIssuer } from '../issuers/issuers.ts';
+import { issuers, keyIdOf, signingIssuer } from '../issuers/issuers.ts';
 import { makeKey } from '../issuers/keys.ts';
 import type { Key } from '../issuers/keys.ts';
 import { checkedNote, metadata, metadataField } from '../inventory/metadata.ts';
@@ -37,6 +37,15 @@ const ENDING_MS = 2000;
 
 /** A lease ends a certificate before its time. */
 export const certificateSecret = defineSecretType('certificate', {
+  async keep({ serial }: { readonly serial: string }, { replaced, surviving }) {
+    const key = toSerialKey(serial);
+    const stored = await certificates.get(replaced, key);
+    // The revocation of a certificate is repeated with the certificate itself.
+    if (!stored || stored.revokedMs > 0) return true;
+    if (!(await issuers.has(surviving, stored.issuerId))) return false;
+    keepCertificate(surviving, key, stored);
+    return true;
+  },
   revoke: async (pki: Pki, { serial }: { readonly serial: string }, { view, offLoop, nowMs }) => {
     const stored = await certificates.get(view, toSerialKey(serial));
     // The lease ends when the certificate does: nobody takes it any more, and tidying may have removed it.

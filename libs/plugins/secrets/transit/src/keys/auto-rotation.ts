@@ -26,7 +26,13 @@ const rotatingKey = defineTask('key', {
 });
 
 /** The next time, or none any more. The age of the latest version counts, as in Vault: it may be due at once. */
-function schedule(mount: MountContext, view: StorageView, name: string, key: Key, nowMs: number): MaybePromise<void> {
+export function schedule(
+  mount: Pick<MountContext, 'tasks'>,
+  view: StorageView,
+  name: string,
+  key: Key,
+  nowMs: number,
+): MaybePromise<void> {
   if (key.autoRotateSeconds === 0) return rotatingKey.cancel(mount, view, name);
   // One that may not rotate would be due without end.
   const sinceMs = mayRotate(key) ? Math.min(versionOf(key, key.latestVersion).createdMs, nowMs) : nowMs;

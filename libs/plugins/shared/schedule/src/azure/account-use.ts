@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { configAccount, lostRootCredential } from '@coffer/sdk';
-import type { AccountUse, ExternalAccounts, LostRecordDescriber } from '@coffer/sdk';
+import type { AccountUse, ExternalAccounts, LostRecordDescriber, RootCredential } from '@coffer/sdk';
 import { isRotationScheduled } from '../root-rotation.ts';
 import { configs } from './config.ts';
 import type { Config } from './config.ts';
@@ -26,3 +26,16 @@ export const lostSecretConfig: LostRecordDescriber = lostRootCredential<Config>(
     secret: rotation?.nextSecret ?? clientSecret,
   }),
 );
+
+/** How both mounts hold their client secret, for a restore. */
+export const rootSecret: RootCredential<Config> = {
+  hasSecret: ({ clientSecret }) => clientSecret !== '',
+  isMoved: (before, after) => before.clientId !== after.clientId || before.environment !== after.environment,
+  withCredentialOf: (config, { clientSecret, secretKeyId, secretEndMs, rotation }) => ({
+    ...config,
+    clientSecret,
+    secretKeyId,
+    secretEndMs,
+    rotation,
+  }),
+};

@@ -1,4 +1,4 @@
-export { lostSecretConfig, secretAccount, secretUse } from './account-use.ts';
+export { lostSecretConfig, rootSecret, secretAccount, secretUse } from './account-use.ts';
 export type { ApiCalls } from './api-calls.ts';
 export { BaseAzureMount } from './base-mount.ts';
 export { deleteRootConfig, describeRootConfig, rootConfigFields, writeRootConfig } from './config-writes.ts';

@@ -19,6 +19,7 @@ import type {
   LostRecordDescriber,
   PathDeclaration,
   RequestContext,
+  RootCredential,
   Singleton,
   StorageView,
 } from '@coffer/sdk';
@@ -57,6 +58,13 @@ export const keyCredential = {
   secretOf: ({ key }: KeyConfig): string => (key ? key.private_key_id + key.private_key : ''),
   withCredential: <C extends KeyConfig>(config: C, { key }: C): C => ({ ...config, key }),
 };
+
+/** The same for a restore. */
+export const rootKey = <C extends KeyConfig>(isMoved: RootCredential<C>['isMoved']): RootCredential<C> => ({
+  hasSecret: ({ key }) => key !== undefined,
+  isMoved,
+  withCredentialOf: keyCredential.withCredential,
+});
 
 /** The storage key and the API path of both mounts' configurations. */
 const CONFIG = 'config';

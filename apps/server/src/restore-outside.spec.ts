@@ -1,0 +1,135 @@
+/* A restore rolls back what people wrote, and keeps what other systems depend on. */
+import { buffer } from 'node:stream/consumers';
+import { jest } from '@jest/globals';
+import type { RaftNode } from '@coffer/cluster';
+import { eventually } from '@coffer/testing';
+import { TestServer } from './access/test-server.fixture.ts';
+import { STORE } from './storage/store.ts';
+import type { Store } from './storage/store.ts';
+
+const SNAPSHOT = 'sys/storage/raft/snapshot';
+const LEFTOVERS = 'sys/storage/raft/restore-leftovers';
+const EXACT = '?repeat_revocations=false';
+
+const server = await TestServer.start();
+afterAll(() => server.stop());
+
+const json = async (call: Parameters<TestServer['call']>[0]) => JSON.parse((await server.call(call)).text || '{}');
+const post = (path: string, body: object = {}, token?: string) =>
+  json({ method: 'POST', path, body, ...(token && { token }) });
+const save = async () => buffer(await server.begin({ path: SNAPSHOT }));
+const restore = async (body: Buffer, query = '?repeat_revocations=true') =>
+  (await json({ method: 'POST', path: SNAPSHOT + query, body })).data;
+const leftovers = async () => Object.values((await json({ path: `${LEFTOVERS}?list=true` })).data?.key_info ?? {});
+const encrypt = async (key: string) => (await post(`transit/encrypt/${key}`, { plaintext: btoa(key) })).data.ciphertext;
+const decrypts = async (key: string, ciphertext: string) =>
+  (await post(`transit/decrypt/${key}`, { ciphertext })).data !== undefined;
+const exists = async (leaseId: string) => (await post('sys/leases/lookup', { lease_id: leaseId })).data?.id === leaseId;
+
+async function logIn(user: string): Promise<string> {
+  return (await post(`auth/userpass/login/${user}`, { password: 'password' })).auth.client_token;
+}
+
+async function addUser(user: string): Promise<void> {
+  await server.write(`auth/userpass/users/${user}`, { password: 'password', token_policies: 'app' });
+}
+
+beforeAll(async () => {
+  await server.write('sys/policies/acl/app', { policy: 'path "ssh/*" { capabilities = ["update"] }' });
+  await server.write('sys/auth/userpass', { type: 'userpass' });
+  await server.write('sys/mounts/transit', { type: 'transit' });
+  await server.write('sys/mounts/ssh', { type: 'ssh' });
+  await server.write('ssh/roles/otp', { key_type: 'otp', default_user: 'app', cidr_list: '127.0.0.0/8' });
+});
+afterEach(() => server.must({ method: 'DELETE', path: `${LEFTOVERS}/all` }));
+
+it('keeps newer transit keys and versions, also in a later restore, and rolls their settings back', async () => {
+  await server.write('transit/keys/orders');
+  const older = await save();
+  const newer = await save();
+  await server.write('transit/keys/orders/rotate');
+  await server.write('transit/keys/orders/config', { deletion_allowed: true });
+  await server.write('transit/keys/new');
+  const ciphertexts = { orders: await encrypt('orders'), new: await encrypt('new') };
+  // The first restore makes the newer snapshot no ancestor of the present state.
+  for (const snapshot of [older, newer]) {
+    expect((await restore(snapshot)).kept).toEqual({ key: 2 });
+    for (const [key, ciphertext] of Object.entries(ciphertexts)) expect(await decrypts(key, ciphertext)).toBe(true);
+  }
+  expect((await json({ path: 'transit/keys/orders' })).data.deletion_allowed).toBe(false);
+  expect(await leftovers()).toEqual([]);
+});
+
+it('keeps a key under another name if the snapshot has another key of its name', async () => {
+  await server.write('transit/keys/twice');
+  await server.write('transit/keys/twice/config', { deletion_allowed: true });
+  const first = await encrypt('twice');
+  const snapshot = await save();
+  await server.must({ method: 'DELETE', path: 'transit/keys/twice' });
+  const second = await encrypt('twice');
+  await restore(snapshot);
+  const [{ details }] = (await leftovers()) as [{ details: { kept_as: string } }];
+  expect([await decrypts('twice', first), await decrypts(details.kept_as, second)]).toEqual([true, true]);
+});
+
+it('keeps nothing in an exact rollback, which a restore of a later snapshot undoes', async () => {
+  await server.write('transit/keys/exact');
+  const older = await save();
+  await server.write('transit/keys/exact/rotate');
+  const ciphertext = await encrypt('exact');
+  const newer = await save();
+  await restore(older, EXACT);
+  expect(await decrypts('exact', ciphertext)).toBe(false);
+  expect(await leftovers()).toMatchObject([{ type: 'key', name: 'exact', details: { lost_versions: [2] } }]);
+  await server.write('transit/keys/exact/rotate');
+  expect((await restore(newer)).kept).toEqual({});
+  expect(await decrypts('exact', ciphertext)).toBe(true);
+});
+
+it('keeps a newer lease, which ends with its user although its token serves no request', async () => {
+  await addUser('ann');
+  const snapshot = await save();
+  const token = await logIn('ann');
+  const { lease_id: leaseId } = await post('ssh/creds/otp', { ip: '127.0.0.1' }, token);
+  for (let round = 0; round < 2; round++) {
+    expect(await restore(snapshot)).toMatchObject({ complete: true, kept: { lease: 1 } });
+    expect([await exists(leaseId), await leftovers()]).toEqual([true, []]);
+    expect((await server.call({ path: 'auth/token/lookup-self', token })).status).toBe(403);
+  }
+  await server.must({ method: 'DELETE', path: 'auth/userpass/users/ann' });
+  await eventually('the lease ends', async () => !(await exists(leaseId)));
+});
+
+it('reports a listed lease as ended only once it is dismissed', async () => {
+  await addUser('bob');
+  const token = await logIn('bob');
+  const snapshot = await save();
+  const { lease_id: leaseId } = await post('ssh/creds/otp', { ip: '127.0.0.1' }, token);
+  await restore(snapshot, EXACT);
+  await restore(snapshot);
+  const reports = async () => {
+    const replies = [
+      await server.call({ method: 'POST', path: 'sys/leases/revoke', body: { lease_id: leaseId, sync: true } }),
+      await server.call({ method: 'POST', path: 'sys/leases/revoke-prefix/ssh/creds', body: { sync: true } }),
+      await server.call({ method: 'POST', path: 'sys/access/remove', body: { name: 'userpass/bob', dry_run: true } }),
+    ];
+    return replies.map((reply) => JSON.stringify(reply).includes('a restore has lost the lease'));
+  };
+  expect(await reports()).toEqual([true, true, true]);
+  await server.must({ method: 'DELETE', path: `${LEFTOVERS}/all` });
+  expect(await reports()).toEqual([false, false, false]);
+});
+
+it('rejects the writes that it could not keep while it runs, and accepts them after it has failed', async () => {
+  await server.write('transit/keys/busy');
+  const snapshot = await save();
+  const rotate = async () => (await server.call({ method: 'POST', path: 'transit/keys/busy/rotate' })).status;
+  const statuses: number[] = [];
+  const raft = server.application.get<Store>(STORE).backend as RaftNode;
+  jest.spyOn(raft, 'restore').mockImplementationOnce(async () => {
+    statuses.push(await rotate());
+    throw new Error('the disk has failed');
+  });
+  await restore(snapshot);
+  expect([...statuses, await rotate()]).toEqual([503, 200]);
+});
