@@ -50,18 +50,27 @@ function templateValuesOf({ id, name, mountAccessor, metadata, customMetadata }:
   ];
 }
 
-/** Returns the template values of an entity that the merged one lacks, by expression. */
-function lostValuesOf(deps: Deps, entity: StoredEntity, merge: Merge): ReadonlyMap<string, string> {
+const valuesOf = ({ id, name }: StoredEntity, aliases: readonly StoredAlias[]): [string, string][] => [
+  ['identity.entity.id', id],
+  ['identity.entity.name', name],
+  ...aliases.flatMap(templateValuesOf),
+];
+
+/** A merge, with the template values of its result by expression. */
+interface PlannedMerge extends Merge {
+  readonly values: ReadonlyMap<string, string>;
+}
+
+function withValues(deps: Deps, merge: Merge): PlannedMerge {
   const discardedIds = discardedAliasIds(deps.router(), merge);
-  const valuesOf = ({ id, name }: StoredEntity, aliases: readonly StoredAlias[]): [string, string][] => [
-    ['identity.entity.id', id],
-    ['identity.entity.name', name],
-    ...aliases.flatMap(templateValuesOf),
-  ];
   const allAliases = [merge.to, ...merge.from].flatMap(({ aliases }) => aliases);
   const keptAliases = allAliases.filter(({ id }) => !discardedIds.has(id));
-  const merged = new Map(valuesOf(merge.to, keptAliases));
-  return new Map(valuesOf(entity, entity.aliases).filter(([expression, value]) => merged.get(expression) !== value));
+  return { ...merge, values: new Map(valuesOf(merge.to, keptAliases)) };
+}
+
+/** Returns the template values of an entity that the merged one lacks, by expression. */
+function lostValuesOf(entity: StoredEntity, { values }: PlannedMerge): ReadonlyMap<string, string> {
+  return new Map(valuesOf(entity, entity.aliases).filter(([expression, value]) => values.get(expression) !== value));
 }
 
 /** @throws RequestError `bad-request` if an entity would gain access by losing a policy, or a value of a template */
@@ -71,8 +80,9 @@ export async function refuseLostRestrictions(
   namespace: NamespaceRef,
   merge: Merge,
 ): Promise<void> {
+  const planned = withValues(deps, merge);
   // The target can lose only an alias.
-  for (const entity of [...merge.from, merge.to]) await refuseLossesOf(deps, tx, namespace, entity, merge);
+  for (const entity of [...merge.from, merge.to]) await refuseLossesOf(deps, tx, namespace, entity, planned);
 }
 
 async function refuseLossesOf(
@@ -80,7 +90,7 @@ async function refuseLossesOf(
   tx: Transaction,
   namespace: NamespaceRef,
   source: StoredEntity,
-  merge: Merge,
+  merge: PlannedMerge,
 ): Promise<void> {
   const { to } = merge;
   const ofGroups = await membershipOf(tx, { ...source, policies: [] });
@@ -101,7 +111,7 @@ async function refuseLossesOf(
       throw lostRestriction(source, to, 'metadata', key);
   }
   const before = ['default', ...source.policies, ...ofGroups.policies, ...ofLogins];
-  const lostValues = lostValuesOf(deps, source, merge);
+  const lostValues = lostValuesOf(source, merge);
   const path = await deps.policies().pathRestrictedByTemplate(namespace.id, lostValues, { before, after: held });
   if (path !== undefined)
     throw badRequest(
