@@ -30,7 +30,7 @@ jobs:
         with: { fetch-depth: 0, persist-credentials: false, sparse-checkout: tools/test }
       - id: list
         run: |
-          count=$(sed -n 's/^shares: //p' tools/test/manifest.yaml)
+          count=$(sed -n '/^shares:$/,/^$/p' tools/test/manifest.yaml | grep -c '^  - ')
           echo "shares=[$(seq -s, "$count")]" >> "$GITHUB_OUTPUT"
   share:
     needs: list-shares

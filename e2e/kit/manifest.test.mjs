@@ -5,15 +5,7 @@ import { test } from 'node:test';
 import { planForChange } from '../../tools/test/change-plan.mjs';
 import { coveringTasks } from '../../tools/test/covering-tasks.mjs';
 import { checkManifest, readManifest } from '../../tools/test/manifest.mjs';
-import {
-  costOf,
-  namedTasks,
-  ofShare,
-  ofTier,
-  shareOfCommit,
-  sharesOf,
-  withSetup,
-} from '../../tools/test/selection.mjs';
+import { costOf, namedTasks, ofShare, ofTier, shareOfCommit, withSetup } from '../../tools/test/selection.mjs';
 import { isWithin, sourceFiles } from '../../tools/test/source-files.mjs';
 import { argumentsOf } from '../../tools/test/task-command.mjs';
 import { node, root } from '../harness/program.mjs';
@@ -24,17 +16,16 @@ const namesOf = (tasks) => tasks.map(({ name }) => name).sort();
 test('the fast tier and each CI run fit their budgets', () => {
   const fast = costOf(ofTier(manifest, 'fast'));
   assert.ok(fast <= manifest.budgets.fast, `the fast tier takes ${fast} s`);
-  for (const [at, share] of sharesOf(manifest).entries()) {
-    const cost = costOf(withSetup(manifest, [...ofTier(manifest, 'core'), ...share]));
+  for (const at of manifest.shares.keys()) {
+    const cost = costOf(withSetup(manifest, [...ofTier(manifest, 'core'), ...ofShare(manifest, at + 1)]));
     assert.ok(cost <= manifest.budgets.ci, `the core and share ${at + 1} take ${cost} s`);
   }
-  assert.ok(manifest.shares <= 8, 'a test would run too rarely');
+  assert.ok(manifest.shares.length <= 8, 'a test would run too rarely');
 });
 
 test('each rotating task is in one share, and consecutive commits take the shares in turn', () => {
-  const commitCounts = Array.from({ length: manifest.shares }, (_, at) => 1000 + at);
-  const shares = sharesOf(manifest);
-  const selected = commitCounts.flatMap((count) => shares[shareOfCommit(manifest, count) - 1]);
+  const commitCounts = manifest.shares.map((_, at) => 1000 + at);
+  const selected = commitCounts.flatMap((count) => ofShare(manifest, shareOfCommit(manifest, count)));
   assert.deepEqual(namesOf(selected), namesOf(ofTier(manifest, 'rotating')));
 });
 

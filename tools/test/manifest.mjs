@@ -22,7 +22,7 @@ import { isWithin, sourceFiles } from './source-files.mjs';
  *
  * @typedef {object} Manifest
  * @property {Task[]} tasks
- * @property {number} shares
+ * @property {string[][]} shares the subjects of each
  * @property {Record<string, number>} budgets
  * @property {Record<string, string[]>} subjects
  * @property {Record<string, string>} long

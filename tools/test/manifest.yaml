@@ -20,8 +20,16 @@
 # `covering` is for the rotating tasks that CI adds because they cover the change, and `ci` for the core and a share.
 budgets: { changed: 110, fast: 500, covering: 150, ci: 2300 }
 
-# Into how many parts the rotating tier is divided.
-shares: 8
+# The rotating tier in parts of about equal cost, by subject. A new or changed task thus moves no other.
+shares:
+  - [vault]
+  - [agent, damage, format-all, interface]
+  - [controllers, kubernetes, operations]
+  - [namespaces, pki, releases, security]
+  - [chaos, cluster, conformance, guest, storage]
+  - [kit, platforms, specs]
+  - [access, audit, conditions, engines, replication, simulation, snapshots]
+  - [auth, bench, clients, plugins, seals, sync]
 
 # Each directory of e2e is an Nx project. These are the paths that it covers.
 subjects:

@@ -71,7 +71,7 @@ function select(manifest, { names, ci, base, hasShare, share, all, install }) {
   if (names.length > 0) return namedTasks(manifest, names);
   if (!hasShare) return ofTier(manifest, 'fast', ...(all || install ? ['core', 'rotating', 'optional'] : []));
   share ??= shareOfCommit(manifest, Number(git(root, 'rev-list', '--count', 'HEAD')));
-  console.log(`share ${share} of ${manifest.shares}`);
+  console.log(`share ${share} of ${manifest.shares.length}`);
   if (!ci) return ofShare(manifest, share);
   const due = [...ofTier(manifest, 'core'), ...ofShare(manifest, share)];
   const { tasks, further } = coveringTasks(manifest, committedFiles(root, base), due);

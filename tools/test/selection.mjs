@@ -1,4 +1,5 @@
 /** Which tasks a command runs. */
+import { subjectOf } from './manifest.mjs';
 import { isWithin } from './source-files.mjs';
 
 /** @typedef {import('./manifest.mjs').Task} Task @typedef {import('./manifest.mjs').Manifest} Manifest */
@@ -15,21 +16,6 @@ export function withSetup(manifest, tasks) {
   return [...new Set([...manifest.tasks.filter(({ name }) => needed.has(name)), ...tasks])];
 }
 
-/** @param {Manifest} manifest @returns {Task[][]} the rotating tier in parts of about equal cost, counting their set-up */
-export function sharesOf(manifest) {
-  const core = new Set(withSetup(manifest, ofTier(manifest, 'core')));
-  const addedBy = (task) => withSetup(manifest, [task]).filter((needed) => !core.has(needed));
-  const additions = ofTier(manifest, 'rotating').map(addedBy);
-  const shares = Array.from({ length: manifest.shares }, () => []);
-  for (const added of additions.sort((a, b) => costOf(b) - costOf(a))) {
-    const candidates = shares.map((share) => [...share, ...added.filter((task) => !share.includes(task))]);
-    const costs = candidates.map(costOf);
-    const at = costs.indexOf(Math.min(...costs));
-    shares[at] = candidates[at];
-  }
-  return shares.map((share) => share.filter(({ tier }) => tier !== 'setup'));
-}
-
 /**
  * Consecutive commits take the shares in turn.
  *
@@ -37,13 +23,13 @@ export function sharesOf(manifest) {
  * @param {number} commitCount of the commit's history, with itself
  * @returns {number} from 1
  */
-export const shareOfCommit = ({ shares }, commitCount) => (commitCount % shares) + 1;
+export const shareOfCommit = ({ shares }, commitCount) => (commitCount % shares.length) + 1;
 
 /** @param {Manifest} manifest @param {number} share from 1 @returns {Task[]} @throws if there is no such share */
 export function ofShare(manifest, share) {
-  const tasks = sharesOf(manifest)[share - 1];
-  if (!tasks) throw new Error(`--share: expected a number from 1 to ${manifest.shares}`);
-  return tasks;
+  const subjects = manifest.shares[share - 1];
+  if (!subjects) throw new Error(`--share: expected a number from 1 to ${manifest.shares.length}`);
+  return ofTier(manifest, 'rotating').filter(({ name }) => subjects.includes(subjectOf(name)));
 }
 
 /** @param {Manifest} manifest @param {string[]} names of tasks, subjects or tiers @returns {Task[]} */
