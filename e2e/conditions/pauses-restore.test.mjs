@@ -136,10 +136,10 @@ async function restoreFile(saved, ...flags) {
   assert.equal(code, 0, stderr);
 }
 
-conditionTest('restore-leftovers', 'a lease was issued after the snapshot', async () => {
+conditionTest('restore-leftovers', 'a lease was issued by a mount that the snapshot lacks', async () => {
+  const saved = await save(cluster, await site.leader());
   await site.must('POST', 'sys/mounts/ssh', { type: 'ssh' });
   await site.must('POST', 'ssh/roles/otp', { key_type: 'otp', default_user: 'app', cidr_list: '127.0.0.0/8' });
-  const saved = await save(cluster, await site.leader());
   const { lease_id: id } = await site.must('POST', 'ssh/creds/otp', { ip: '127.0.0.1' });
   await restoreFile(saved);
   const repair = async () => {

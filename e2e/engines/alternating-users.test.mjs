@@ -232,11 +232,12 @@ for (const trigger of ['manual', 'scheduled'])
       assert.deepEqual(await served(system), current);
     });
 
-it('names both users after a restore, and recovers as its remedy says', async () => {
+it('names both users after an exact rollback, and recovers as its remedy says', async () => {
   const system = systems.PostgreSQL;
   const archive = await save(cluster, await cluster.active());
   const lost = [await rotate(system), await rotate(system)];
-  const { status, text } = await restore(cluster, await cluster.active(), archive);
+  const query = '?repeat_revocations=false';
+  const { status, text } = await restore(cluster, await cluster.active(), archive, { query });
   assert.ok(status < 300, text);
   await cluster.ready();
   const listed = await eventually('the leftovers', () =>

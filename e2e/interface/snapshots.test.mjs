@@ -101,6 +101,8 @@ describe('an operator with snapshots at the web interface', () => {
     const postgresql = await runPostgresqlWithPasswords();
     t.after(() => postgresql.program.remove());
     postgresql.run("CREATE ROLE keeper SUPERUSER LOGIN PASSWORD 'first'");
+    const earlier = join(folder, 'earlier.snap');
+    writeFileSync(earlier, await save(cluster, cluster.nodes[0]));
     await ask('POST', 'sys/mounts/database', { type: 'database' });
     await ask('POST', 'database/config/shop', {
       plugin_name: 'postgresql-database-plugin',
@@ -110,8 +112,6 @@ describe('an operator with snapshots at the web interface', () => {
       allowed_roles: '*',
     });
     await ask('POST', 'database/roles/app', { db_name: 'shop', creation_statements: 'CREATE ROLE "{{name}}" LOGIN' });
-    const earlier = join(folder, 'earlier.snap');
-    writeFileSync(earlier, await save(cluster, cluster.nodes[0]));
     const { username } = await ask('GET', 'database/creds/app');
     await page.getByLabel('Snapshot file').setInputFiles(earlier);
     await page.getByRole('button', { name: 'Restore' }).click();
@@ -121,6 +121,9 @@ describe('an operator with snapshots at the web interface', () => {
     await page.goto(`${cluster.nodes[0].url}/ui/`);
     await page.getByRole('link', { name: 'View snapshots' }).first().click();
     await list.getByRole('button', { name: username }).click();
+    await page.getByRole('dialog').getByRole('button', { name: 'Dismiss' }).click();
+    await list.getByRole('rowheader', { name: username }).waitFor({ state: 'detached' });
+    await list.getByRole('button', { name: 'keeper' }).click();
     await page.getByRole('dialog').getByRole('button', { name: 'Dismiss' }).click();
     await list.waitFor({ state: 'detached' });
     const listed = await cluster.request(cluster.nodes[0], 'GET', 'sys/storage/raft/restore-leftovers?list=true');

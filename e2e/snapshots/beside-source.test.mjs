@@ -244,18 +244,17 @@ it('does not wait with -take-over', async (t) => {
   await eventually('the lease expires', () => site.request('POST', 'sys/leases/lookup', lease).then(isGone));
 });
 
-it('does not wait after a restore in place, keeps a renewal, and lists the users that it no longer knows', async () => {
+it('does not wait after a restore in place, and keeps a renewal and the newer leases', async () => {
   const lease = { lease_id: (await issue(source, DATABASES[1], 'creds/short')).leaseId };
   const saved = await saveToFile(source);
   await source.must('POST', 'sys/leases/renew', { ...lease, increment: '1h' });
-  const users = [];
-  for (const database of DATABASES) users.push((await issue(source, database, 'creds/long')).user);
+  const newer = [];
+  for (const database of DATABASES) newer.push(await issue(source, database, 'creds/long'));
   for (let round = 0; round < 2; round++) {
     const { code, stderr } = await snapshotCommand(source, 'restore', saved);
     assert.equal(code, 0, stderr);
-    const { key_info: listed } = (await source.must('GET', `${LEFTOVERS}?list=true`)).data;
-    const names = Object.values(listed).map(({ details }) => details.username);
-    assert.deepEqual(names.sort(), users.sort());
+    assert.equal((await source.request('GET', `${LEFTOVERS}?list=true`)).status, 404);
+    for (const { leaseId } of newer) await source.must('POST', 'sys/leases/lookup', { lease_id: leaseId });
     assert.ok((await source.must('POST', 'sys/leases/lookup', lease)).data.ttl > TTL_SECONDS);
   }
   assert.ok(!(await conditionsOf(source)).includes('takeover-pending critical'));

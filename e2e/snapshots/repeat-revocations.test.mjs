@@ -159,7 +159,7 @@ it('does not wait for the diverged secondary of a strict primary', async (t) => 
   const file = await saveToFile(a);
   await a.must('POST', 'auth/token/revoke', { token });
   const { code, stdout, stderr } = await a.cluster.cli(a.nodes[0], [...RESTORE, file]);
-  assert.deepEqual([code, stdout], [0, 'Repeated: 1 revoked token\nNot repeated: none\n'], stderr);
+  assert.deepEqual([code, stdout], [0, 'Kept: none\nRepeated: 1 revoked token\nNot repeated: none\n'], stderr);
   await b.must('POST', 'sys/replication/recover');
   await caughtUp(a, b);
   await assertEqualCopy(b);

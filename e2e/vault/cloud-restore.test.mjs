@@ -73,13 +73,13 @@ describe('cloud mounts in a namespace', { skip: skipWithout() }, () => {
       assert.ok(!works(lease));
     });
 
-  it('list the keys and secrets that a restore loses, and the remedy works', async () => {
+  it('list the keys and secrets that an exact rollback loses, and the remedy works', async () => {
     const file = await snapshot();
     await send('GET', 'azure/creds/own');
     const lostApplication = [...azure.applications.keys()].at(-1);
     for (const mount of ['gcp', 'auth/gcp']) await send('POST', `${mount}/config/rotate-root`);
     await eventually('the former keys are deleted', () => keyIds().length === 2);
-    await snapshotCommand(source, 'restore', file);
+    await snapshotCommand(source, 'restore', '-repeat-revocations=false', file);
     await source.cluster.ready();
     const listed = await source.must('GET', 'sys/storage/raft/restore-leftovers?list=true');
     for (const name of [lostApplication, engineAccount.email, loginAccount.email])

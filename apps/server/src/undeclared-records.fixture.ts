@@ -17,10 +17,11 @@ export async function undeclaredRecords(application: INestApplicationContext): P
   for (const key of await barrier.keys({ from: '', to: '\u{10ffff}' })) {
     if (!canBeLost(key) || declarationOf(key)) continue;
     const place = mountOfKey(key);
-    const entry = state.mountOf(key);
+    const mount = place && services.mounts.live(place.uuid);
     if (!place) undeclared.push(key);
-    // An external plugin declares nothing, and the records of a disabled mount are deleted in the background.
-    else if (entry && (await state.typeOf(entry))) undeclared.push(`${entry.type}: ${place.within}`);
+    // External plugins and the engines of tests declare nothing. Each built-in engine must, by record-kinds.spec.ts.
+    else if (mount ? mount.partOfCore || mount.type.records : await state.typeOf(state.mountOf(key)))
+      undeclared.push(`${String(state.mountOf(key)?.type)}: ${place.within}`);
   }
   return undeclared;
 }

@@ -1158,8 +1158,8 @@ rotated-secret-is-destroyed:
 incident-misses-a-role:
   kind: access
   file: libs/features/incidents/src/copies/holders.ts
-  find: type.roles ?? []
-  replace: '[]'
+  find: 'const kind of roles'
+  replace: 'const kind of []'
   test:
     file: apps/server/src/leaked-value.spec.ts
     name: is not contained while a role, a pending write or another object holds it
@@ -1167,8 +1167,8 @@ incident-misses-a-role:
 incident-misses-a-pending-write:
   kind: access
   file: libs/features/incidents/src/copies/holders.ts
-  find: held && !held.path.startsWith('sys/incidents/')
-  replace: 'false'
+  find: 'if (!isSearch)'
+  replace: "if (holder.kind !== 'pending-write')"
   test:
     file: apps/server/src/leaked-value.spec.ts
     name: is not contained while a role, a pending write or another object holds it
@@ -1644,8 +1644,8 @@ tenant-guesses-through-a-rotation:
 incident-misses-a-cubbyhole:
   kind: access
   file: libs/features/incidents/src/copies/storage-walk.ts
-  find: 'mount.builtIn?.ownedByTokens'
-  replace: 'false'
+  find: 'mount.partOfCore ? this.#visitSettings(mount)'
+  replace: 'mount.partOfCore ? undefined'
   test:
     file: apps/server/src/leaked-value.spec.ts
     name: 'is not contained while a cubbyhole, a wrapped response, a policy or a role for logins holds it'
@@ -1865,3 +1865,120 @@ quota-with-path-drops-inheritable:
   test:
     file: libs/core/quotas/src/rate-limit.path.spec.ts
     name: 'keeps inheritable when a write to a rate-limit quota repeats its path'
+
+restore-loses-a-root-credential:
+  kind: fix
+  file: libs/sdk/sdk/src/outbound/kept-config.ts
+  find: 'credential.withCredentialOf(saved, latest)'
+  replace: 'saved'
+  test:
+    file: apps/server/src/kept-credentials.spec.ts
+    name: 'keeps the rotated credential under the settings of the snapshot'
+
+restore-sends-a-credential-elsewhere:
+  kind: fix
+  file: libs/sdk/sdk/src/outbound/kept-config.ts
+  find: '!isMoved(config, saved)'
+  replace: 'true'
+  test:
+    file: apps/server/src/kept-credentials.spec.ts
+    name: 'keeps that of another server or account only for its leases'
+
+restore-serves-a-former-password:
+  kind: fix
+  file: libs/plugins/shared/schedule/src/kept-password.ts
+  find: 'await putMerged(record, kept)'
+  replace: 'false'
+  test:
+    file: apps/server/src/kept-credentials.spec.ts
+    name: 'keeps the password of the user that a static role had before it got a second one'
+
+restore-loses-key-versions:
+  kind: fix
+  file: libs/plugins/secrets/transit/src/keys/kept-key.ts
+  find: 'withVersionsOf(saved, present)'
+  replace: 'saved'
+  test:
+    file: apps/server/src/restore-outside.spec.ts
+    name: 'keeps newer transit keys and versions'
+
+restore-prefers-an-exact-rollback:
+  kind: fix
+  file: libs/node/src/snapshots/ancestry.ts
+  find: 'hasKept === true'
+  replace: 'true'
+  test:
+    file: apps/server/src/restore-outside.spec.ts
+    name: 'keeps nothing in an exact rollback'
+
+restore-forgets-a-newer-lease:
+  kind: fix
+  file: libs/core/leases/src/kept-leases.ts
+  find: 'putLease(surviving, lease);'
+  replace: ''
+  test:
+    file: apps/server/src/restore-outside.spec.ts
+    name: 'keeps a newer lease'
+
+restore-keeps-a-newer-token-valid:
+  kind: fix
+  file: libs/rollback/src/restore/newer-tokens.ts
+  find: '[...sources, RESTORE_SOURCE]'
+  replace: 'sources'
+  test:
+    file: apps/server/src/restore-outside.spec.ts
+    name: 'keeps a newer lease'
+
+listed-lease-counts-as-ended:
+  kind: fix
+  file: libs/core/leases/src/lease-service.ts
+  find: '?? listedWarning(backend, namespace, id)'
+  replace: ''
+  test:
+    file: apps/server/src/restore-outside.spec.ts
+    name: 'reports a listed lease as ended only once it is dismissed'
+
+restore-misses-a-concurrent-rotation:
+  kind: fix
+  file: libs/rollback/src/restore/carry-out-restore.ts
+  find: 'declared(key)?.kind.keep'
+  replace: 'false'
+  test:
+    file: apps/server/src/restore-outside.spec.ts
+    name: 'rejects the writes that it could not keep'
+
+restore-serves-a-revoked-api-key:
+  kind: fix
+  file: libs/features/kv-rotation/src/kept-rotation.ts
+  find: 'current?.id === saved.current?.id && !holdsRevoked'
+  replace: 'true'
+  test:
+    file: apps/server/src/rotation/restores.spec.ts
+    name: "keeps the vendor's current key"
+
+restore-loses-an-intent:
+  kind: fix
+  file: libs/core/mounts/src/duties/kept-duties.ts
+  find: 'await keepPresent(record);'
+  replace: ''
+  test:
+    file: apps/server/src/rotation/restores.spec.ts
+    name: 'knows the key of a rotation within which the restore falls'
+
+second-restore-drops-listed-keys:
+  kind: fix
+  file: libs/rollback/src/restore/leftover-writer.ts
+  find: 'JSON.stringify(earlier.details) !== names'
+  replace: 'false'
+  test:
+    file: apps/server/src/rotation/restores.spec.ts
+    name: 'lists the IDs that exact rollbacks have forgotten'
+
+bulk-records-displace-revocations:
+  kind: fix
+  file: libs/rollback/src/comparison/differences.ts
+  find: 'bytes[priority] +='
+  replace: 'bytes.essential +='
+  test:
+    file: libs/rollback/src/failback/lost-writes.spec.ts
+    name: 'give bulk records none of the budget of the others'
