@@ -873,6 +873,7 @@ tasks:
   snapshots/forced-restore: { tier: rotating, seconds: 25, needs: [netns, vault] }
   snapshots/hold: { tier: rotating, seconds: 28, needs: [postgresql] }
   snapshots/interrupted-schedules: { tier: rotating, seconds: 20, needs: [netns] }
+  snapshots/large-difference: { tier: rotating, seconds: 40 }
   snapshots/outside-world: { tier: rotating, seconds: 25, needs: [postgresql] }
   snapshots/repeat-revocations: { tier: rotating, seconds: 60 }
   snapshots/restore: { tier: rotating, seconds: 87 }
