@@ -88,6 +88,8 @@ it('keeps nothing in an exact rollback, which a restore of a later snapshot undo
 
 it('keeps a newer lease, which ends with its user although its token serves no request', async () => {
   await addUser('ann');
+  // Without its entity, the token would be denied anyway.
+  await logIn('ann');
   const snapshot = await save();
   const token = await logIn('ann');
   const { lease_id: leaseId } = await post('ssh/creds/otp', { ip: '127.0.0.1' }, token);
