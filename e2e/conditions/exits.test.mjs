@@ -230,10 +230,10 @@ it('format hold', async (t) => {
   const settings = `hold_data_format = true\nraw_storage_endpoint = true\ninitialize "old" {\nrequest "format" {\n${older}\n}\n}\n`;
   const site = await startChartSite(t, { settings });
   await returnTo(site, 'format-hold');
-  const newFeature = ['POST', 'auth/token/roles/r', { token_ttl: '1h' }];
-  await site.refuses(...newFeature, 400, /hold_data_format/);
+  const format = async () => (await site.cluster.must('GET', 'sys/upgrade/status')).data.data_format;
+  assert.equal(await format(), 8);
   await site.must('POST', 'sys/upgrade/finalize');
-  await site.must(...newFeature);
+  assert.equal(await format(), 9);
 });
 
 it('disk reserve', async (t) => {

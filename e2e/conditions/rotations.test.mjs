@@ -55,7 +55,12 @@ conditionTest('former-value-in-use', 'a rollback has put it into the secret agai
     assert.ok(vendor.names.includes(first));
     await cli('kv rotation now kv/back');
   };
-  const verify = () => eventually('it is revoked', () => vendor.names.length === 1);
+  // The vendor stops with this test, so its response must have arrived.
+  const verify = async () => {
+    const status = async () => (await cluster.must('GET', 'team/sys/secrets/rotations/kv/back')).data;
+    await eventually('it is revoked', async () => (await status()).former_values.length === 0);
+    assert.equal(vendor.names.length, 1);
+  };
   return { cluster, repair, verify };
 });
 
