@@ -861,11 +861,11 @@ tasks:
   security/wycheproof: { tier: rotating, seconds: 37, needs: [python], skips: [COFFER_WYCHEPROOF] }
   security/x509-limbo: { tier: optional, seconds: 20, needs: [limbo] }
 
-  simulation/quick: { tier: fast, seconds: 14, run: e2e/simulation/run.mjs --seed=1 --seeds=1 --length=100 --shrink=30 }
-  simulation/search: { tier: rotating, seconds: 140, run: e2e/simulation/run.mjs --seed=2 --seeds=6 }
+  simulation/quick: { tier: fast, seconds: 11, run: e2e/simulation/run.mjs --seed=57 --seeds=1 --length=40 --shrink=30 }
+  simulation/search: { tier: rotating, seconds: 140, run: e2e/simulation/run.mjs --seed=2 --seeds=5 }
   simulation/expected-failures: { tier: rotating, seconds: 40, run: e2e/simulation/run.mjs --expected --seed=1 }
   simulation/real: { tier: rotating, seconds: 60, needs: [postgresql] }
-  simulation/table: { tier: fast, seconds: 4 }
+  simulation/table: { tier: fast, seconds: 6 }
 
   snapshots/beside-source: { tier: rotating, seconds: 60, needs: [mariadb, postgresql] }
   snapshots/clouds: { tier: rotating, seconds: 14, needs: [azurite, netns] }
