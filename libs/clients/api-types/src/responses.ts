@@ -1839,7 +1839,11 @@ type SysReadImportJobResult = Envelope & {
 };
 
 type SysReadIncidentsExposedByPathResult = Envelope & {
-  readonly data: { readonly exposed: boolean; readonly read_time?: string | null; readonly marked_time?: string };
+  readonly data: {
+    readonly exposed: boolean | null;
+    readonly read_time?: string | null;
+    readonly marked_time?: string;
+  };
   readonly auth: null;
 };
 
