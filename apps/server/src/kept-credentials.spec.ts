@@ -14,8 +14,9 @@ function viewOf(records: Record<string, unknown>) {
   const get = (key: string) => (key in records ? encodeJson(records[key]) : undefined);
   const getParsed = (key: string, parse: (bytes: Uint8Array) => unknown) => get(key) && parse(get(key)!);
   const put = (key: string, value: Uint8Array) => void (records[key] = JSON.parse(Buffer.from(value).toString()));
+  const putJson = (key: string, value: unknown) => put(key, encodeJson(value));
   const view = new ReadOnlyMountView(Object.assign(new InmemBackend(), { get, getParsed }), '');
-  return Object.assign(view, { put, putJson: (key: string, value: unknown) => put(key, encodeJson(value)) });
+  return Object.assign(view, { put, putJson, delete: (key: string) => delete records[key] });
 }
 
 /** Returns the surviving records after the keeper of `key` has run. */
@@ -24,7 +25,8 @@ async function kept(plugin: string, key: string, replaced: object, surviving: Re
   const engine = (await server.application.get(PluginRegistry).engine(table, type)) as EngineType;
   const { prefix, kind } = recordKindOf(engine.records ?? {}, key)!;
   const views = { replaced: viewOf({ ...replaced }), surviving: viewOf(surviving), tasks: { at: () => undefined } };
-  await kind.keep?.({ key, name: key.slice(prefix.length), nowMs: 5, ...views } as unknown as DifferingRecord, {});
+  const record = { key, name: key.slice(prefix.length), nowMs: 5, isDescendant: true, ...views };
+  await kind.keep?.(record as unknown as DifferingRecord, {});
   return surviving;
 }
 
@@ -94,4 +96,32 @@ it('keeps the password of the user that a static role had before it got a second
   const replaced = { 'static-role/app': { ...role, username: 'b', password: 'other', alternation } };
   const surviving = await kept('secret/ldap', 'static-role/app', replaced, { 'static-role/app': role });
   expect(surviving).toEqual({ 'static-role/app': { ...role, password: 'rotated' } });
+});
+
+it.each([
+  ['auth/passkey', 'user/ann', { handle: 'h' }, { passkeys: [{ id: 'new' }] }, { passkeys: [{ id: 'lost' }] }],
+  ['auth/scep', 'role/app', { salt: 's' }, { digest: 'new' }, { digest: 'leaked' }],
+  ['auth/cert', 'cert/app', { isAuthority: false }, { certificate: 'new', trusted: [2] }, { trusted: [1] }],
+])("%s keeps a replaced login credential, but not another client's", async (plugin, key, same, present, former) => {
+  const saved = { ...same, ...former, parameters: 'saved' };
+  const replaced = { ...same, ...present, parameters: 'present' };
+  const expected = { ...replaced, parameters: 'saved' };
+  expect(await kept(plugin, key, { [key]: replaced }, { [key]: saved })).toEqual({ [key]: expected });
+  const other = { ...replaced, handle: 'other', salt: 'other', isAuthority: true };
+  expect(await kept(plugin, key, { [key]: other }, { [key]: saved })).toEqual({ [key]: saved });
+});
+
+it.each([
+  ['auth/cert', 'crls/list'],
+  ['auth/aws', 'roletag-denylist/tag'],
+  ['auth/aws', 'identity-accesslist/instance'],
+  ['auth/jwt', 'oidc-used/state'],
+  ['auth/kerberos', 'proof/ticket'],
+  ['auth/passkey', 'used/challenge'],
+])('%s keeps %s, which rejects logins', async (plugin, key) => {
+  expect(await kept(plugin, key, { [key]: 1 }, {})).toEqual({ [key]: 1 });
+});
+
+it('brings back no used invitation to register a passkey', async () => {
+  expect(await kept('auth/passkey', 'enrolment/code', {}, { 'enrolment/code': 'handle' })).toEqual({});
 });

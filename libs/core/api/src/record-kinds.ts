@@ -70,6 +70,10 @@ export interface RestoreContext {
   /** Finds a mount by its accessor or its uuid. That of a staged import is left out, since its source manages it. */
   readonly sharedMount: (id: string) => Promise<SharedMount | undefined>;
   readonly readToken: TokenReader;
+  /** Whether one side has an entity, or the one that it was merged into. */
+  readonly hasEntity: (state: Pick<ComparedView, 'getParsed'>, id: string) => Promise<boolean>;
+  /** Makes the restore incomplete, because it may give access back. The reason is a clause, and names no object. */
+  readonly addUnknown: (reason: string) => void;
 }
 
 export interface PartRecordKind extends RecordKind<Comparison, SearchedPartRecords, RestoreContext> {

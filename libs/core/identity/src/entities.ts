@@ -4,8 +4,10 @@ import type { Transaction } from '@coffer/storage';
 import { AliasIndex } from './alias-index.ts';
 import { indexExternalId } from './external-ids.ts';
 import { dropMember } from './group/members.ts';
-import type { ParsedReader } from './reader.ts';
+import type { ParsedReader, RecordWriter } from './reader.ts';
 import {
+  blockedLoginsKey,
+  encodeBlockedLogins,
   encodeEntity,
   encodeId,
   encodeIds,
@@ -60,10 +62,11 @@ export async function keepLinks(tx: Transaction, { id }: StoredEntity): Promise<
   for (const other of others) tx.put(linkedKey(other), encodeId(id));
 }
 
-/** Before a deletion: see `wasDisabledKey`. */
+/** Before a deletion: see `wasDisabledKey` and `blockedLoginsKey`. */
 export function keepDisabledState(tx: Transaction, entity: StoredEntity): void {
   if (!entity.disabled) return;
   for (const id of idsOfEntity(entity)) tx.put(wasDisabledKey(id), encodeId(entity.id));
+  if (entity.aliases.length > 0) tx.put(blockedLoginsKey(entity.id), encodeBlockedLogins(entity));
 }
 
 async function byIndex(
@@ -130,7 +133,7 @@ export function putLoginMetadata(tx: Transaction, entity: StoredEntity, alias: S
 
 /** Notes the groups of an entity, and nothing else of it. @param granted those whose present alias names it */
 export function putGroupIds(
-  tx: Transaction,
+  tx: RecordWriter,
   entity: StoredEntity,
   groupIds: readonly string[],
   granted: readonly StoredGroup[] = [],

@@ -1,5 +1,5 @@
 import type { MaybePromise } from '@coffer/kernel';
-import type { Reader } from '@coffer/storage';
+import type { Reader, Transaction } from '@coffer/storage';
 
 /** What both a transaction and the store can answer. */
 export interface ParsedReader {
@@ -8,3 +8,6 @@ export interface ParsedReader {
 
 /** The same, for who looks through indexes. */
 export type IndexReader = ParsedReader & Pick<Reader, 'keys' | 'list'>;
+
+/** A transaction, or the state that a restore is about to install. */
+export type RecordWriter = ParsedReader & Pick<Transaction, 'put' | 'delete'>;

@@ -9,14 +9,15 @@ import {
   settingsAt,
 } from '@coffer/sdk';
 import type { LostObject, LostRecord } from '@coffer/sdk';
+import { keepEntityRemoval, keepGroupRemoval } from './group/kept-removals.ts';
 import { GROUP_RECORDS, groupKey } from './group/records.ts';
 import type { StoredGroup } from './group/records.ts';
-import { entityKey } from './records.ts';
+import { BLOCKED_LOGINS, entityKey } from './records.ts';
 import type { StoredEntity } from './records.ts';
 
 const INDEXES = [
   ...['entity', 'group'].flatMap((kind) => ['name', 'id', 'count', 'alias', 'alias-name'].map((by) => `${kind}-${by}`)),
-  ...['entity-external', 'member-count', 'subgroup', 'gone', 'linked', 'was-disabled', 'oidc/rotation', 'scim/renewal'],
+  ...['entity-external', 'member-count', 'gone', 'linked', 'was-disabled', 'oidc/rotation', 'scim/renewal'],
 ];
 
 /** `name`, `alias` and `alias-name` are the indexes of old data, until its migration. */
@@ -109,7 +110,9 @@ export const identityRecordKinds: PartRecordKinds = {
     describe: async (record) => lostNamed('group', record, ...(await lostVersions<StoredGroup>(record))),
     search: metadataOf('group'),
   },
-  'sys/identity/member/': { describe: lostMember },
+  'sys/identity/member/': { keep: keepEntityRemoval, keepInDoubt: keepEntityRemoval, describe: lostMember },
+  'sys/identity/subgroup/': { ...DERIVED, keep: keepGroupRemoval, keepInDoubt: keepGroupRemoval },
+  [BLOCKED_LOGINS]: DERIVED,
   'sys/identity/oidc/client/': {
     search: {
       holders: ({ view, prefix, namespace }) =>

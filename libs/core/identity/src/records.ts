@@ -80,6 +80,20 @@ export const linkedKey = (id: string): string => `${placeOfId(id)}sys/identity/l
 /** Marks an entity that was deleted while disabled, so that a restore brings it back disabled. */
 export const wasDisabledKey = (id: string): string => `${placeOfId(id)}sys/identity/was-disabled/${id}`;
 
+export const BLOCKED_LOGINS = 'sys/identity/blocked-logins/';
+/** Holds the aliases of such an entity, so that a restore blocks them even if its snapshot lacks them. */
+export const blockedLoginsKey = (id: string): string => placeOfId(id) + BLOCKED_LOGINS + id;
+
+/** The record at `blockedLoginsKey`. */
+export interface BlockedLogins extends Pick<StoredEntity, 'name'> {
+  readonly aliases: readonly Pick<StoredAlias, 'id' | 'mountAccessor' | 'name'>[];
+}
+
+export function encodeBlockedLogins(entity: StoredEntity): Uint8Array {
+  const aliases = entity.aliases.map(({ id, mountAccessor, name }) => ({ id, mountAccessor, name }));
+  return encodeJson({ name: entity.name, aliases } satisfies BlockedLogins);
+}
+
 const encoder = new TextEncoder();
 
 export const encodeEntity = (entity: StoredEntity): Uint8Array => encodeJson(entity);

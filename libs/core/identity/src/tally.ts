@@ -1,6 +1,5 @@
 import { encodeJson, parseFrozen } from '@coffer/core-records';
-import type { Transaction } from '@coffer/storage';
-import type { IndexReader } from './reader.ts';
+import type { IndexReader, RecordWriter } from './reader.ts';
 
 const parseNumbers = (bytes: Uint8Array): readonly number[] => parseFrozen(bytes) as readonly number[];
 
@@ -14,7 +13,7 @@ const sums = (one: readonly number[], other: readonly number[]): readonly number
  * @param prefix of the tally; ends with `/`
  */
 export async function addToTally(
-  tx: Transaction,
+  tx: RecordWriter,
   prefix: string,
   id: string,
   numbers: readonly number[],

@@ -1,6 +1,7 @@
 import type { PartRecordKinds, SearchedPartRecords } from '@coffer/core-api';
 import { DERIVED, ROLLED_BACK } from '@coffer/sdk';
 import type { ValueHolder } from '@coffer/sdk';
+import { keepDestruction, keepKey } from './kept-keys.ts';
 
 interface ProviderMethods {
   readonly providerMethods?: readonly { readonly id: string; readonly type: string }[];
@@ -15,7 +16,7 @@ async function* providersIn({ view, prefix, namespace }: SearchedPartRecords): A
 export const mfaRecordKinds: PartRecordKinds = {
   'sys/mfa/config/': { search: { holders: providersIn } },
   'sys/mfa/gone/': ROLLED_BACK,
-  'sys/mfa/key/': ROLLED_BACK,
+  'sys/mfa/key/': { keep: keepKey, keepInDoubt: keepDestruction },
   'sys/mfa/waiting/': ROLLED_BACK,
   'sys/mfa/waiting-end/': DERIVED,
 };

@@ -21,10 +21,11 @@ export class ComparedStates {
     this.decrypt = decrypt;
   }
 
-  /** Whether both sites have the same value, though they wrote it apart. */
+  /** Whether both sites have the same value, though they wrote it apart. A restore may remove it from both. */
   async isEqual(key: string): Promise<boolean> {
     const [replaced, surviving] = [await this.barrier.get(key), await this.surviving(key)];
-    return replaced !== undefined && surviving !== undefined && Buffer.compare(replaced, surviving) === 0;
+    if (replaced === undefined || surviving === undefined) return replaced === surviving;
+    return Buffer.compare(replaced, surviving) === 0;
   }
 
   /** The same objects for the same storage prefix, so that describers can cache by them. */

@@ -38,7 +38,7 @@ const serviceToken = (accessor: string, saltedTokenId: string): LostObject => ({
   repeat: { method: 'POST', path: 'revoke-accessor', body: { accessor } },
 });
 
-const disabledEntity = (id: string, name: string): LostObject => ({
+export const disabledEntity = (id: string, name: string): LostObject => ({
   type: 'entity',
   name,
   change: 'disabled',

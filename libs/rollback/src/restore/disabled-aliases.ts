@@ -1,19 +1,30 @@
 /* A disabled entity blocks only the logins of its aliases, so a restore gives it those that it has got since. */
 import { mountRecordKey } from '@coffer/core-mounts';
-import { entitiesByAlias, entityAliases, entityOfToken } from '@coffer/core-parts';
+import {
+  BLOCKED_LOGINS,
+  entitiesByAlias,
+  entityAliases,
+  entityKey,
+  entityOfToken,
+  wasDeletedByDirectory,
+} from '@coffer/core-parts';
+import type { BlockedLogins } from '@coffer/core-parts';
 import { isRecordOf, namespaceIdOf } from '@coffer/core-records';
-import type { LostObject } from '@coffer/sdk';
+import { prefixOf } from '@coffer/core-router';
+import type { ComparedView, LostObject } from '@coffer/sdk';
 import type { ComparedStates } from '../comparison/compared-states.ts';
+import type { Difference } from '../comparison/differences.ts';
 import { inTurns } from '../comparison/in-turns.ts';
 import type { PresentState } from '../comparison/present-state.ts';
 import type { RecordDescriber } from '../comparison/record-describer.ts';
-import { wasDisabled } from './deleted-entities.ts';
+import { disabledEntity, wasDisabled } from './deleted-entities.ts';
 import type { Found } from './deleted-entities.ts';
+import { withNewEntity } from './restore-requests.ts';
 
-interface Alias {
-  readonly name: string;
-  readonly mountAccessor: string;
-}
+type Alias = BlockedLogins['aliases'][number];
+
+/** Stands for a record that neither state has. */
+const ABSENT: Difference = { isInReplaced: false, surviving: undefined, isFromBeforeFork: false };
 
 const disabledAlias = ({ name, mountAccessor }: Alias, entityId: string): LostObject => {
   const body = { name, mount_accessor: mountAccessor, canonical_id: entityId };
@@ -28,21 +39,29 @@ const disabledAlias = ({ name, mountAccessor }: Alias, entityId: string): LostOb
   };
 };
 
+async function holdersOf(
+  state: ComparedView,
+  namespaceId: string,
+  { name, mountAccessor }: Alias,
+): ReturnType<typeof entitiesByAlias> {
+  const isSame = (alias: Alias): boolean => alias.mountAccessor === mountAccessor && alias.name === name;
+  const candidates = await entitiesByAlias(state, namespaceId, mountAccessor, name);
+  return candidates.filter(({ aliases }) => aliases.some(isSame));
+}
+
 /** Whether the snapshot would accept a login with this alias, even after its entities have been disabled again. */
 async function isUnblocked(
   present: PresentState,
   states: ComparedStates,
   describer: RecordDescriber,
   namespaceId: string,
-  { name, mountAccessor }: Alias,
+  alias: Alias,
 ): Promise<boolean> {
   const { replaced, surviving } = states.views('');
-  const mount = present.mounts.values().find(({ accessor }) => accessor === mountAccessor);
+  const mount = present.mounts.values().find(({ accessor }) => accessor === alias.mountAccessor);
   if (mount && !(await surviving.getJson(mountRecordKey(mount)))) return describer.hasPredecessor(mount);
-  for (const holder of await entitiesByAlias(surviving, namespaceId, mountAccessor, name)) {
-    const hasAlias = holder.aliases.some((alias) => alias.mountAccessor === mountAccessor && alias.name === name);
-    if (hasAlias && (holder.disabled || (await wasDisabled(replaced, holder.id)))) return false;
-  }
+  for (const holder of await holdersOf(surviving, namespaceId, alias))
+    if (holder.disabled || (await wasDisabled(replaced, holder.id))) return false;
   return true;
 }
 
@@ -64,6 +83,55 @@ export async function* aliasesOfDisabledEntities(
       const key = entityAliases.idKey(namespaceId, alias.id);
       const difference = states.differences.get(key) ?? ofEntity;
       yield { object: disabledAlias(alias, id), place: await describer.locate(recordKey), key, difference };
+    }
+  }
+}
+
+/** Whether another entity of the present state decides on the logins of the snapshot's user with this alias. */
+async function hasNextEntity(
+  present: PresentState,
+  states: ComparedStates,
+  namespaceId: string,
+  alias: Alias,
+): Promise<boolean> {
+  const { replaced } = states.views('');
+  const holders = await holdersOf(replaced, namespaceId, alias);
+  if (holders.length === 0) return false;
+  if (holders.some(({ disabled }) => disabled)) return true;
+  const entry = present.mounts.values().find(({ accessor }) => accessor === alias.mountAccessor);
+  const type = await present.typeOf(entry);
+  if (!entry || !type) return true;
+  // After the deletion of a user, the name is that of another person.
+  const mount = { entry, type, prefix: prefixOf(entry) };
+  const user = { type: 'user', name: alias.name } as const;
+  const deletion = await present.services.tokens.withdrawals.deletionOf(replaced, mount, user);
+  return !deletion || !states.differences.has(deletion.key);
+}
+
+/** As `aliasesOfDisabledEntities`, for entities that were then deleted. It also creates one that the snapshot lacks. */
+export async function* aliasesOfDeletedEntities(
+  present: PresentState,
+  states: ComparedStates,
+  describer: RecordDescriber,
+): AsyncGenerator<Found> {
+  const { replaced, surviving } = states.views('');
+  for await (const recordKey of inTurns(states.differences.keys())) {
+    const blocked = isRecordOf(recordKey, BLOCKED_LOGINS) && (await replaced.getJson<BlockedLogins>(recordKey));
+    if (!blocked || (await states.isEqual(recordKey))) continue;
+    const id = recordKey.slice(recordKey.lastIndexOf('/') + 1);
+    // The records that block a directory's former users are kept.
+    if ((await entityOfToken(replaced, id)) || (await wasDeletedByDirectory(replaced, id))) continue;
+    const namespaceId = namespaceIdOf(id);
+    const place = await describer.locate(recordKey);
+    let isMissing = (await entityOfToken(surviving, id)) === undefined;
+    for (const alias of blocked.aliases) {
+      if (!(await isUnblocked(present, states, describer, namespaceId, alias))) continue;
+      if (await hasNextEntity(present, states, namespaceId, alias)) continue;
+      const entity = isMissing && (await withNewEntity(disabledEntity(id, blocked.name), surviving));
+      if (entity) yield { object: entity, place, key: entityKey(id), difference: ABSENT };
+      isMissing = false;
+      const key = entityAliases.idKey(namespaceId, alias.id);
+      yield { object: disabledAlias(alias, id), place, key, difference: states.differences.get(key) ?? ABSENT };
     }
   }
 }

@@ -1,7 +1,7 @@
 /* The token of a restore's caller stays valid, since every token of the snapshot may have been revoked since. */
 import type { LiveMount, MountEntry, TokenEntry } from '@coffer/core-api';
 import { mountOfRecord } from '@coffer/core-mounts';
-import { entityOfToken } from '@coffer/core-parts';
+import { entityOfToken, membershipOf } from '@coffer/core-parts';
 import type { PartServices } from '@coffer/core-parts';
 import { prefixOf } from '@coffer/core-router';
 import type { LostObject } from '@coffer/sdk';
@@ -13,6 +13,9 @@ import type { RestoredStates } from './restored-states.ts';
 const WAY_OUT = 'Log in again, or run "operator generate-root".';
 const DISABLED =
   'Your entity is disabled in the snapshot. Have another operator enable it, or run "operator generate-root".';
+const LEFT_GROUP =
+  'You have left a group since the snapshot, and stay out of it. If you lack its rights, have another operator add ' +
+  'you again, or run "operator generate-root".';
 
 interface Comparison {
   readonly services: PartServices;
@@ -45,12 +48,27 @@ async function missingOwner(comparison: Comparison, token: TokenEntry): Promise<
   return mount && missingIssuer(comparison, token, mount);
 }
 
+/** Counts the groups that the caller is in, directly or not, in the surviving state as it is so far. */
+export async function groupCountOfCaller({ services, states }: Comparison, accessor: string): Promise<number> {
+  const { surviving } = states.views('');
+  const caller = await services.tokens.byAccessor(accessor);
+  const entity = caller?.entityId ? await entityOfToken(surviving, caller.entityId) : undefined;
+  if (!entity) return 0;
+  const { direct, inherited } = await membershipOf(surviving, entity);
+  return direct.length + inherited.length;
+}
+
 /**
  * Keeps the caller's token valid, with the ancestors that it ends with.
  *
- * @returns a warning if the token cannot be kept
+ * @param savedGroupCount what `groupCountOfCaller` returned before the keepers ran
+ * @returns a warning if the token cannot be kept, or may lack rights that the snapshot gives it
  */
-export async function keepCaller(comparison: Comparison, accessor: string): Promise<string | undefined> {
+export async function keepCaller(
+  comparison: Comparison,
+  accessor: string,
+  savedGroupCount = 0,
+): Promise<string | undefined> {
   const { services, states } = comparison;
   const caller = await services.tokens.byAccessor(accessor);
   if (!caller) return undefined;
@@ -62,5 +80,6 @@ export async function keepCaller(comparison: Comparison, accessor: string): Prom
     if (missing) return `Your token has ended, because the snapshot lacks its ${missing}. ${WAY_OUT}`;
   }
   for (const token of tokens) await addToken(services, states, token);
-  return undefined;
+  const groupCount = await groupCountOfCaller(comparison, accessor);
+  return groupCount < savedGroupCount ? LEFT_GROUP : undefined;
 }

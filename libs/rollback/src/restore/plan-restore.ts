@@ -18,9 +18,9 @@ import type { StoredObject } from '../failback/stored-report.ts';
 import type { RollbackDeps } from '../rollback-deps.ts';
 import { accessOfDeletedEntities } from './deleted-entities.ts';
 import type { Found } from './deleted-entities.ts';
-import { aliasesOfDisabledEntities } from './disabled-aliases.ts';
+import { aliasesOfDeletedEntities, aliasesOfDisabledEntities } from './disabled-aliases.ts';
 import { expiryOf } from './expiry-of.ts';
-import { keepCaller } from './kept-caller.ts';
+import { groupCountOfCaller, keepCaller } from './kept-caller.ts';
 import { keepRetention } from './kept-retention.ts';
 import { LeftoverWriter } from './leftover-writer.ts';
 import { applyLostRenewals } from './lost-renewals.ts';
@@ -57,7 +57,7 @@ export interface RestorePlan {
   readonly revocations: StoredObject[];
   /** What is rolled back, not repeated, left in other systems, or unknown. */
   readonly summary: UndoneSummary;
-  /** Why the caller's token is not kept. */
+  /** Why the caller's token is not kept, or may lack rights. */
   callerWarning?: string | undefined;
 }
 
@@ -105,13 +105,15 @@ class Planner {
   async #keep(): Promise<void> {
     const { deps, restore, present, states } = this.#comparison;
     const { services } = present;
-    const { callerAccessor } = restore.snapshot;
-    const { kept, hasFailed } = await runKeepers(this.#comparison);
+    const { summary } = this.#plan;
+    const accessor = hasPlan(restore) ? restore.snapshot.callerAccessor : undefined;
+    const ofCaller = { services, states, describe: this.#describe };
+    const groupCount = accessor ? await groupCountOfCaller(ofCaller, accessor).catch(this.#noteUnreadable) : undefined;
+    const { kept, hasFailed } = await runKeepers(this.#comparison, (reason) => summary.addUnknown(reason));
     this.#plan.kept = kept;
-    if (hasFailed) this.#plan.summary.addUnknown(UNREADABLE);
+    if (hasFailed) summary.addUnknown(UNREADABLE);
     await applyLostRenewals(deps.barrier, states).catch(this.#noteUnreadable);
-    if (hasPlan(restore) && callerAccessor)
-      this.#plan.callerWarning = await keepCaller({ services, states, describe: this.#describe }, callerAccessor);
+    if (accessor) this.#plan.callerWarning = await keepCaller(ofCaller, accessor, groupCount);
     await addTokensOfLeases(services, states).catch(this.#noteUnreadable);
   }
 
@@ -173,7 +175,7 @@ class Planner {
   /** Adds the access that comes back with an entity's record, though no record of its own differs. */
   async #reportAccessOfEntities(isLate: () => boolean): Promise<void> {
     const { present, states, describer } = this.#comparison;
-    for (const find of [accessOfDeletedEntities, aliasesOfDisabledEntities])
+    for (const find of [accessOfDeletedEntities, aliasesOfDisabledEntities, aliasesOfDeletedEntities])
       for await (const found of find(present, states, describer)) {
         await this.#addFinding(found);
         if (isLate()) return;

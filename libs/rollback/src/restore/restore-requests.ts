@@ -3,11 +3,11 @@
  * an operator decides. A restored state serves nobody until they are done.
  */
 import { hasNamespaceIn } from '@coffer/core-namespaces';
-import { entityByName, entityOfToken } from '@coffer/core-parts';
+import { entityByName } from '@coffer/core-parts';
 import { namespaceIdOf } from '@coffer/core-records';
 import { BATCH_KEY_TYPE } from '@coffer/core-tokens';
 import { keepPresent } from '@coffer/sdk';
-import type { LostObject, ReadableView } from '@coffer/sdk';
+import type { ComparedView, LostObject, ReadableView } from '@coffer/sdk';
 import type { RestoredStates } from './restored-states.ts';
 
 /** What the requests of one restore depend on. */
@@ -28,16 +28,18 @@ const DERIVATION_KEY: LostObject = {
   repeat: { method: 'POST', path: 'rotate/derivation-key' },
 };
 
-/** Creates a disabled entity that the snapshot lacks. Its aliases follow: see `aliasesOfDisabledEntities`. */
-async function withNewEntity(object: LostObject, { states }: RestoreFacts): Promise<LostObject | undefined> {
-  const { replaced, surviving } = states.views('');
+/**
+ * Creates a disabled entity that the snapshot lacks. Its aliases follow: see `aliasesOfDisabledEntities`.
+ *
+ * @returns undefined if the snapshot lacks its namespace, too
+ */
+export async function withNewEntity(object: LostObject, surviving: ComparedView): Promise<LostObject | undefined> {
   const id = String(object.details?.id);
   const namespaceId = namespaceIdOf(id);
-  const entity = await entityOfToken(replaced, id);
-  if (!entity || !(await hasNamespaceIn(surviving, namespaceId))) return undefined;
-  const isNameTaken = (await entityByName(surviving, namespaceId, entity.name)) !== undefined;
+  if (!(await hasNamespaceIn(surviving, namespaceId))) return undefined;
+  const isNameTaken = (await entityByName(surviving, namespaceId, object.name)) !== undefined;
   const [uuid] = id.split('.');
-  const body = { id: uuid, name: isNameTaken ? undefined : entity.name, disabled: true };
+  const body = { id: uuid, name: isNameTaken ? undefined : object.name, disabled: true };
   return { ...object, repeat: { method: 'POST', path: 'entity/import', body }, resolvedBy: { member: 'disabled' } };
 }
 
@@ -54,5 +56,5 @@ export async function withRestoreRequest(
     return undefined;
   }
   const isNewDisabledEntity = object.type === 'entity' && object.change === 'disabled' && !object.repeat;
-  return isNewDisabledEntity ? withNewEntity(object, facts) : object;
+  return isNewDisabledEntity ? withNewEntity(object, facts.states.views('').surviving) : object;
 }

@@ -2,6 +2,7 @@
 import type { RestoreContext, SharedMount } from '@coffer/core-api';
 import { storagePrefixOf, tasksIn } from '@coffer/core-mounts';
 import { hasNamespaceIn } from '@coffer/core-namespaces';
+import { entityOfToken } from '@coffer/core-parts';
 import { ReadOnlyMountView, isStaged, namespaceIdOfKey } from '@coffer/core-records';
 import { prefixOf } from '@coffer/core-router';
 import { AssertionFailure, assert } from '@coffer/kernel';
@@ -14,7 +15,11 @@ import type { RestoreComparison } from './restore-comparison.ts';
 /** Something that a restore keeps, with the paths of its namespace and its mount. */
 export type KeptEntry = KeptObject & Readonly<Record<'namespace' | 'mount', string>>;
 
-function contextOf({ deps, present, states, describer }: RestoreComparison): RestoreContext {
+type AddUnknown = RestoreContext['addUnknown'];
+
+const hasEntity: RestoreContext['hasEntity'] = async (state, id) => (await entityOfToken(state, id)) !== undefined;
+
+function contextOf({ deps, present, states, describer }: RestoreComparison, addUnknown: AddUnknown): RestoreContext {
   const sharedMount = async (id: string): Promise<SharedMount | undefined> => {
     const entries = describer.sharedEntries(id);
     if (!entries || isStaged(entries.replaced)) return undefined;
@@ -30,7 +35,7 @@ function contextOf({ deps, present, states, describer }: RestoreComparison): Res
       surviving: states.writable(root),
     };
   };
-  return { sharedMount, readToken };
+  return { sharedMount, readToken, hasEntity, addUnknown };
 }
 
 /** Runs the keeper of one record, if it has one and the snapshot has its mount or namespace. */
@@ -61,8 +66,9 @@ async function keep(comparison: RestoreComparison, context: RestoreContext, key:
 /** It goes on after a failure, because one damaged record must not cost the others. */
 export async function runKeepers(
   comparison: RestoreComparison,
+  addUnknown: AddUnknown,
 ): Promise<{ readonly kept: readonly KeptEntry[]; readonly hasFailed: boolean }> {
-  const context = contextOf(comparison);
+  const context = contextOf(comparison, addUnknown);
   const kept: KeptEntry[] = [];
   let hasFailed = false;
   for await (const key of inTurns(comparison.states.differences.keys()))

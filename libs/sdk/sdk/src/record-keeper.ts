@@ -54,6 +54,11 @@ export async function keepWithdrawal(record: DifferingRecord): Promise<void> {
   if (record.isDescendant) await keepPresent(record);
 }
 
+/** Keeps a single-use record deleted, such as an invitation. Another history may never have had it. */
+export async function keepDeletion({ key, replaced, surviving, isDescendant }: DifferingRecord): Promise<void> {
+  if (isDescendant && !(await replaced.get(key))) surviving.delete(key);
+}
+
 /**
  * Stores the snapshot's JSON record with some members of the present one.
  *

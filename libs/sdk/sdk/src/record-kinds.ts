@@ -3,7 +3,7 @@
  * and in the search for a leaked value. A record that no declaration covers fails `record-kinds.spec.ts` of the server.
  */
 import type { CredentialFinder, LostRecordDescriber } from './lost-writes.ts';
-import { keepPresent } from './record-keeper.ts';
+import { keepPresent, keepWithdrawal } from './record-keeper.ts';
 import type { RecordKeeper } from './record-keeper.ts';
 import { settingsAt } from './value-search.ts';
 import type { SearchedRecords, ValueSearch } from './value-search.ts';
@@ -44,6 +44,8 @@ export const DERIVED = { describe: null } as const satisfies RecordKind;
 export const DERIVED_BULK = { describe: null, isBulk: true } as const satisfies RecordKind;
 /** Derived data that follows another system, such as the name of a leased user. A restore keeps it as it is now. */
 export const DERIVED_KEPT = { describe: null, keep: keepPresent } as const satisfies RecordKind;
+/** A record that rejects logins, such as a revocation list or the mark of a used proof. A restore keeps it. */
+export const LOGIN_BLOCK = { keep: keepWithdrawal } as const satisfies RecordKind;
 /** A record that a restore simply rolls back. A report lists it for review. */
 export const ROLLED_BACK = {} as const satisfies RecordKind;
 /** Declare it for the prefix `config`: settings that are stored under the paths by which they are written. */

@@ -3,7 +3,7 @@ import { EMPTY } from '@coffer/core-scheduler';
 import type { MaybePromise } from '@coffer/kernel';
 import type { Transaction } from '@coffer/storage';
 import { addToTally, readTally } from '../tally.ts';
-import type { IndexReader } from '../reader.ts';
+import type { IndexReader, RecordWriter } from '../reader.ts';
 
 const membersOf = (groupId: string): string => `${placeOfId(groupId)}sys/identity/member/${groupId}/`;
 const subgroupsOf = (groupId: string): string => `${placeOfId(groupId)}sys/identity/subgroup/${groupId}/`;
@@ -27,7 +27,7 @@ export function memberIds(
 }
 
 /** An operator's word: the group's own record counts it. */
-export function setMember(tx: Transaction, groupId: string, entityId: string, isMember: boolean): void {
+export function setMember(tx: RecordWriter, groupId: string, entityId: string, isMember: boolean): void {
   if (isMember) tx.put(membersOf(groupId) + entityId, EMPTY);
   else tx.delete(membersOf(groupId) + entityId);
 }
@@ -39,7 +39,7 @@ export async function addMember(tx: Transaction, groupId: string, entityId: stri
 }
 
 /** A login's word, or the entity is gone. */
-export async function dropMember(tx: Transaction, groupId: string, entityId: string): Promise<void> {
+export async function dropMember(tx: RecordWriter, groupId: string, entityId: string): Promise<void> {
   setMember(tx, groupId, entityId, false);
   await addToTally(tx, tallyOf(groupId), entityId, [-1, 1]);
 }
@@ -60,7 +60,7 @@ export function subgroupIds(reader: IndexReader, groupId: string): MaybePromise<
   return reader.list(subgroupsOf(groupId));
 }
 
-export function setSubgroup(tx: Transaction, groupId: string, subgroupId: string, isMember: boolean): void {
+export function setSubgroup(tx: RecordWriter, groupId: string, subgroupId: string, isMember: boolean): void {
   if (isMember) tx.put(subgroupsOf(groupId) + subgroupId, EMPTY);
   else tx.delete(subgroupsOf(groupId) + subgroupId);
 }

@@ -8,6 +8,7 @@ import type {
   SearchedRecords,
   ValueHolder,
 } from '@coffer/sdk';
+import { keepRoleId, keepRoleIdOwner } from './kept-role-id.ts';
 import { destroyedSecretIds, forgottenUpToMs, roleIds, roles, secretIdAccessors, secretIds } from './role.ts';
 import type { Role, SecretId } from './role.ts';
 
@@ -93,11 +94,12 @@ async function* secretIdsIn({ view }: SearchedRecords): AsyncGenerator<ValueHold
 /** See `EngineType.records`. */
 export const records: RecordKinds = {
   [roles.prefix]: {
+    keep: keepRoleId,
     describe: lostRole,
     search: settingsAt('role/'),
     credentials: ({ name, isNew }) => (isNew ? { text: `role ${name}` } : undefined),
   },
-  [roleIds.prefix]: DERIVED,
+  [roleIds.prefix]: { ...DERIVED, keep: keepRoleIdOwner },
   [destroyedSecretIds.prefix]: DERIVED,
   [forgottenUpToMs.key]: DERIVED,
   [secretIds.prefix]: { keep: keepUses, describe: lostUses, search: { isUnused: true, holders: secretIdsIn } },

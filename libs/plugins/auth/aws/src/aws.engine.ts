@@ -1,7 +1,7 @@
 import { ROOT_CREDENTIAL_RECORDS, rootAccessKey } from '@coffer/schedule';
 import {
   CONFIGURATION,
-  ROLLED_BACK,
+  LOGIN_BLOCK,
   configAccount,
   keepConfig,
   lostAccessRecord,
@@ -58,8 +58,8 @@ export class AwsMethod implements AuthMethodType<AwsMount> {
       })),
     },
     'role/': { describe: lostAccessRecord('role', 'role/'), search: settingsAt('role/') },
-    'identity-accesslist/': ROLLED_BACK,
-    'roletag-denylist/': ROLLED_BACK,
+    'identity-accesslist/': LOGIN_BLOCK,
+    'roletag-denylist/': LOGIN_BLOCK,
     ...ROOT_CREDENTIAL_RECORDS,
   };
   readonly paths = [

@@ -1,4 +1,4 @@
-import { CONFIGURATION, ROLLED_BACK, lostAccessRecord, settingsAt, storedGrants } from '@coffer/sdk';
+import { CONFIGURATION, LOGIN_BLOCK, lostAccessRecord, settingsAt, storedGrants } from '@coffer/sdk';
 import type {
   AuthMethodType,
   LoginRenewal,
@@ -14,6 +14,7 @@ import { certPath, certsPath } from './certs.path.ts';
 import { configPath } from './config.path.ts';
 import { bindingsOf, entries } from './entry.ts';
 import { importListPath } from './import.path.ts';
+import { keepClientCertificate } from './kept-certificate.ts';
 import { revocationListPath, listsPath } from './lists.path.ts';
 import { loginPath } from './login.path.ts';
 import { overdueCrls } from './overdue-crls.ts';
@@ -31,8 +32,12 @@ export class CertMethod implements AuthMethodType<CertLogins> {
   };
   readonly records: RecordKinds = {
     config: CONFIGURATION,
-    'cert/': { describe: lostAccessRecord('role', 'certs/'), search: settingsAt('certs/') },
-    'crls/': ROLLED_BACK,
+    'cert/': {
+      keep: keepClientCertificate,
+      describe: lostAccessRecord('role', 'certs/'),
+      search: settingsAt('certs/'),
+    },
+    'crls/': LOGIN_BLOCK,
   };
   readonly paths = [configPath, certsPath, certPath, listsPath, revocationListPath, importListPath, loginPath];
   readonly conditions = [overdueCrls];

@@ -1,4 +1,12 @@
-import { CONFIGURATION, ROLLED_BACK, lostAccessRecord, roleGrants, settingsAt, trustGrants } from '@coffer/sdk';
+import {
+  CONFIGURATION,
+  LOGIN_BLOCK,
+  ROLLED_BACK,
+  lostAccessRecord,
+  roleGrants,
+  settingsAt,
+  trustGrants,
+} from '@coffer/sdk';
 import type {
   AuthMethodType,
   ImportedLogin,
@@ -34,7 +42,7 @@ export class JwtMethod implements AuthMethodType<JwtMount> {
   readonly records: RecordKinds = {
     config: CONFIGURATION,
     'role/': { describe: lostAccessRecord('role', 'role/'), search: settingsAt('role/') },
-    'oidc-used/': ROLLED_BACK,
+    'oidc-used/': LOGIN_BLOCK,
     'oidc-arrived/': ROLLED_BACK,
   };
   readonly renewsLocally = true;

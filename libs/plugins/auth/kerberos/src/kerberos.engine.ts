@@ -1,4 +1,4 @@
-import { CONFIGURATION, ROLLED_BACK, configAccount, foldName, lostAccessRecord, settingsAt } from '@coffer/sdk';
+import { CONFIGURATION, LOGIN_BLOCK, configAccount, foldName, lostAccessRecord, settingsAt } from '@coffer/sdk';
 import type { AuthMethodType, MountContext, RecordKinds } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { configPath } from './config.path.ts';
@@ -20,7 +20,7 @@ export class KerberosMethod implements AuthMethodType<Kerberos> {
   readonly records: RecordKinds = {
     config: CONFIGURATION,
     'group/': { describe: lostAccessRecord('group'), search: settingsAt('groups/') },
-    'proof/': ROLLED_BACK,
+    'proof/': LOGIN_BLOCK,
   };
   readonly loginGrants = loginGrants;
   readonly paths = [configPath, directoryConfigPath, groupsPath, groupPath, loginPath];

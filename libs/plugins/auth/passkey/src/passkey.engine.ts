@@ -1,9 +1,10 @@
 import {
   CONFIGURATION,
   DERIVED,
-  ROLLED_BACK,
+  LOGIN_BLOCK,
   badRequest,
   foldName,
+  keepDeletion,
   lostAccessRecord,
   settingsAt,
   storedGrants,
@@ -14,6 +15,7 @@ import { configPath } from './config.path.ts';
 import { checkCeremony, configOf } from './config.ts';
 import type { Ceremony } from './config.ts';
 import { enrolmentPath } from './enrolment.path.ts';
+import { keepPasskeys } from './kept-passkeys.ts';
 import { loginOptionsPath, loginPath } from './login.path.ts';
 import { loginPage, registerPage } from './pages.path.ts';
 import { PasskeyMount } from './passkey-mount.ts';
@@ -31,10 +33,10 @@ export class PasskeyMethod implements AuthMethodType<PasskeyMount> {
   };
   readonly records: RecordKinds = {
     config: CONFIGURATION,
-    'user/': { describe: lostAccessRecord('user', 'users/'), search: settingsAt('users/') },
+    'user/': { keep: keepPasskeys, describe: lostAccessRecord('user', 'users/'), search: settingsAt('users/') },
     'handle/': DERIVED,
-    'used/': ROLLED_BACK,
-    'enrolment/': ROLLED_BACK,
+    'used/': LOGIN_BLOCK,
+    'enrolment/': { keep: keepDeletion },
   };
   readonly renewsLocally = true;
   readonly paths = [

@@ -1,8 +1,18 @@
-import { lostAccessRecord, roleGrants, settingsAt } from '@coffer/sdk';
-import type { AuthMethodType, JsonObject, MountContext, RecordKinds } from '@coffer/sdk';
+import { lostAccessRecord, putMerged, roleGrants, settingsAt } from '@coffer/sdk';
+import type { AuthMethodType, DifferingRecord, JsonObject, KeptObject, MountContext, RecordKinds } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { loginPath } from './login.path.ts';
 import { rolePath, roles, rolesPath } from './roles.path.ts';
+
+/** A restore keeps a replaced challenge. A role that was deleted and created again has another salt. */
+async function keepChallenge(record: DifferingRecord): Promise<KeptObject | undefined> {
+  const { name, replaced, surviving } = record;
+  const present = await roles.get(replaced, name);
+  const saved = await roles.get(surviving, name);
+  if (!present || saved?.salt !== present.salt) return undefined;
+  const isKept = await putMerged(record, { ...saved, digest: present.digest });
+  return isKept ? { type: 'challenge', name } : undefined;
+}
 
 /** Checks the challenges of SCEP requests. It has no user lockout: anybody could lock out all devices of a role. */
 @AuthMethod()
@@ -12,7 +22,7 @@ export class ScepMethod implements AuthMethodType<MountContext> {
     description: "role/<name> defines a challenge and its policies. Name this method in a PKI mount's config/scep.",
   };
   readonly records: RecordKinds = {
-    'role/': { describe: lostAccessRecord('role', 'role/'), search: settingsAt('role/') },
+    'role/': { keep: keepChallenge, describe: lostAccessRecord('role', 'role/'), search: settingsAt('role/') },
   };
   readonly paths = [rolesPath, rolePath, loginPath];
 

@@ -19,6 +19,8 @@ export interface User extends StoredPassword {
   readonly parameters: TokenParameters;
   /** See `deprecatedFields`. */
   readonly older?: readonly string[];
+  /** It tells this user from another one of the same name. Optional in stored records. */
+  readonly createdMs?: number | undefined;
 }
 
 /** Tells whether a user still has the same password; of its hash, which stays where it is. */

@@ -11,6 +11,7 @@ import type {
   RequestContext,
 } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
+import { keepPassword } from './kept-password.ts';
 import { loginPath } from './login.path.ts';
 import { printOf, userKey, users } from './user.ts';
 import type { User } from './user.ts';
@@ -44,8 +45,9 @@ export class UserpassMethod implements AuthMethodType<null> {
     description: 'Create users under users/. Clients authenticate at login/<name>. Usernames are case-insensitive.',
   };
   readonly records: RecordKinds = {
-    'user/': { describe: lostUser, search: settingsAt('users/') },
+    'user/': { keep: keepPassword, describe: lostUser, search: settingsAt('users/') },
     'outlier/': DERIVED,
+    'last-password/': DERIVED,
   };
   readonly renewsLocally = true;
   readonly paths = [usersPath, userPath, userPasswordPath, userPoliciesPath, importedUserPath, loginPath];

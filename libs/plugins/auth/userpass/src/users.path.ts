@@ -20,6 +20,7 @@ import {
   withNewerNames,
 } from '@coffer/sdk';
 import type { FieldValues, RequestContext, Response, TokenParameters } from '@coffer/sdk';
+import { noteLastPassword } from './kept-password.ts';
 import { COST, checkPasswordHash, costOf, passwordHash, passwordMatches } from './password.ts';
 import { printOf, putUser, userKey, users } from './user.ts';
 import type { StoredPassword, User } from './user.ts';
@@ -126,7 +127,8 @@ export const userPath = definePath('users/:username', {
       if (!password) throw badRequest('must provide either password or password_hash');
       const parameters = parametersOf(fields, before?.parameters);
       const older = deprecatedFields(fields, OLDER_TOKEN_NAMES, before?.older);
-      putUser(view, name, { ...before, ...password, parameters, older }, before);
+      const createdMs = before ? before.createdMs : context.nowMs;
+      putUser(view, name, { ...before, ...password, parameters, older, createdMs }, before);
     },
   },
   delete: {
@@ -135,7 +137,9 @@ export const userPath = definePath('users/:username', {
     handler: async (_: null, { username }, { view }): Promise<undefined> => {
       const name = userKey(username);
       try {
-        putUser(view, name, undefined, await users.get(view, name));
+        const user = await users.get(view, name);
+        if (user) noteLastPassword(view, name, user);
+        putUser(view, name, undefined, user);
       } catch (error) {
         if (!isCorrupt(error)) throw error;
         users.delete(view, name);
