@@ -249,12 +249,18 @@ export class CofferNode implements NodeOperations, NodeStatus {
         { ...target, transactor, comparison: { ...replication.deps, clock: this.#life.clockHold.clock }, role },
         snapshot,
       );
-    const restore = (): Promise<RestoreResult> => replication.keepingRole(knownFormat(snapshot.meta.Format), withRole);
+    const withCaution = (result: RestoreResult): RestoreResult => ({
+      ...result,
+      warning: [result.warning, caution].filter(Boolean).join(' '),
+    });
+    const format = knownFormat(snapshot.meta.Format);
+    if (!snapshot.install) return withCaution(await withRole(new Map(replication.restoredRole(format))));
+    const restore = (): Promise<RestoreResult> => replication.keepingRole(format, withRole);
     const result = await (cluster?.keepAuthority?.(restore) ?? restore());
     const wasSealed = this.#barrier.sealed;
     if (wasSealed) await cluster?.confirmRestored?.();
     await this.#replacement.served;
-    if (wasSealed) return { ...result, warning: [result.warning, caution].filter(Boolean).join(' ') };
+    if (wasSealed) return withCaution(result);
     if (!this.#life.current)
       return { isUsable: false, warning: 'The active node failed to load the restored data, and sealed. See its log.' };
     if (this.#life.window.isDataOld)

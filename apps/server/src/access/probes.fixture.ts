@@ -122,10 +122,10 @@ const upload =
     };
   };
 
-/** A node takes one restore at a time, so the two routes for it take turns from one ending to the next. */
-function everyOther(turn: 0 | 1, probe: Probe): Probe {
+/** A node takes one restore at a time, so the three routes for it take turns from one ending to the next. */
+function everyThird(turn: 0 | 1 | 2, probe: Probe): Probe {
   let runs = 0;
-  return (client) => (runs++ % 2 === turn ? probe(client) : Promise.resolve(() => Promise.resolve()));
+  return (client) => (runs++ % 3 === turn ? probe(client) : Promise.resolve(() => Promise.resolve()));
 }
 
 /** For a route that takes a root token, which ends only by revocation or by the seal. */
@@ -263,8 +263,9 @@ export const PROBES: Readonly<Record<string, Probe>> = {
   ),
   'sys/storage/raft/snapshot read': download('sys/storage/raft/snapshot'),
   'sys/internal/counters/activity/export read': download('sys/internal/counters/activity/export', { format: 'csv' }),
-  'sys/storage/raft/snapshot update': everyOther(0, upload('sys/storage/raft/snapshot')),
-  'sys/storage/raft/snapshot-force update': everyOther(1, upload('sys/storage/raft/snapshot-force')),
+  'sys/storage/raft/snapshot update': everyThird(0, upload('sys/storage/raft/snapshot')),
+  'sys/storage/raft/snapshot-force update': everyThird(1, upload('sys/storage/raft/snapshot-force')),
+  'sys/storage/raft/snapshot-dry-run update': everyThird(2, upload('sys/storage/raft/snapshot-dry-run')),
   'sys/secrets/recover update': upload('sys/secrets/recover?path=test-kv/known&to=test-kv/recovered'),
   'sys/import-job/snapshot update': withRootToken(upload('sys/import-job/snapshot')),
   'sys/import-job/verify-audit-log update': withRootToken(upload('sys/import-job/verify-audit-log')),

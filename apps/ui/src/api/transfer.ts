@@ -15,6 +15,12 @@ interface UploadOptions extends TransferOptions {
   readonly query: Readonly<Record<string, string>>;
 }
 
+/** The response to an upload. */
+export interface Uploaded {
+  readonly data: unknown;
+  readonly warnings: readonly string[];
+}
+
 /** An answer that may be large. The browser keeps it on its disk. @throws ApiError; the signal's reason */
 export async function receive(
   path: string,
@@ -42,10 +48,9 @@ export async function receive(
 /**
  * Sends a file as it is. By the older way to ask, since `fetch` does not say how much has gone.
  *
- * @returns the server's warnings
  * @throws ApiError; the signal's reason
  */
-export const send = (path: string, file: Blob, options: UploadOptions): Promise<readonly string[]> =>
+export const send = (path: string, file: Blob, options: UploadOptions): Promise<Uploaded> =>
   withStepUp(`update ${path}`, (headers) =>
     whileSignedIn(path, false, () => upload(path, file, { ...sessionHeaders(), ...headers }, options)),
   );
@@ -55,7 +60,7 @@ function upload(
   file: Blob,
   headers: Readonly<Record<string, string>>,
   { signal, progress, query }: UploadOptions,
-): Promise<readonly string[]> {
+): Promise<Uploaded> {
   return new Promise((resolve, reject) => {
     const request = new XMLHttpRequest();
     const sentHalf = sessionHalf();
@@ -67,7 +72,7 @@ function upload(
     request.onload = () => {
       const end = request.getResponseHeader(END_HEADER);
       if (end !== null) reject(recordEnd(sentHalf, end));
-      else if (request.status < 300) resolve(warningsOf(request));
+      else if (request.status < 300) resolve(responseOf(request));
       else reject(failureOf(request.status, request.responseText, request.statusText));
     };
     request.onerror = () => reject(new ApiError(0, 'no response'));
@@ -77,8 +82,9 @@ function upload(
   });
 }
 
-function warningsOf(request: XMLHttpRequest): readonly string[] {
+function responseOf(request: XMLHttpRequest): Uploaded {
   const isJson = request.status === 200 && request.getResponseHeader('content-type')?.includes('json');
-  const { warnings } = (isJson ? JSON.parse(request.responseText) : {}) as { readonly warnings?: string[] | null };
-  return [headerWarnings(request.getResponseHeader('x-coffer-warning')), warnings ?? []].flat();
+  const body = (isJson ? JSON.parse(request.responseText) : {}) as { data?: unknown; warnings?: string[] | null };
+  const warnings = [headerWarnings(request.getResponseHeader('x-coffer-warning')), body.warnings ?? []].flat();
+  return { data: body.data, warnings };
 }

@@ -243,6 +243,7 @@ export interface Responses {
   'POST sys/secrets/revoke-former/{path}': SysWriteSecretsRevokeFormerByPathResult;
   'POST sys/secrets/rotate/{path}': SysWriteSecretsRotateByPathResult;
   'POST sys/secrets/rotations/{path}': SysWriteSecretsRotationsByPathResult | undefined;
+  'POST sys/storage/raft/snapshot-dry-run': SysWriteStorageRaftSnapshotDryRunResult;
   'POST sys/storage/raft/verify': SysReadStorageRaftVerifyResult;
   'POST sys/sync/destinations/{type}/{name}/associations/preview': SysWriteSyncDestinationsByTypeByNameAssociationsPreviewResult;
   'POST sys/unseal': SysReadSealStatusResult;
@@ -3550,6 +3551,27 @@ type SysWriteSecretsRotateByPathResult = Envelope & {
 type SysWriteSecretsRotationsByPathResult = Envelope & {
   readonly data: { readonly secret: string } | null;
   readonly auth: null;
+};
+
+type SysWriteStorageRaftSnapshotDryRunResult = Envelope & {
+  readonly data: {
+    readonly complete: boolean;
+    readonly kept: Readonly<Record<string, number>>;
+    readonly repeated: Readonly<Record<string, number>>;
+    readonly not_repeated: Readonly<Record<string, number>>;
+    readonly objects: readonly {
+      readonly outcome: 'kept' | 'repeated' | 'not_repeated' | 'rolled_back' | 'left_behind';
+      readonly kind: string;
+      readonly namespace: string;
+      readonly mount: string;
+      readonly name: string;
+      readonly details?: Readonly<Record<string, unknown>>;
+      readonly remedy?: string;
+    }[];
+    readonly omitted_count: number;
+    readonly usable: boolean;
+    readonly warning: string;
+  };
 };
 
 type SysWriteSyncDestinationsByTypeByNameAssociationsPreviewResult = Envelope & {

@@ -24,6 +24,7 @@ export * from './cluster/raft-status.path.ts';
 export * from './cluster/raft-verify.path.ts';
 export * from './cluster/raft.path.ts';
 export * from './cluster/raft-snapshot.path.ts';
+export * from './cluster/restore-preview.ts';
 export * from './cluster/snapshot-auto.path.ts';
 export { azureCloudOf, containerUrl } from './cluster/snapshot-azure-target.ts';
 export type { AzureTarget } from './cluster/snapshot-azure-target.ts';

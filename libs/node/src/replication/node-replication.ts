@@ -283,15 +283,17 @@ export class NodeReplication {
   keepingRole<T>(snapshotFormat: number, restore: (role: ReadonlyMap<string, Uint8Array>) => Promise<T>): Promise<T> {
     return this.#whileReplacing(() => {
       if (!this.isWritable) throw badRequest('this cluster is no longer a DR primary');
-      return restore(new Map(this.#records.site ? this.#restoredRole(snapshotFormat) : []));
+      return restore(new Map(this.restoredRole(snapshotFormat)));
     });
   }
 
-  #restoredRole(snapshotFormat: number): readonly [string, Uint8Array][] {
+  /** Returns the replication records for a restored state, in plaintext; none if this one was never replicated. */
+  restoredRole(snapshotFormat: number): readonly [string, Uint8Array][] {
     const { raft, random, formats } = this.deps;
     const { site, set } = this.#records;
+    if (!site) return [];
     const values: [string, Uint8Array][] = [
-      [SITE_KEY, encodeJson(site?.mode === 'primary' ? { ...site, followers: [], epoch: undefined } : site)],
+      [SITE_KEY, encodeJson(site.mode === 'primary' ? { ...site, followers: [], epoch: undefined } : site)],
     ];
     if (set) {
       const moment = { timelineId: random.uuid(), index: raft.appliedIndex() };

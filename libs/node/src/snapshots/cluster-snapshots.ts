@@ -217,6 +217,7 @@ export class ClusterSnapshots implements NodeSnapshots {
       takeOver = false,
       skipSealCheck = false,
       repeatRevocations = true,
+      isDryRun = false,
       callerAccessor,
     }: RestoreOptions = {},
   ): Promise<RestoreResult> {
@@ -224,7 +225,7 @@ export class ClusterSnapshots implements NodeSnapshots {
       throw badRequest(
         'take_over: a cluster in quarantine cannot take over. Leave it out, and run "operator raft snapshot release-hold"',
       );
-    if (this.#restoring) throw badRequest('another snapshot is being restored');
+    if (this.#restoring) throw badRequest('another snapshot is being restored, or checked in a dry run');
     this.#restoring = true;
     const { folder, log, raft, random, restoring } = this.#deps;
     try {
@@ -241,7 +242,14 @@ export class ClusterSnapshots implements NodeSnapshots {
       const marks: StateRecord[] = [RESTORE_MARK, [DECRYPTION_DUE_KEY, EMPTY]];
       if (isHeld) marks.push([RESTORE_HOLD_KEY, EMPTY]);
       if (awaitsTakeover) marks.push([TAKEOVER_PENDING_KEY, EMPTY]);
-      log.warn('restoring a snapshot', { id, force, hold: isHeld });
+      const install: ReceivedSnapshot['install'] = (kept, isOmitted) =>
+        raft.restore(
+          () => contentsOf(file),
+          REQUIRED_BARRIER_KEYS,
+          [...kept, ...marks],
+          (key) => key === RESTORE_HOLD_KEY || key === TAKEOVER_PENDING_KEY || isOmitted?.(key) === true,
+        );
+      if (!isDryRun) log.warn('restoring a snapshot', { id, force, hold: isHeld });
       const result = await restoring({
         ...received,
         isOwn,
@@ -250,16 +258,10 @@ export class ClusterSnapshots implements NodeSnapshots {
         callerAccessor,
         pages: () => recordsOf(contentsOf(file), {}),
         lookup: new SnapshotLookup(file),
-        install: (kept, isOmitted) =>
-          raft.restore(
-            () => contentsOf(file),
-            REQUIRED_BARRIER_KEYS,
-            [...kept, ...marks],
-            (key) => key === RESTORE_HOLD_KEY || key === TAKEOVER_PENDING_KEY || isOmitted?.(key) === true,
-          ),
+        install: isDryRun ? undefined : install,
       });
       const warning = [isHeld ? ON_HOLD : awaitsTakeover && AWAITS_TAKEOVER, result.warning].filter(Boolean).join(' ');
-      log.warn('restored a snapshot', { id, ...(warning && { warning }) });
+      if (!isDryRun) log.warn('restored a snapshot', { id, ...(warning && { warning }) });
       return { ...result, warning };
     } catch (error) {
       throw told(error);

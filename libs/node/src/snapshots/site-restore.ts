@@ -7,7 +7,7 @@ import { SHARE_BACKUP_KEYS, UNVERIFIED_SNAPSHOTS } from '@coffer/core-system';
 import type { RestoreResult } from '@coffer/core-system';
 import { equalInConstantTime, wipe } from '@coffer/kernel';
 import { POSITION_KEY, SITE_KEY, isSiteLocal } from '@coffer/replication';
-import { carryOutRestore } from '@coffer/rollback';
+import { carryOutRestore, previewRestore } from '@coffer/rollback';
 import type { ComparedSnapshot } from '@coffer/rollback';
 import { badRequest } from '@coffer/sdk';
 import type { OptimisticTransactor, Reader } from '@coffer/storage';
@@ -27,8 +27,9 @@ export interface ReceivedSnapshot extends ComparedSnapshot {
   readonly isOwn: boolean;
   /** Install it even if the configured seals cannot decrypt it. */
   readonly skipSealCheck: boolean;
-  /** Replaces the state on every node; see `RaftNode.restore`. */
-  readonly install: (kept: readonly StateRecord[], isOmitted?: (key: string) => boolean) => Promise<unknown>;
+  /** Replaces the state on every node; see `RaftNode.restore`. A dry run has none. */
+  readonly install:
+    ((kept: readonly StateRecord[], isOmitted?: (key: string) => boolean) => Promise<unknown>) | undefined;
 }
 
 /** The cluster that a snapshot is restored into. */
@@ -65,7 +66,7 @@ const TO_UNSEAL = {
  * @throws RequestError, StorageError, BarrierError
  */
 export function restoreSite(target: RestoreTarget, snapshot: ReceivedSnapshot): Promise<RestoreResult> {
-  return target.seal.manager.changes.suspendedDuring(async () => {
+  const restore = async (): Promise<RestoreResult> => {
     const keyring = target.barrier.exportKeyringOf(snapshot.keys);
     if (!keyring) return replacingSeal(target, snapshot);
     try {
@@ -73,7 +74,8 @@ export function restoreSite(target: RestoreTarget, snapshot: ReceivedSnapshot): 
     } finally {
       wipe(keyring);
     }
-  });
+  };
+  return snapshot.install ? target.seal.manager.changes.suspendedDuring(restore) : restore();
 }
 
 async function keepingSeal(
@@ -106,6 +108,15 @@ async function keepingSeal(
   const { doubt, isPresentNewer, record } = await ancestryOf(target.comparison, snapshot);
   values.set(REPLACED_KEY, record);
   const restore = { snapshot, keyring, doubt, isPresentNewer, systemPrefix };
+  const resultOf = (undone: Omit<RestoreResult, 'isUsable'>): RestoreResult => {
+    const isUsable = unreadableCount === 0;
+    const warning = [isUsable ? !isSameSeal && SEAL_KEPT : unreadable, undone.warning].filter(Boolean).join(' ');
+    return { ...undone, isUsable, warning };
+  };
+  if (!install) {
+    for (const value of values.values()) wipe(value);
+    return resultOf(await previewRestore(target.comparison, restore));
+  }
   const undone = await carryOutRestore({ ...target.comparison, transactor }, restore, async (changes) => {
     for (const [key, value] of changes) if (value) values.set(key, value);
     const isRemoved = (key: string): boolean => changes.has(key) && changes.get(key) === undefined;
@@ -115,9 +126,7 @@ async function keepingSeal(
       (key) => isKept(key) || isRemoved(key),
     );
   });
-  const isUsable = unreadableCount === 0;
-  const warning = [isUsable ? !isSameSeal && SEAL_KEPT : unreadable, undone.warning].filter(Boolean).join(' ');
-  return { ...undone, isUsable, warning };
+  return resultOf(undone);
 }
 
 async function hasSameSealKey({ storage, barrier }: RestoreTarget, keys: StoredKeys): Promise<boolean> {
@@ -142,7 +151,7 @@ async function replacingSeal(
         `"operator raft snapshot inspect" names the key. To replace the data now and configure its seal later, ${SKIP}`,
     );
   // Replication ends: the role that the snapshot holds must not come back.
-  await install(role.size > 0 ? [POSITION_KEY, SITE_KEY].map((key): StateRecord => [key, EMPTY]) : []);
+  await install?.(role.size > 0 ? [POSITION_KEY, SITE_KEY].map((key): StateRecord => [key, EMPTY]) : []);
   const sealed = role.size > 0 ? `${SEALED} Replication is disabled.` : SEALED;
   if ('plan' in check) return { isUsable: true, warning: `${sealed} ${TO_UNSEAL[check.plan]} ${NOT_COMPARED}` };
   return {

@@ -1,24 +1,15 @@
-import type { RestoreResult } from '@coffer/core-system';
 import { canBeLost } from '@coffer/replication';
 import { RequestError } from '@coffer/sdk';
 import type { CommitGuard, OptimisticTransactor } from '@coffer/storage';
 import { declarationOf } from '../comparison/declarations.ts';
 import { PresentState } from '../comparison/present-state.ts';
 import type { RollbackDeps } from '../rollback-deps.ts';
+import { outcomeOf } from './outcome.ts';
+import type { Outcome } from './outcome.ts';
 import { planRestore } from './plan-restore.ts';
-import type { RestorePlan } from './plan-restore.ts';
 import type { Restore } from './restore-comparison.ts';
 import type { Changes } from './restored-states.ts';
-import type { KeptEntry } from './run-keepers.ts';
 import { UndoneSummary } from './undone-summary.ts';
-
-type Outcome = Pick<RestoreResult, 'warning' | 'plan'>;
-
-function countByType(kept: readonly KeptEntry[]): Record<string, number> {
-  const counts: Record<string, number> = {};
-  for (const { type } of kept) counts[type] = (counts[type] ?? 0) + 1;
-  return counts;
-}
 
 /**
  * Returns a guard that rejects the writes which the plan would miss. A change in another system stores its intent
@@ -32,17 +23,6 @@ async function keptRecordsGuard(deps: RollbackDeps): Promise<CommitGuard> {
   return (commit) => {
     if (!commit.ops().some(({ key }) => declared(key)?.kind.keep)) return undefined;
     throw new RequestError('unavailable', 'a snapshot is being restored: try again when that has ended');
-  };
-}
-
-function outcomeOf({ snapshot, doubt }: Restore, { summary, kept, revocations, callerWarning }: RestorePlan): Outcome {
-  const { counts: notRepeated, hasUnknown } = summary;
-  const warning = [callerWarning, summary.warning].filter(Boolean).join(' ');
-  if (!snapshot.repeatRevocations) return { warning };
-  const hasUndone = Object.keys(notRepeated).length > 0;
-  return {
-    warning: hasUndone && doubt ? `Revocations were not repeated, because ${doubt}. ${warning}` : warning,
-    plan: { count: revocations.length, isComplete: !hasUnknown && !hasUndone, notRepeated, kept: countByType(kept) },
   };
 }
 

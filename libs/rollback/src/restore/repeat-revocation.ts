@@ -20,6 +20,10 @@ export interface RepeatFailure {
   readonly code?: ErrorCode;
 }
 
+/** Whether `repeatRevocation` has a way to withdraw this access. */
+export const isRepeatable = ({ repeat, type, saltedTokenId }: StoredObject): boolean =>
+  repeat !== undefined || (type === 'token' && saltedTokenId !== undefined);
+
 /** Withdraws access again, unless that is done. @returns why it is not withdrawn @throws StorageError */
 export async function repeatRevocation(
   object: StoredObject,

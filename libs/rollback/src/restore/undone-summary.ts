@@ -34,6 +34,13 @@ function listOf(kinds: Kinds, lengthMax: number, namesMax = NAMED_PER_KIND): str
   return list.length <= lengthMax || namesMax === 0 ? list : listOf(kinds, lengthMax, namesMax - 1);
 }
 
+/** Returns how an object is reported if the restore neither keeps nor repeats it. Undefined stands for mere data. */
+export function undoneAs(object: LostObject): 'not_repeated' | 'rolled_back' | 'left_behind' | undefined {
+  if (object.impact === 'external') return 'left_behind';
+  if (object.impact !== 'access') return undefined;
+  return isRevocation(object) ? 'not_repeated' : 'rolled_back';
+}
+
 /** Logs what a restore undoes, and sums it up in a warning that fits an HTTP header. */
 export class UndoneSummary {
   readonly #log: Pick<Log, 'info' | 'warn'>;
@@ -57,9 +64,11 @@ export class UndoneSummary {
     const fields = { kind, mount, object: name, ...(details && { details: JSON.stringify(details) }) };
     if (impact === 'review' && ++this.#unclassified <= LOGGED_PER_KIND)
       this.#log.warn('the restore undoes a change that may restrict access', fields);
-    if (impact === 'external' && tally(this.#external, kind, `${mount} ${name}`))
+    const outcome = undoneAs(object);
+    if (outcome === 'left_behind' && tally(this.#external, kind, `${mount} ${name}`))
       this.#log.warn('the restore undoes the record of a change in another system', { ...fields, remedy });
-    if (impact === 'access' && tally(isRevocation(object) ? this.#kinds : this.#rolledBack, kind, `${mount} ${name}`))
+    const withdrawals = outcome === 'not_repeated' ? this.#kinds : this.#rolledBack;
+    if (impact === 'access' && tally(withdrawals, kind, `${mount} ${name}`))
       this.#log.warn('the restore undoes a withdrawal of access', fields);
   }
 

@@ -11,6 +11,8 @@ import type { Command, CommandContext } from '../../command.ts';
 import { CommandError, withErrorPrefix } from '../../command-error.ts';
 import { UsageError } from '../../flags.ts';
 import { table, titledTable } from '../../output/table.ts';
+import { printPreview } from './restore-preview.ts';
+import type { RestorePreview } from './restore-preview.ts';
 import { resumeRestored } from './resume-restored.ts';
 
 const PATH = 'sys/storage/raft/snapshot';
@@ -97,10 +99,15 @@ const restore: Command = {
   name: 'operator raft snapshot restore',
   synopsis: 'Installs the provided snapshot, returning the cluster to the state defined in it',
   usage: '<snapshot_file>',
-  help: 'Restores a snapshot from a file. Credentials that were revoked since stay revoked, and your token stays valid. Exits with 3 if the snapshot was restored, but a revoked credential is or may be valid again.\n\nAfter the snapshot of another cluster, the expiry of its leases and its scheduled rotations wait for "operator raft snapshot release-hold".\n\n    $ vault operator raft snapshot restore raft.snap',
+  help: 'Restores a snapshot from a file. Revoked credentials stay revoked, replaced passwords stay replaced, removed members stay removed, and your token stays valid. Exits with 3 if the snapshot was restored, but a revoked credential is or may be valid again.\n\nAfter the snapshot of another cluster, the expiry of its leases and its scheduled rotations wait for "operator raft snapshot release-hold".\n\n    $ vault operator raft snapshot restore raft.snap',
   http: true,
   output: 'format',
   flags: [
+    {
+      name: 'dry-run',
+      kind: 'bool',
+      help: 'Show what the restore would keep, repeat and leave behind, without changing anything.',
+    },
     { name: 'force', kind: 'bool', help: 'Restore a snapshot of another cluster.' },
     {
       name: 'hold',
@@ -110,7 +117,7 @@ const restore: Command = {
     {
       name: 'repeat-revocations',
       kind: 'bool',
-      help: 'Before serving, repeat the revocations of credentials, the disabling of entities and the locks of namespaces since the snapshot. The default is true; false brings back tokens that were revoked by mistake.',
+      help: 'Before serving, repeat the revocations of credentials, the disabling of entities and the locks of namespaces since the snapshot. The default is true; false rolls back exactly, which also brings back former passwords and removed members.',
     },
     {
       name: 'skip-seal-check',
@@ -137,6 +144,7 @@ const restore: Command = {
     }
     if (flags.bool('take-over')) query.take_over = 'true';
     if (flags.has('repeat-revocations')) query.repeat_revocations = String(flags.bool('repeat-revocations'));
+    if (flags.bool('dry-run')) return previewRestore(context, bodyFile, query);
     // Vault would ignore these parameters, and restore all the same.
     if (flags.bool('hold') || flags.bool('repeat-revocations')) await requireHoldStatus(client);
     const { body } = await withErrorPrefix(
@@ -159,6 +167,24 @@ const restore: Command = {
     return hasReport ? reportRevocations(context, response.data) : 0;
   },
 };
+
+async function previewRestore(
+  context: CommandContext,
+  bodyFile: string,
+  options: Readonly<Record<string, string>>,
+): Promise<number> {
+  const { client, flags } = context;
+  const query = { ...options, ...(flags.bool('force') && { force: 'true' }) };
+  const failure = 'Error in the dry run; nothing was changed';
+  const { body } = await withErrorPrefix(
+    failure,
+    client.transfer({ method: 'POST', path: `${PATH}-dry-run`, query, bodyFile, timeoutMsMin: SILENCE_MS_MAX }),
+  );
+  const { data }: ApiResponse = jsonObjectIn(body.toString()) ?? {};
+  if (!data) throw new CommandError(`${failure}: the response has no result`, 2);
+  printPreview(context, data as RestorePreview);
+  return 0;
+}
 
 /** @throws CommandError unless the server says that all were repeated */
 function reportRevocations({ print }: CommandContext, data: ApiResponse['data']): number {

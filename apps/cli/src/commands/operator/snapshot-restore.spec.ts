@@ -23,3 +23,24 @@ it.each([
   expect((await coffer(`operator raft snapshot restore ${flag} ${FILE}`)).code).toBe(code);
   expect(server.received.filter(({ route }) => route === RESTORE).map(({ query }) => query)).toEqual(queries);
 });
+
+it('sends a dry run only to its own route, and prints each outcome', async () => {
+  const place = { namespace: 'team/', mount: 'database/' };
+  const objects = [
+    { outcome: 'kept', kind: 'root-credential', ...place, name: 'main' },
+    { outcome: 'left_behind', kind: 'created lease', ...place, name: 'creds/1', details: { username: 'v-app' } },
+  ];
+  const data = { complete: false, usable: true, objects, omitted_count: 2, warning: 'Mind this.' };
+  server.routes = { [`${RESTORE}-dry-run`]: { data }, [RESTORE]: [204] };
+  const { code, out } = await coffer(`operator raft snapshot restore -dry-run -force -hold ${FILE}`);
+  expect(code).toBe(0);
+  expect(out).toMatch(/nothing was changed.*be kept:.*team\/database\/ +main.*left behind.*username=v-app/s);
+  expect(out).toMatch(/2 more.*Mind this.*may be valid again/s);
+  expect(server.received).toMatchObject([{ route: `${RESTORE}-dry-run`, query: { force: 'true', hold: 'true' } }]);
+});
+
+it('restores nothing on a server that has no dry run', async () => {
+  server.routes = { [`${RESTORE}-dry-run`]: [404, { errors: [] }], [RESTORE]: [204] };
+  expect((await coffer(`operator raft snapshot restore -dry-run ${FILE}`)).code).toBe(2);
+  expect(server.received.map(({ route }) => route)).not.toContain(RESTORE);
+});

@@ -19,7 +19,7 @@ const ROWS_MAX = 200;
 type Leftover = KeyInfo<'LIST sys/storage/raft/restore-leftovers'> & { readonly id: string };
 
 /** Its names in the other system, such as a database user's. Its name in Coffer no longer exists. */
-function nameOf({ details, name }: Leftover): string {
+export function nameOf({ details, name }: Pick<Leftover, 'details' | 'name'>): string {
   const names = Object.entries(details).map(
     ([key, value]) => `${labelOf(key)}: ${typeof value === 'string' ? value : JSON.stringify(value)}`,
   );

@@ -28,7 +28,9 @@ export function RestoreQuestion({ takenMs, isForced, restore, close }: RestoreQu
     >
       <p>
         All data written since then is lost on every node.{' '}
-        {!isForced && 'Credentials that were revoked since then stay revoked.'}
+        {!isForced &&
+          'Credentials that were revoked since then stay revoked. ' +
+            'Replaced passwords stay replaced, and removed members stay removed.'}
         {isForced && ' If the snapshot has different keys, all nodes seal and need its key shares to unseal.'}
       </p>
       {isForced && (

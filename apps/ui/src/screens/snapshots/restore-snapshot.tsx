@@ -8,6 +8,7 @@ import { say } from '../../parts/said.tsx';
 import { readSnapshotHead } from '../../snapshots/snapshot-head.ts';
 import type { SnapshotHead } from '../../snapshots/snapshot-head.ts';
 import { inFormWords } from '../../words/form-words.ts';
+import { DryRun } from './dry-run.tsx';
 import { Replaced } from './replaced.tsx';
 import { RestoreQuestion } from './restore-question.tsx';
 import { Sending } from './sending.tsx';
@@ -45,7 +46,8 @@ export function RestoreSnapshot({ path }: { readonly path: string }): ReactEleme
     setFailure('');
     setSent(0);
     try {
-      const warnings = await send(isForced ? `${path}-force` : path, file, { signal: control.signal, progress, query });
+      const target = isForced ? `${path}-force` : path;
+      const { warnings } = await send(target, file, { signal: control.signal, progress, query });
       showWarnings(warnings);
       say('Restored on all nodes.');
       setChosen(undefined);
@@ -71,6 +73,7 @@ export function RestoreSnapshot({ path }: { readonly path: string }): ReactEleme
             <input type="checkbox" checked={isForced} onChange={(event) => setForced(event.target.checked)} />
             Force: the snapshot is from another cluster
           </label>
+          <DryRun key={String(isForced)} file={chosen.file} isForced={isForced} />
           <p className="row">
             <button type="button" className="button" onClick={() => setAsking(true)}>
               Restore

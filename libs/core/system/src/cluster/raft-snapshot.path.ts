@@ -1,8 +1,10 @@
 import { defineCorePath } from '@coffer/core-define-part';
-import { badRequest, field } from '@coffer/sdk';
+import { badRequest, field, returns, schema } from '@coffer/sdk';
 import type { BodyStream, PathDeclaration, Request, RequestContext, Response } from '@coffer/sdk';
+import { previewShape } from './restore-preview.ts';
+import type { RestorePreview } from './restore-preview.ts';
 
-/** The outcome of a restore that has replaced the state. */
+/** The outcome of a restore that has replaced the state, or of its dry run. */
 export interface RestoreResult {
   /** False: with its present configuration, the cluster cannot unseal, or cannot decrypt all of the data. */
   readonly isUsable: boolean;
@@ -12,7 +14,7 @@ export interface RestoreResult {
     readonly count: number;
     readonly isComplete: boolean;
     readonly notRepeated: Record<string, number>;
-    /** What other systems depend on and was not rolled back, as counts by type. */
+    /** What was not rolled back, as counts by type. */
     readonly kept: Record<string, number>;
   };
   /** What became of them, as counts by kind. */
@@ -20,6 +22,8 @@ export interface RestoreResult {
     'kept' | 'repeated' | 'not_repeated',
     Record<string, number>
   >;
+  /** Only of a dry run, and only if this cluster can decrypt the snapshot. */
+  readonly preview?: RestorePreview;
 }
 
 /** See the fields of the routes. */
@@ -27,6 +31,8 @@ export interface RestoreOptions {
   readonly hold?: boolean;
   readonly takeOver?: boolean;
   readonly skipSealCheck?: boolean;
+  /** Checks and plans all, and changes nothing. */
+  readonly isDryRun?: boolean;
   /** True if left out. */
   readonly repeatRevocations?: boolean | undefined;
   /** The accessor of the token that stays valid. */
@@ -58,7 +64,7 @@ const fields = {
   ),
   repeat_revocations: field.bool(
     'For a restore, in the query string: false rolls back exactly. By default, revocations are repeated before any ' +
-      'node serves, and newer passwords, keys and leases are kept. With true, the response also counts them.',
+      'node serves, and newer credentials and removals of members are kept. With true, the response also counts them.',
     { protection: 'safety-option' },
   ),
   take_over: field.bool(
@@ -74,6 +80,26 @@ const forceFields = {
     'In the query string: replace the data even if no configured seal decrypts the snapshot.',
     { default: false },
   ),
+};
+
+const dryRunFields = {
+  ...forceFields,
+  force: field.bool('In the query string: preview a write to sys/storage/raft/snapshot-force.', { default: false }),
+};
+
+const previewResponse = returns.data({
+  ...previewShape,
+  usable: schema.bool('Whether the cluster could unseal and decrypt all data with its present configuration.'),
+  warning: schema.string('The warning that the restore would return; empty for none.'),
+});
+
+const NOT_COMPARED: RestorePreview = {
+  complete: false,
+  kept: {},
+  repeated: {},
+  not_repeated: {},
+  objects: [],
+  omitted_count: 0,
 };
 
 const UNDECRYPTABLE =
@@ -97,18 +123,56 @@ const FORCE_HELP = {
     'If the snapshot needs an auto-unseal key that no configured seal has, nothing changes.',
 };
 
+const DRY_RUN_HELP = {
+  synopsis: 'Reports what a restore would keep, repeat and leave behind.',
+  description: 'It takes the same archive and options as the restore, rejects what that would, and changes nothing.',
+};
+
+function archiveOf({ request }: RequestContext): BodyStream {
+  if (!request.bodyStream) throw badRequest('the request body must be a snapshot archive');
+  return request.bodyStream;
+}
+
+/** It is a route of its own, because a server that did not know a parameter for it would restore the snapshot. */
+function dryRunPath(snapshots: SnapshotOperations): PathDeclaration<unknown> {
+  return defineCorePath('storage/raft/snapshot-dry-run', {
+    fields: dryRunFields,
+    help: DRY_RUN_HELP,
+    sudo: true,
+    streamedBody: true,
+    neverWrapped: true,
+    update: {
+      summary: 'Preview the restore of a snapshot',
+      runs: 'active',
+      response: previewResponse,
+      handler: (_: unknown, sent, context) => {
+        const { force, hold, take_over: takeOver, skip_seal_check: skipSealCheck } = sent;
+        if (skipSealCheck && !force) throw badRequest('skip_seal_check needs force');
+        const archive = archiveOf(context);
+        const options = { hold, takeOver, skipSealCheck, repeatRevocations: sent.repeat_revocations, isDryRun: true };
+        return {
+          afterCommit: async () => {
+            const withCaller = { ...options, callerAccessor: context.caller?.accessor };
+            const { isUsable, warning = '', preview } = await snapshots.restore(archive, force, withCaller);
+            return { data: { ...(preview ?? NOT_COMPARED), usable: isUsable, warning } };
+          },
+        };
+      },
+    },
+  });
+}
+
 function restore(
   snapshots: SnapshotOperations,
   context: RequestContext,
   force: boolean,
   options: RestoreOptions,
 ): Response {
-  const { bodyStream } = context.request;
-  if (!bodyStream) throw badRequest('the request body must be a snapshot archive');
+  const archive = archiveOf(context);
   return {
     afterCommit: async () => {
       const withCaller = { ...options, callerAccessor: context.caller?.accessor };
-      const { isUsable, warning, revocations } = await snapshots.restore(bodyStream, force, withCaller);
+      const { isUsable, warning, revocations } = await snapshots.restore(archive, force, withCaller);
       if (warning) context.warn(warning);
       // Vault's clients expect 204.
       const wantsReport = options.repeatRevocations === true || prefersBody(context.request);
@@ -117,7 +181,7 @@ function restore(
   };
 }
 
-/** `sys/storage/raft/snapshot` and `…/snapshot-force`. @param isDamaged whether records failed to decrypt */
+/** `sys/storage/raft/snapshot` and its variants. @param isDamaged whether records failed to decrypt */
 export function raftSnapshotPaths(
   snapshots: SnapshotOperations,
   isDamaged: () => boolean,
@@ -174,5 +238,6 @@ export function raftSnapshotPaths(
         ) => restore(snapshots, context, true, { hold, takeOver, skipSealCheck, repeatRevocations }),
       },
     }),
+    dryRunPath(snapshots),
   ];
 }
