@@ -118,12 +118,12 @@ it('names what it does not repeat, and leaves a deleted engine and namespace who
   await post('auth/people/users/bob', { password: 'old-password' });
   await post('team/sys/policies/acl/own', { policy: 'path "a" { capabilities = ["read"] }' });
   const file = await saveToFile();
-  await post('auth/people/users/bob', { password: 'new-password' });
+  await post('auth/people/users/bob', { password: 'new-password', token_ttl: '1h' });
   for (const path of ['sys/mounts/pki', 'sys/namespaces/team']) await site.must('DELETE', path);
   await eventually('it is deleted', async () => (await statusOf('GET', 'sys/namespaces/team')) === 404);
   const { code, stdout, stderr } = await restore(file);
   assert.equal(code, 3, stderr);
-  assert.match(stdout, /Repeated: none\nNot repeated: none/);
+  assert.match(stdout, /Kept: 1 password\nRepeated: none\nNot repeated: none/);
   assert.match(stderr.replace(/\s+/g, ' '), /Rolled back: .*1 changed user \(auth\/people\/ bob\)/);
   for (const path of ['pki/roles/any', 'team/auth/approle/role/app', 'team/sys/policies/acl/own'])
     await site.must('GET', path);
