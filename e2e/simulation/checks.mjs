@@ -5,45 +5,26 @@
  * @import {World} from './world/world.mjs'
  */
 import assert from 'node:assert/strict';
-import { expectedFailureOf } from './expected-failures.mjs';
 import { isLocked, unlock } from './features/namespaces.mjs';
-import { ENDED, UNKNOWN } from './ledger.mjs';
+import { ENDED } from './ledger.mjs';
 import { hasExpired } from './model/expiry.mjs';
-import { Violation } from './violation.mjs';
 import { inTime } from './waiting.mjs';
 
 const CHECKS_AT_ONCE = 16;
 const WITHDRAWALS_CHECKED = 6;
 
-/** Counts an expected failure. @param {World} world @param {string} [after] @throws any other error */
-export function excuse(world, error, after) {
-  const expected = error instanceof Violation && expectedFailureOf(error, after);
-  if (!expected || world.rejectsExpectedFailures) throw error;
-  world.expectedFailures.add(expected.name);
-}
-
-/** An entry that has failed as expected is not checked again. @param {World} world @param {Entry} entry */
-function excuseEntry(world, entry, error, after) {
-  excuse(world, error, entry.lostTo ?? after);
-  if (error.subject === entry.kind && entry.status) world.ledger.record({ ...entry, status: UNKNOWN });
-}
-
-/** @param {World} world @param {Entry} entry @param {string} [after] */
-async function checkEntry(world, entry, after) {
+/** @param {World} world @param {Entry} entry */
+async function checkEntry(world, entry) {
   const tenant = world.tenants.get(entry.namespace);
   if (isLocked(tenant) && entry.kind !== 'lock') return;
-  try {
-    await world.kinds[entry.kind].check?.(tenant, entry);
-  } catch (error) {
-    excuseEntry(world, entry, error, after);
-  }
+  await world.kinds[entry.kind].check?.(tenant, entry);
 }
 
-/** @param {World} world @param {Entry[]} entries @param {string} [after] the disturbance that has just happened */
-export async function check(world, entries = world.ledger.all(), after = undefined) {
+/** @param {World} world @param {Entry[]} entries */
+export async function check(world, entries = world.ledger.all()) {
   // Requests that arrive together share their writes to the audit log, and their round to the leader.
   for (let start = 0; start < entries.length; start += CHECKS_AT_ONCE) {
-    const checks = entries.slice(start, start + CHECKS_AT_ONCE).map((entry) => checkEntry(world, entry, after));
+    const checks = entries.slice(start, start + CHECKS_AT_ONCE).map((entry) => checkEntry(world, entry));
     const failure = (await Promise.allSettled(checks)).find(({ status }) => status === 'rejected');
     if (failure) throw failure.reason;
   }
@@ -67,11 +48,7 @@ export async function converge(world) {
   assert(canConverge(world), 'nothing is in the way of the background work');
   for (const entry of world.ledger.all().filter(({ kind }) => world.kinds[kind].converge)) {
     const tenant = world.tenants.get(entry.namespace);
-    try {
-      await inTime(world, () => world.kinds[entry.kind].converge(tenant, world.ledger.get(entry)));
-    } catch (error) {
-      excuseEntry(world, entry, error);
-    }
+    await inTime(world, () => world.kinds[entry.kind].converge(tenant, world.ledger.get(entry)));
   }
   world.isSettled = true;
 }
@@ -84,7 +61,12 @@ export async function settle(world) {
   await check(world);
 }
 
-/** Runs a hook of each feature for each tenant. @param {World} world @param {'setUp' | 'repair' | 'afterStep'} hook */
+/**
+ * Runs a hook of each feature for each tenant.
+ *
+ * @param {World} world
+ * @param {'setUp' | 'repair' | 'afterStep' | 'finish'} hook
+ */
 export async function forEachFeature(world, hook) {
   for (const tenant of world.tenants.values()) for (const feature of world.features) await feature[hook]?.(tenant);
 }
@@ -92,8 +74,5 @@ export async function forEachFeature(world, hook) {
 /** The checks at the end of a run. @param {World} world */
 export async function finish(world) {
   await settle(world);
-  const afterOne = world.wasRestoredWithinAction ? 'restore within an action' : undefined;
-  const after = world.restores > 1 ? 'second restore' : afterOne;
-  for (const tenant of world.tenants.values())
-    for (const feature of world.features) await feature.finish?.(tenant).catch((error) => excuse(world, error, after));
+  await forEachFeature(world, 'finish');
 }

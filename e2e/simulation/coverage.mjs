@@ -17,8 +17,6 @@ export const canMeet = ({ actions }, disturbance) =>
 export class Coverage {
   runs = 0;
   steps = 0;
-  /** @type {Set<string>} the names of the expected failures that were met */
-  expectedFailures = new Set();
   #succeeded = new Set();
   /** @type {Map<string, number>} by action */
   #attempts = new Map();

@@ -7,7 +7,7 @@
  * @property {string} name
  * @property {Status} [status] of a credential that a client holds
  * @property {boolean} [isReported] a report or an exit code has vouched for its end
- * @property {string} [lostTo] the disturbance after which Coffer is expected to have lost track of it
+ * @property {string} [lostTo] the disturbance after which Coffer may have lost track of it
  *
  * @typedef {'valid' | 'ending' | 'ended' | 'unknown'} Status
  */

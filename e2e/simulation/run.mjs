@@ -3,10 +3,9 @@ import { existsSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import * as fc from 'fast-check';
 import { Coverage } from './coverage.mjs';
-import { EXPECTED_FAILURES } from './expected-failures.mjs';
 import { Sequences } from './sequences.mjs';
 import { simulate } from './simulation.mjs';
-import { formatStep, parseStep, parseSteps } from './steps.mjs';
+import { formatStep, parseSteps } from './steps.mjs';
 import { Violation } from './violation.mjs';
 
 const USAGE = `npm run test:simulation -- [OPTION…]
@@ -18,14 +17,12 @@ const USAGE = `npm run test:simulation -- [OPTION…]
   --shrink=SECONDS how long to look for a shorter sequence that fails; default: 120
   --keep-going     tries further seeds after a failure
   --steps=TEXT     runs these steps, separated by semicolons or line breaks
-  --expected       runs the sequence of each expected failure, which must still fail
-  --strict         an expected failure fails its seed
   --real           runs the shipped program and PostgreSQL, in real time
   --pairs          prints which features have met which disturbances
   --trace          prints each step`;
 
 const MEMORY_FOLDER = '/dev/shm';
-const FLAGS = ['keep-going', 'expected', 'strict', 'real', 'pairs', 'trace', 'help'];
+const FLAGS = ['keep-going', 'real', 'pairs', 'trace', 'help'];
 const NUMBERS = ['seed', 'seeds', 'minutes', 'length', 'shrink'];
 
 function readOptions() {
@@ -54,7 +51,7 @@ function run(steps, options, more) {
   const onStep = options.trace
     ? (step) => console.log(`${process.uptime().toFixed(2)} ${formatStep(step)}`)
     : undefined;
-  return simulate(steps, { coverage, onStep, isReal: options.real, rejectsExpectedFailures: options.strict, ...more });
+  return simulate(steps, { coverage, onStep, isReal: options.real, ...more });
 }
 
 const kindOf = (error) =>
@@ -111,26 +108,14 @@ async function runSteps({ steps, seed, ...options }) {
   else totals.passed++;
 }
 
-async function runExpectedFailures(options) {
-  for (const expected of EXPECTED_FAILURES) {
-    coverage.expectedFailures.delete(expected.name);
-    const { error } = await run(expected.steps.map(parseStep), options, { seed: options.seed });
-    const hasFailed = !error && coverage.expectedFailures.has(expected.name);
-    totals[hasFailed ? 'passed' : 'failed']++;
-    if (!hasFailed) console.log(`✖ ${expected.name}: ${error?.stack ?? 'it no longer fails, so delete its row'}`);
-  }
-}
-
 async function main() {
   const options = readOptions();
   if (options.help) return console.log(USAGE);
   // The simulated time runs on while a node waits for its disk.
   if (!options.real && existsSync(MEMORY_FOLDER)) process.env.TMPDIR ??= MEMORY_FOLDER;
-  if (options.expected) await runExpectedFailures(options);
-  else await (options.steps ? runSteps(options) : search(options));
+  await (options.steps ? runSteps(options) : search(options));
   if (options.pairs)
     console.log(`${coverage.describePairs()}\nnever succeeded: ${coverage.unreachedActions.join(', ') || 'none'}`);
-  for (const name of coverage.expectedFailures) console.log(`expected failure: ${name}`);
   for (const name of coverage.futileActions) {
     totals.failed++;
     console.log(`✖ ${name} has never succeeded, so nothing has checked it`);

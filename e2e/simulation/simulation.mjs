@@ -154,22 +154,13 @@ export function replayOf(steps, started) {
  * @param {number} options.seed for the servers' randomness
  * @param {import('./coverage.mjs').Coverage} options.coverage
  * @param {boolean} [options.isReal] runs the shipped program and PostgreSQL
- * @param {boolean} [options.rejectsExpectedFailures]
  * @param {boolean} [options.keepsLogs] after a failure
  * @param {(step: Step) => void} [options.onStep] called before each
  * @returns {Promise<Result>}
  */
-export async function simulate(steps, { seed, coverage, isReal = false, rejectsExpectedFailures, keepsLogs, onStep }) {
+export async function simulate(steps, { seed, coverage, isReal = false, keepsLogs, onStep }) {
   if (isReal) requireRealSteps(steps);
-  const { expectedFailures } = coverage;
-  const world = new World({
-    seed,
-    isReal,
-    features: featuresFor(steps),
-    kinds: KINDS,
-    expectedFailures,
-    rejectsExpectedFailures,
-  });
+  const world = new World({ seed, isReal, features: featuresFor(steps), kinds: KINDS });
   const result = { replay: steps, folders: [] };
   let started = 0;
   coverage.beginRun();

@@ -6,7 +6,6 @@ import { PLUGINS } from '../../apps/server/dist/plugins.js';
 import { CORE_PARTS } from '../../libs/parts/dist/core-parts.js';
 import { Coverage, PAIRED, canMeet } from './coverage.mjs';
 import { DISTURBANCES } from './disturbances/index.mjs';
-import { EXPECTED_FAILURES } from './expected-failures.mjs';
 import { ACTIONS, FEATURES } from './features/index.mjs';
 import { Sequences, speedOf } from './sequences.mjs';
 import { replayOf } from './simulation.mjs';
@@ -43,7 +42,6 @@ it('draws every action, and reads each step as it was printed', async () => {
   const drawn = new Set(steps.map(({ name }) => name));
   assert.deepEqual([...new Set(Object.keys(ACTIONS)).difference(drawn)], []);
   assert.deepEqual(parseSteps(steps.map(formatStep).join('\n')), steps);
-  for (const expected of EXPECTED_FAILURES) assert.equal(expected.steps.map(parseStep).length, expected.steps.length);
 });
 
 /** @returns {string[]} the features that the disturbance of a step meets, each with the disturbance */

@@ -863,7 +863,6 @@ tasks:
 
   simulation/quick: { tier: fast, seconds: 11, run: e2e/simulation/run.mjs --seed=57 --seeds=1 --length=40 --shrink=30 }
   simulation/search: { tier: rotating, seconds: 140, run: e2e/simulation/run.mjs --seed=2 --seeds=5 }
-  simulation/expected-failures: { tier: rotating, seconds: 40, run: e2e/simulation/run.mjs --expected --seed=1 }
   simulation/real: { tier: rotating, seconds: 60, needs: [postgresql] }
   simulation/table: { tier: fast, seconds: 6 }
 

@@ -115,7 +115,7 @@ async function strictDisaster(world, action) {
   });
   await world.operator.write(`${DR}/primary/revoke-secondary`, { id });
   await check(world, world.ledger.all({ kind: 'lock' }));
-  await recover(world, 'strict-disaster');
+  await recover(world, { isIntact: true });
 }
 
 /** @param {World} world */

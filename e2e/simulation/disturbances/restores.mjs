@@ -32,13 +32,12 @@ function restoreOn(site, { archive }, options) {
 }
 
 /** @param {World} world @returns {Promise<() => Promise<void>>} what follows it once no action is in flight */
-async function restore(world, { during }) {
+async function restore(world) {
   await world.heal();
   // The site that saved the snapshot may have been lost and revoked since.
   const query = '?repeat_revocations=true&take_over=true';
   const { text, isRepeated } = await restoreOn(world.site, world.backup, { query });
   world.restores++;
-  if (during) world.wasRestoredWithinAction = true;
   return () => concludeRestore(world, !isRepeated && JSON.parse(text).data.complete);
 }
 
@@ -54,7 +53,7 @@ async function concludeRestore(world, isComplete) {
   await untilWhole(site);
   await followRestoredPrimary(world);
   await check(world, world.ledger.all({ kind: 'lock' }));
-  await recover(world, isComplete ? 'restore' : undefined);
+  await recover(world, { isIntact: isComplete });
 }
 
 /** Runs an action in a second cluster that has restored a new snapshot. @param {World} world */
@@ -75,7 +74,7 @@ async function runInCopy(world, action) {
   await actOn(world, copy, action);
   await kill(world, copy.nodes);
   await loseNamesSince(world, names);
-  await recover(world, 'copy');
+  await recover(world, { isIntact: true });
 }
 
 /** @type {Record<string, import('./index.mjs').Disturbance>} */

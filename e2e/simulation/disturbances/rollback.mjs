@@ -63,13 +63,13 @@ export async function keepingLeftovers(world, promotion) {
  * Follows the runbooks after a rollback or a copy.
  *
  * @param {World} world
- * @param {string} [after] the disturbance, if all should be right even before the runbooks
+ * @param {{isIntact?: boolean}} [options] whether all should be right even before the runbooks
  */
-export async function recover(world, after) {
+export async function recover(world, { isIntact = false } = {}) {
   world.rollbacks++;
   for (const tenant of world.tenants.values()) await unlock(tenant);
   world.hasJustRolledBack = true;
-  if (after) await check(world, undefined, after);
+  if (isIntact) await check(world);
   world.hasJustRolledBack = false;
   await forEachFeature(world, 'repair');
   await check(world);

@@ -4,7 +4,6 @@
  * @import {Tenant} from '../tenant.mjs'
  */
 import { isSuccess } from '../client.mjs';
-import { UNKNOWN } from '../ledger.mjs';
 import { ensure } from '../violation.mjs';
 import { tokenMay } from './people.mjs';
 import { hasOutdatedLogin, isAlive, lasts, leasesOf, requestAs } from './tokens.mjs';
@@ -35,8 +34,6 @@ async function checkNoRenewal(tenant, held) {
   const path = isLease ? 'sys/leases/renew' : 'auth/token/renew-self';
   const body = isLease ? { lease_id: held.leaseId, increment: '72h' } : {};
   const response = await tenant.request('POST', path, body, { token, needs: 'database' });
-  // The run goes on after an expected failure.
-  if (isSuccess(response)) tenant.update(held, { status: UNKNOWN });
   ensure(!isSuccess(response), 'ended', `${held.kind}-renewal`, `${held.name} was renewed`);
 }
 

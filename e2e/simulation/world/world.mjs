@@ -51,7 +51,6 @@ export class World {
   /** The number of restores, copies and disasters so far. */
   rollbacks = 0;
   restores = 0;
-  wasRestoredWithinAction = false;
   /** Set for the check that follows a restore or a copy, before any repair. */
   hasJustRolledBack = false;
   /** Stops the systems that features have started. */
@@ -64,8 +63,6 @@ export class World {
    * @param {boolean} options.isReal runs the shipped program and PostgreSQL
    * @param {import('../features/index.mjs').Feature[]} options.features
    * @param {Record<string, import('../features/index.mjs').Kind>} options.kinds
-   * @param {Set<string>} options.expectedFailures gets the names of those that occur
-   * @param {boolean} [options.rejectsExpectedFailures]
    */
   constructor({ seed, isReal, ...options }) {
     Object.assign(this, { isReal, ...options });
