@@ -162,8 +162,8 @@ const restore: Command = {
     );
     const response: ApiResponse = jsonObjectIn(body.toString()) ?? {};
     if (response.data?.usable === false) throw new CommandError('The snapshot was installed, but is not usable.', 2);
-    const hasRepeated = Object.keys(response.data?.repeated ?? {}).length > 0;
-    const hasReport = query.repeat_revocations === 'true' || hasRepeated || response.data?.complete === false;
+    const hasCounts = [response.data?.kept, response.data?.repeated].some((all) => Object.keys(all ?? {}).length > 0);
+    const hasReport = query.repeat_revocations === 'true' || hasCounts || response.data?.complete === false;
     return hasReport ? reportRevocations(context, response.data) : 0;
   },
 };

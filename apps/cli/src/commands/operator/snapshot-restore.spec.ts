@@ -44,3 +44,9 @@ it('restores nothing on a server that has no dry run', async () => {
   expect((await coffer(`operator raft snapshot restore -dry-run ${FILE}`)).code).toBe(2);
   expect(server.received.map(({ route }) => route)).not.toContain(RESTORE);
 });
+
+it('prints what was kept, also if nothing was repeated', async () => {
+  server.routes = { [RESTORE]: { data: { complete: true, kept: { password: 1 }, repeated: {} } } };
+  const { code, out } = await coffer(`operator raft snapshot restore ${FILE}`);
+  expect([code, out]).toEqual([0, expect.stringContaining('Kept: 1 password')]);
+});
