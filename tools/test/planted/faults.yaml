@@ -1938,6 +1938,69 @@ listed-lease-counts-as-ended:
     file: apps/server/src/restore-outside.spec.ts
     name: 'reports a listed lease as ended only once it is dismissed'
 
+restore-brings-a-password-back:
+  kind: restore
+  file: libs/plugins/auth/userpass/src/kept-password.ts
+  find: 'await putPassword(record, saved, present);'
+  replace: ''
+  test:
+    file: apps/server/src/restore-access.spec.ts
+    name: 'keeps a replaced password'
+
+restore-gives-rights-to-the-next-user:
+  kind: restore
+  file: libs/plugins/auth/userpass/src/kept-password.ts
+  find: ' && present.createdMs === saved.createdMs'
+  replace: ''
+  test:
+    file: apps/server/src/restore-access.spec.ts
+    name: 'gives the next user of a name'
+
+restore-brings-a-deleted-users-former-password-back:
+  kind: restore
+  file: libs/plugins/auth/userpass/src/users.path.ts
+  find: 'if (user) noteLastPassword(view, name, user);'
+  replace: ''
+  test:
+    file: apps/server/src/restore-access.spec.ts
+    name: 'brings a deleted user back without'
+
+restore-brings-an-mfa-key-back:
+  kind: restore
+  file: libs/core/mfa/src/kept-keys.ts
+  find: 'surviving.delete(key);'
+  replace: ''
+  test:
+    file: apps/server/src/restore-access.spec.ts
+    name: 'keeps MFA keys as they are'
+
+restore-brings-a-member-back:
+  kind: restore
+  file: libs/core/identity/src/group/kept-removals.ts
+  find: 'putGroupIds(surviving, saved, groupIds);'
+  replace: ''
+  test:
+    file: apps/server/src/restore-access.spec.ts
+    name: 'keeps removed members removed'
+
+restore-unblocks-a-deleted-entity:
+  kind: restore
+  file: libs/core/identity/src/entities.ts
+  find: 'entity.aliases.length > 0'
+  replace: 'false'
+  test:
+    file: apps/server/src/restore-access.spec.ts
+    name: 'stays blocked if the user was'
+
+dry-run-restores:
+  kind: restore
+  file: libs/node/src/snapshots/cluster-snapshots.ts
+  find: 'isDryRun ? undefined : install'
+  replace: 'install'
+  test:
+    file: apps/server/src/restore-dry-run.spec.ts
+    name: 'names what the restore then keeps'
+
 restore-misses-a-concurrent-rotation:
   kind: fix
   file: libs/rollback/src/restore/carry-out-restore.ts
