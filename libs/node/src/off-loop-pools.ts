@@ -32,17 +32,21 @@ function requestThreads(): readonly number[] {
 /** Threads for keys stand back behind those that people wait for to log in. */
 const LONG_NICENESS = 15;
 
+function inBackground(settings: OffLoopSettings): OffLoopSettings {
+  return { ...settings, niceness: Array.from({ length: settings.threadsMax }, () => LONG_NICENESS) };
+}
+
 /** Threads for short work, and others for what takes long. What would take longer to hand over runs at once. */
 class DividedPool implements OffLoop {
   readonly #short: OffLoopPool;
   readonly #long: OffLoopPool;
   readonly #replaceWork: NodeParts['replaceWork'];
 
-  constructor(replaceWork: NodeParts['replaceWork'], short: OffLoopSettings, longThreads = short.threadsMax) {
+  /** @param long by default as many threads as for short work, which stand further back */
+  constructor(replaceWork: NodeParts['replaceWork'], short: OffLoopSettings, long = inBackground(short)) {
     this.#replaceWork = replaceWork;
     this.#short = new OffLoopPool(short);
-    const niceness = Array.from({ length: longThreads }, () => LONG_NICENESS);
-    this.#long = new OffLoopPool({ ...short, threadsMax: longThreads, niceness });
+    this.#long = long === short ? this.#short : new OffLoopPool(long);
   }
 
   run: OffLoop['run'] = async (original, args, client) => {
@@ -73,8 +77,9 @@ export class OffLoopPools {
   readonly requests: OffLoop;
 
   constructor(clock: Clock = systemClock, replaceWork?: NodeParts['replaceWork']) {
-    this.mounts = new DividedPool(replaceWork, { threadsMax: MOUNT_THREADS }, 1);
-    this.fileReads = new DividedPool(replaceWork, { threadsMax: 1, niceness: [NICENESS] });
+    this.mounts = new DividedPool(replaceWork, { threadsMax: MOUNT_THREADS }, inBackground({ threadsMax: 1 }));
+    const reader = { threadsMax: 1, niceness: [NICENESS] };
+    this.fileReads = new DividedPool(replaceWork, reader, reader);
     const niceness = requestThreads();
     const settings = { threadsMax: niceness.length, waiting: LOGINS_WAITING, niceness, clock };
     // Strangers can send more passwords than are ever hashed: a client with a good token waits for none of them.
