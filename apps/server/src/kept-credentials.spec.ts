@@ -1,4 +1,5 @@
 /* Each engine and auth method that rotates its own credential keeps it in a restore, and sends it nowhere else. */
+import assert from 'node:assert/strict';
 import { ReadOnlyMountView, encodeJson } from '@coffer/core-records';
 import { recordKindOf } from '@coffer/sdk';
 import type { DifferingRecord, EngineType } from '@coffer/sdk';
@@ -12,7 +13,8 @@ afterAll(() => server.stop());
 /** A view of plain objects, by key. */
 function viewOf(records: Record<string, unknown>) {
   const get = (key: string) => (key in records ? encodeJson(records[key]) : undefined);
-  const getParsed = (key: string, parse: (bytes: Uint8Array) => unknown) => get(key) && parse(get(key)!);
+  const getParsed = (key: string, parse: (bytes: Uint8Array) => unknown) =>
+    key in records ? parse(encodeJson(records[key])) : undefined;
   const put = (key: string, value: Uint8Array) => void (records[key] = JSON.parse(Buffer.from(value).toString()));
   const putJson = (key: string, value: unknown) => put(key, encodeJson(value));
   const view = new ReadOnlyMountView(Object.assign(new InmemBackend(), { get, getParsed }), '');
@@ -23,7 +25,7 @@ function viewOf(records: Record<string, unknown>) {
 async function kept(plugin: string, key: string, replaced: object, surviving: Record<string, unknown>) {
   const [table, type = ''] = plugin.split('/') as ['auth' | 'secret', string];
   const engine = (await server.application.get(PluginRegistry).engine(table, type)) as EngineType;
-  const { prefix, kind } = recordKindOf(engine.records ?? {}, key)!;
+  const { prefix, kind } = recordKindOf(engine.records ?? {}, key) ?? assert.fail(`${key} is not declared`);
   const views = { replaced: viewOf({ ...replaced }), surviving: viewOf(surviving), tasks: { at: () => undefined } };
   const record = { key, name: key.slice(prefix.length), nowMs: 5, isDescendant: true, ...views };
   await kind.keep?.(record as unknown as DifferingRecord, {});

@@ -1,4 +1,5 @@
 /* Every stored record has a declaration. `TestServer.stop` checks the same of whatever other specs have stored. */
+import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { recordKindOf } from '@coffer/sdk';
@@ -30,9 +31,10 @@ it.each(globSync('{auth,secrets}/*', { cwd: join(root, 'libs/plugins') }))(
 );
 
 it('finds a record without a declaration, in the core and in a mount', async () => {
-  const { transactor, router } = server.node.services()!;
+  const { transactor, router } = server.node.services() ?? assert.fail('it is sealed');
   await server.write('sys/mounts/transit', { type: 'transit' });
-  const mount = router.byAccessor((await server.must({ path: 'sys/mounts/transit' })).data.accessor!)!;
+  const { accessor } = (await server.must({ path: 'sys/mounts/transit' })).data;
+  const mount = router.byAccessor(String(accessor)) ?? assert.fail('it is not mounted');
   const keys = ['core/novelty/a', `${mount.storagePrefix}novelty/b`];
   await transactor.run((tx) => keys.forEach((key) => tx.put(key, Uint8Array.of(1))));
   expect(await undeclaredRecords(server.application)).toEqual(['core/novelty/a', 'transit: novelty/b']);

@@ -56,7 +56,7 @@ it('lists the IDs that exact rollbacks have forgotten, and their remedy ends wit
 
 it("keeps the vendor's current key, and rolls the rest of the secret back", async () => {
   await rotated('kept');
-  // So long a value has a record of its own, which the comparison does not hold.
+  // A value of this length has a record of its own, which the comparison does not hold.
   const note = 'n'.repeat(500);
   await server.write('kv/data/kept', { data: { NOTE: note } });
   await rotate('kept');

@@ -104,16 +104,10 @@ async function compare(
   const replaced = await PresentState.of(deps);
   const isMoved = await movedRecordCheck(raft, replaced, fork);
   const own = await raft.snapshot();
-  const differences = await findDifferences(
-    { replaced: own.pages(), surviving: pagesOf(contents, found), isMoved },
-    fork,
-    sharedTerm,
-  ).finally(() => own.close());
-  const describer = new RecordDescriber(
-    replaced,
-    new ComparedStates(barrier, differences.byKey, keyring.decrypt),
-    fork,
-  );
+  const sides = { replaced: own.pages(), surviving: pagesOf(contents, found), isMoved };
+  const differences = await findDifferences(sides, fork, sharedTerm).finally(() => own.close());
+  const states = new ComparedStates(barrier, differences.byKey, keyring.decrypt);
+  const describer = new RecordDescriber(replaced, states, fork);
   await describer.load();
   const set = parseSet(found.set && (await keyring.decrypt(SET_KEY, found.set)));
   const timeline = set?.history.find(({ start }) => start >= (fork.wal ?? 0)) ?? set?.history.at(-1);

@@ -161,7 +161,7 @@ function mountPath(pattern: string, table: 'secret' | 'auth', deps: MountPathDep
   });
 }
 
-/** The leases of an auth method's tokens, and what hooks clean up, go in the background, unless the client asks to wait. */
+/** The leases of an auth method's tokens, and what hooks clean up, go in the background unless the client waits. */
 async function disable(
   table: 'secret' | 'auth',
   deps: MountPathDeps,
