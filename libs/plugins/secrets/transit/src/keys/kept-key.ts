@@ -12,8 +12,19 @@ const isSameVersion = (one: KeyVersion, other: KeyVersion): boolean =>
   (one.secret === other.secret || one.secret === '' || other.secret === '') &&
   one.managedKey?.id === other.managedKey?.id;
 
+/** No request changes these settings, or takes the right to export back. */
+const couldBecome = (saved: Key, present: Key): boolean =>
+  present.parameterSet === saved.parameterSet &&
+  present.managedType === saved.managedType &&
+  present.isConvergent === saved.isConvergent &&
+  (present.isExportable || !saved.isExportable) &&
+  (present.allowsPlaintextBackup || !saved.allowsPlaintextBackup);
+
 /** Whether no version number stands for two different keys, as it does after a key was deleted and created again. */
 function isSameKey(present: Key, saved: Key): boolean {
+  const hasCommonVersion = Object.keys(present.versions).some((number) => saved.versions[number] !== undefined);
+  // After a trim, only the settings can tell two keys apart.
+  if (!hasCommonVersion && !couldBecome(saved, present)) return false;
   if (present.type !== saved.type || present.isDerived !== saved.isDerived) return false;
   return Object.entries(present.versions).every(([number, version]) => {
     const other = saved.versions[number];
