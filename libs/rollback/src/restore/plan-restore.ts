@@ -127,6 +127,9 @@ class Planner {
         if (object.impact === 'key') await this.#addLeftover({ ...found, object: { ...object, ...LOST_KEY } });
         else if (object.impact === 'external') await this.#addLeftover(found);
         else await this.#addFinding(found);
+        // In another history, the record may never have existed.
+        const remedy = this.#comparison.restore.doubt === undefined ? object.leftoverRemedy : undefined;
+        if (remedy) await this.#addUncertain({ ...found, object: { ...object, impact: 'external', remedy } });
       }
     }
   }
@@ -149,6 +152,11 @@ class Planner {
   async #addLeftover(found: Found): Promise<void> {
     const isOwn = await this.#leftovers.add(found).catch(this.#noteUnreadable);
     if (isOwn) this.#plan.summary.add(found.object, found.place);
+  }
+
+  async #addUncertain(found: Found): Promise<void> {
+    if (!(await this.#comparison.describer.belongsToImportSource(found.object, found.key)))
+      await this.#addLeftover(found);
   }
 
   async #addFinding({ object, place, key, difference }: Found): Promise<void> {

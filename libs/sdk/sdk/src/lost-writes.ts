@@ -1,5 +1,7 @@
 /* How an engine explains its records in the report of a restore, or of the writes that a DR failover lost. */
 import type { MaybePromise } from '@coffer/kernel';
+import type { FormerConfig } from './outbound/former-configs.ts';
+import { formerConfigsKey } from './outbound/kept-config.ts';
 import type { ReadableView } from './storage-view.ts';
 
 /** One side of the comparison. */
@@ -53,6 +55,8 @@ export interface LostObject {
   readonly repeat?: RepeatRequest | undefined;
   /** Replaces `repeat` in a restore. Unlike a new primary, a restored state has not built on the object. */
   readonly repeatAfterRestore?: RepeatRequest;
+  /** Of a deletion that has left no trace of a credential: a restore also lists it as a leftover, with this remedy. */
+  readonly leftoverRemedy?: string | undefined;
   /** Storage prefixes that `repeat` deletes too: it is not offered once the new primary has written there. */
   readonly contents?: readonly string[];
   /**
@@ -147,12 +151,20 @@ export interface ManagedAccount {
   readonly secret: unknown;
 }
 
+const MAY_BE_OUTDATED =
+  "It had been deleted, and is back with the snapshot's credential. If that was rotated before the deletion, it is " +
+  'outdated: rotate a role, and write the valid credential to a configuration.';
+
+const hasSecret = ({ secret }: ManagedAccount): boolean => [secret].flat().some(Boolean);
+const hasSameSecret = (one: ManagedAccount, other: ManagedAccount | undefined): boolean =>
+  JSON.stringify(one.secret) === JSON.stringify(other?.secret);
+
 /** Describes records that hold the credential of an account in another system. @param remedy for a lost rotation */
 export function lostAccountRecord<T>(
   type: string,
   accountOf: (stored: T) => ManagedAccount,
   remedy: (name: string, hadAlternate: boolean) => string,
-): LostRecordDescriber {
+): (record: LostRecord) => Promise<LostObject> {
   return async (record) => {
     const { change } = record;
     const name = record.name || record.key;
@@ -163,7 +175,8 @@ export function lostAccountRecord<T>(
     const alternate = replaced?.alternateUsername ?? surviving?.alternateUsername;
     const details = alternate === undefined ? { username } : { username, alternate_username: alternate };
     const object = { ...lostAccessRecord(type)({ name, change }), details };
-    if (!replaced || JSON.stringify(replaced.secret) === JSON.stringify(surviving?.secret)) return object;
+    if (!replaced) return surviving && hasSecret(surviving) ? { ...object, leftoverRemedy: MAY_BE_OUTDATED } : object;
+    if (hasSameSecret(replaced, surviving)) return object;
     if (surviving)
       return { ...object, change: 'rotated', impact: 'external', remedy: remedy(name, alternate !== undefined) };
     const created =
@@ -174,11 +187,21 @@ export function lostAccountRecord<T>(
 }
 
 /** Describes the configuration that holds an engine's own credential. */
-export const lostRootCredential = <T>(accountOf: (stored: T) => ManagedAccount): LostRecordDescriber =>
-  lostAccountRecord(
+export function lostRootCredential<T>(accountOf: (stored: T) => ManagedAccount): LostRecordDescriber {
+  const describe = lostAccountRecord(
     'connection',
     accountOf,
     () =>
       'The stored credential is outdated. Reset it in the other system, or read it from a snapshot that has it. ' +
       'Write it to this configuration, check the other settings, and rotate the root credential.',
   );
+  return async (record) => {
+    const object = await describe(record);
+    const surviving = await record.surviving.getJson<T>(record.key);
+    if (object.leftoverRemedy === undefined || !surviving) return object;
+    // The newest hidden copy of a deleted configuration has its last credential.
+    const [last] = (await record.replaced.getJson<readonly FormerConfig<T>[]>(formerConfigsKey(record.name))) ?? [];
+    const isCurrent = last !== undefined && hasSameSecret(accountOf(last.config), accountOf(surviving));
+    return isCurrent ? { ...object, leftoverRemedy: undefined } : object;
+  };
+}

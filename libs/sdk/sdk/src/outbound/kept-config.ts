@@ -9,6 +9,11 @@ import { DEFAULT_CONNECTION } from './lease-server.ts';
 /** The storage prefix of the hidden copies of `LeaseServers`. */
 export const FORMER_CONFIGS = 'former-config/';
 
+const copiesNameOf = (name: string): string => encodeURIComponent(name || DEFAULT_CONNECTION);
+
+/** Returns the storage key of a configuration's hidden copies. @param name empty for a mount's only one */
+export const formerConfigsKey = (name: string): string => FORMER_CONFIGS + copiesNameOf(name);
+
 /** How a configuration `C` holds the mount's own credential. */
 export interface RootCredential<C> {
   /** Whether it has one. It may use the node's identity instead. */
@@ -47,7 +52,7 @@ export function keepConfig<C extends object>({ credential, hasLeases }: KeptConf
   const isMoved = credential?.isMoved ?? ((before: C, after: C) => !isDeepStrictEqual(before, after));
   return async (record) => {
     const { key, name, replaced, surviving, nowMs } = record;
-    const copiesName = encodeURIComponent(name || DEFAULT_CONNECTION);
+    const copiesName = copiesNameOf(name);
     const present = await replaced.getJson<C>(key);
     const saved = await surviving.getJson<C>(key);
     if (hasLeases && present && (!saved || isMoved(present, saved))) {
