@@ -4,6 +4,7 @@ import { jest } from '@jest/globals';
 import type { RaftNode } from '@coffer/cluster';
 import { eventually } from '@coffer/testing';
 import { TestServer } from './access/test-server.fixture.ts';
+import { RotatorMock } from './rotation/rotator-mock.fixture.ts';
 import { STORE } from './storage/store.ts';
 import type { Store } from './storage/store.ts';
 
@@ -12,7 +13,11 @@ const LEFTOVERS = 'sys/storage/raft/restore-leftovers';
 const EXACT = '?repeat_revocations=false';
 
 const server = await TestServer.start();
-afterAll(() => server.stop());
+const endpoint = await RotatorMock.start();
+afterAll(async () => {
+  endpoint.close();
+  await server.stop();
+});
 
 const json = async (call: Parameters<TestServer['call']>[0]) => JSON.parse((await server.call(call)).text || '{}');
 const post = (path: string, body: object = {}, token?: string) =>
@@ -70,6 +75,62 @@ it('keeps a key under another name if the snapshot has another key of its name',
   await restore(snapshot);
   const [{ details }] = (await leftovers()) as [{ details: { kept_as: string } }];
   expect([await decrypts('twice', first), await decrypts(details.kept_as, second)]).toEqual([true, true]);
+});
+
+it('does not make a newer key exportable whose first version was trimmed', async () => {
+  await server.write('transit/keys/trimmed', { exportable: true });
+  await server.write('transit/keys/trimmed/config', { deletion_allowed: true });
+  const snapshot = await save();
+  await server.must({ method: 'DELETE', path: 'transit/keys/trimmed' });
+  await server.write('transit/keys/trimmed');
+  await server.write('transit/keys/trimmed/rotate');
+  await server.write('transit/keys/trimmed/config', { min_decryption_version: 2, min_encryption_version: 2 });
+  await server.write('transit/keys/trimmed/trim', { min_available_version: 2 });
+  const ciphertext = await encrypt('trimmed');
+  await restore(snapshot);
+  expect(Object.keys((await json({ path: 'transit/export/encryption-key/trimmed' })).data.keys)).toEqual(['1']);
+  const [{ details }] = (await leftovers()) as [{ details: { kept_as: string } }];
+  expect(await decrypts(details.kept_as, ciphertext)).toBe(true);
+});
+
+it('lists an account that comes back with a password which may have been rotated before its deletion', async () => {
+  await server.write('sys/mounts/db', { type: 'database' });
+  await server.write('db/config/main', {
+    plugin_name: 'postgresql-database-plugin',
+    connection_url: `postgresql://{{username}}:{{password}}@${new URL(endpoint.settings.url).host}/app`,
+    username: 'steward',
+    password: 'first',
+    verify_connection: false,
+  });
+  const snapshot = await save();
+  // The hidden copy of a connection that was just deleted has its last password.
+  await server.must({ method: 'DELETE', path: 'db/config/main' });
+  await restore(snapshot);
+  expect(await leftovers()).toEqual([]);
+  await server.must({ method: 'DELETE', path: 'sys/mounts/db' });
+  await restore(snapshot);
+  expect(await leftovers()).toMatchObject([{ mount: 'db/', name: 'main', details: { username: 'steward' } }]);
+});
+
+it('contains no incident while a key that the token may have read is listed', async () => {
+  await server.write('sys/mounts/kv', { type: 'kv-v2' });
+  await server.write('sys/policies/acl/reader', { policy: 'path "kv/data/*" { capabilities = ["read"] }' });
+  await server.write('kv/data/vendor', { data: {} });
+  await server.write('sys/secrets/rotations/kv/vendor', endpoint.settings);
+  await server.write('sys/secrets/rotate/kv/vendor');
+  const token = (await server.write('auth/token/create', { policies: 'reader' })).auth.client_token;
+  const snapshot = await save();
+  const { id } = (await server.write('sys/secrets/rotate/kv/vendor')).data;
+  await server.must({ path: 'kv/data/vendor', token });
+  await restore(snapshot, EXACT);
+  const stillExposed = async () => (await post('sys/incidents/respond', { token })).data.still_exposed;
+  // The first new version has the number of the one that the token has read.
+  await stillExposed();
+  const exposed = await stillExposed();
+  expect(endpoint.ids).toContain(id);
+  expect(exposed).toMatchObject([{ path: 'kv/vendor', remedy: expect.stringContaining(LEFTOVERS) }]);
+  await server.must({ method: 'DELETE', path: `${LEFTOVERS}/all` });
+  expect(await stillExposed()).toEqual([]);
 });
 
 it('keeps nothing in an exact rollback, which a restore of a later snapshot undoes', async () => {

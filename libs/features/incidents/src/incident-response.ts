@@ -29,6 +29,7 @@ import type { FoundLease, Investigation } from './investigation.ts';
 import type { FoundCredential } from './issued-credentials.ts';
 import { revokeLeakedLease } from './lease-revoker.ts';
 import type { LeaseRevokerDeps } from './lease-revoker.ts';
+import { ListedCredentials } from './listed-credentials.ts';
 import { redacted } from './redaction.ts';
 import { rotateLeakedRole, rotationFor, servedPasswordsOf } from './role-rotation.ts';
 import { rowsOf, sorted } from './rows.ts';
@@ -87,11 +88,12 @@ export class IncidentResponse {
     const redact = (text: string): string => redacted(text, this.#investigation);
     const synced = new SyncedCopies(this.#deps.sync(), this.#deps.context, accesses.values(), redact);
     const rotations = new LeakedRotations(this.#deps.secretRotations(), accesses.values());
+    const listed = await ListedCredentials.read(this.#deps.barrier);
     const secretRows = await rowsOf(secrets, async (secret) => {
       const row = await this.#withRotation(await this.#secretRow(secret, synced), secret, rotations);
-      return this.#withDoubt(row, secret);
+      return listed.secretRow(await this.#withDoubt(row, secret));
     });
-    const roleRows = await rowsOf(roles, (role) => this.#roleRow(role, synced));
+    const roleRows = await rowsOf(roles, async (role) => listed.roleRow(await this.#roleRow(role, synced), role));
     const leaseRows = await rowsOf(leases.values(), (lease) => this.#leaseRow(lease));
     await this.#deps.sessions.checkLeases(this.#deps.router);
     const credentialRows = await rowsOf(credentials.values(), (credential) => this.#credentialRow(credential));

@@ -34,7 +34,7 @@ function* secretSteps({ secrets, static_roles: roles }: Findings): Generator<Ste
       if (['replaced', 'dismissed', 'rotated'].includes(status) && !awaitsRotation) continue;
       const notes = [`last read ${time}`, ...copies.map(({ destination }) => `synced to ${destination}`)];
       if ('passwords' in row && remedy) notes.push('it has alternating users, so rotate it with revoke_former=true');
-      const isAboutSync = !awaitsRotation && status !== 'unknown';
+      const isAboutSync = !awaitsRotation && status !== 'unknown' && status !== 'manual';
       if (remedy)
         notes.push(isAboutSync ? 'they set up its sync: check where that sends before you replace it' : remedy);
       yield { list: 'secrets', type, namespace: { path: namespace }, name: path, detail: notes.join('; ') };
