@@ -2022,8 +2022,8 @@ restore-serves-a-revoked-api-key:
 restore-loses-an-intent:
   kind: fix
   file: libs/core/mounts/src/duties/kept-duties.ts
-  find: 'await keepPresent(record);'
-  replace: ''
+  find: 'if (await replaced.get(key)) {'
+  replace: 'if (false) {'
   test:
     file: apps/server/src/rotation/restores.spec.ts
     name: 'knows the key of a rotation within which the restore falls'

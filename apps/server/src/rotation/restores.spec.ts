@@ -89,13 +89,16 @@ it('knows the key of a rotation within which the restore falls', async () => {
   await rotated('within');
   await rotate('within');
   const snapshot = await save();
+  let restored: ReturnType<typeof restore> | undefined;
   endpoint.intercept = async ({ action }) => {
     if (action !== 'test') return;
     endpoint.fail();
-    await restore(snapshot);
+    restored = restore(snapshot, '?repeat_revocations=true');
+    await restored;
   };
   const known = new Set(endpoint.ids);
   await server.call({ method: 'POST', path: 'sys/secrets/rotate/kv/within', body: {} });
+  expect((await restored)?.data.kept).toHaveProperty('unfinished-operation');
   const created = endpoint.ids.find((id) => !known.has(id)) ?? '';
   await eventually('the key is known', async () => JSON.stringify(await status('within')).includes(created));
 });
