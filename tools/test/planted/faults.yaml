@@ -1945,7 +1945,7 @@ restore-brings-a-password-back:
   replace: ''
   test:
     file: apps/server/src/restore-access.spec.ts
-    name: 'keeps a replaced password'
+    name: 'keeps a replaced password, also in a later restore, but not in an exact rollback'
 
 restore-gives-rights-to-the-next-user:
   kind: restore
@@ -1954,7 +1954,7 @@ restore-gives-rights-to-the-next-user:
   replace: ''
   test:
     file: apps/server/src/restore-access.spec.ts
-    name: 'gives the next user of a name'
+    name: "gives the next user of a name none of the deleted user's rights"
 
 restore-brings-a-deleted-users-former-password-back:
   kind: restore
@@ -1963,7 +1963,7 @@ restore-brings-a-deleted-users-former-password-back:
   replace: ''
   test:
     file: apps/server/src/restore-access.spec.ts
-    name: 'brings a deleted user back without'
+    name: 'brings a deleted user back without a password that was replaced'
 
 restore-brings-an-mfa-key-back:
   kind: restore
@@ -1972,7 +1972,7 @@ restore-brings-an-mfa-key-back:
   replace: ''
   test:
     file: apps/server/src/restore-access.spec.ts
-    name: 'keeps MFA keys as they are'
+    name: 'keeps MFA keys as they are, and brings back that of a deleted entity'
 
 restore-brings-a-member-back:
   kind: restore
@@ -1981,7 +1981,7 @@ restore-brings-a-member-back:
   replace: ''
   test:
     file: apps/server/src/restore-access.spec.ts
-    name: 'keeps removed members removed'
+    name: 'keeps removed members removed, and brings deleted ones back (team/)'
 
 restore-unblocks-a-deleted-entity:
   kind: restore
@@ -1990,7 +1990,7 @@ restore-unblocks-a-deleted-entity:
   replace: 'false'
   test:
     file: apps/server/src/restore-access.spec.ts
-    name: 'stays blocked if the user was'
+    name: 'stays blocked if the user was deleted'
 
 dry-run-restores:
   kind: restore
@@ -1999,7 +1999,7 @@ dry-run-restores:
   replace: 'install'
   test:
     file: apps/server/src/restore-dry-run.spec.ts
-    name: 'names what the restore then keeps'
+    name: 'names what the restore then keeps, repeats, rolls back and leaves behind'
 
 restore-misses-a-concurrent-rotation:
   kind: fix
