@@ -28,7 +28,7 @@ const WITHOUT_ACTIONS = {
 };
 
 const sequences = new Sequences({ length: 200, isReal: false });
-const sample = await fc.sample(sequences, { seed: 1, numRuns: 400 });
+const sample = await fc.sample(sequences, { seed: 1, numRuns: 40 });
 
 it('has an action for each part and plugin that stores records', () => {
   const all = [...CORE_PARTS.map(({ name }) => name), ...PLUGINS.map(({ kind, names }) => `${kind}/${names[0]}`)];
@@ -38,7 +38,7 @@ it('has an action for each part and plugin that stores records', () => {
 });
 
 it('draws every action, and reads each step as it was printed', async () => {
-  const steps = sample.slice(0, 40).flat();
+  const steps = sample.flat();
   const drawn = new Set(steps.map(({ name }) => name));
   assert.deepEqual([...new Set(Object.keys(ACTIONS)).difference(drawn)], []);
   assert.deepEqual(parseSteps(steps.map(formatStep).join('\n')), steps);
@@ -55,11 +55,15 @@ function pairsAt(steps, index) {
 }
 
 it('draws every pair of feature and disturbance that can occur', async () => {
-  const drawn = new Set(sample.flatMap((steps) => [...steps.keys()].flatMap((index) => pairsAt(steps, index))));
   const possible = FEATURES.flatMap((feature) =>
     PAIRED.filter((name) => canMeet(feature, name)).map((name) => `${feature.name} ${name}`),
   );
-  assert.deepEqual([...new Set(possible).difference(drawn)], []);
+  const missing = new Set(possible);
+  // Any change of the tables gives other sequences, and the rarest pairs take several hundred.
+  for (let seed = 2; missing.size > 0 && seed < 50; seed++)
+    for (const steps of await fc.sample(sequences, { seed, numRuns: 100 }))
+      for (const pair of steps.keys().flatMap((index) => pairsAt(steps, index))) missing.delete(pair);
+  assert.deepEqual([...missing], []);
 });
 
 it('keeps the later steps in a replay on which the set-up depends', () => {
