@@ -121,4 +121,28 @@ export const SDK_CORRECTIONS = [
       'export sdk ServerTraits: .onSecondary? removed or retyped',
     ],
   },
+  {
+    reason: 'Engines declare their kinds of record instead. External plugins ignored these members.',
+    changes: [
+      'export sdk EngineType: .keyPrefixes:readonlystring[] removed or retyped',
+      'export sdk EngineType: .keyPrefixes? removed or retyped',
+      'export sdk EngineType: .lostWrites:LostWritesDeclaration removed or retyped',
+      'export sdk EngineType: .lostWrites? removed or retyped',
+      'export sdk LostObject: .survivesRestore:boolean removed or retyped',
+      'export sdk LostObject: .survivesRestore? removed or retyped',
+      'export sdk LostRecord: .current:ComparedView removed or retyped',
+      'export sdk LostRecord: .former:ComparedView removed or retyped',
+      'export sdk LostRecordDescribers: removed',
+      'export sdk LostWritesDeclaration: removed',
+    ],
+  },
+  {
+    reason: 'These signatures are declared differently, and every former call still compiles.',
+    changes: [
+      'export sdk DefinedTask: .at(0):MountContext removed or retyped',
+      'export sdk DefinedTask: .cancel(0):MountContext removed or retyped',
+      'export sdk lostAccountRecord: ():LostRecordDescriber removed or retyped',
+      'export sdk lostRootCredential: (0) now required',
+    ],
+  },
 ];

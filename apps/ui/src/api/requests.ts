@@ -697,6 +697,13 @@ export interface Requests {
     moved_from?: string;
     take_over?: boolean;
   };
+  'POST sys/storage/raft/snapshot-dry-run': {
+    hold?: boolean;
+    repeat_revocations?: boolean;
+    take_over?: boolean;
+    skip_seal_check?: boolean;
+    force?: boolean;
+  };
   'POST sys/unseal': { key?: string; reset?: boolean; migrate?: boolean };
   'POST sys/wrapping/lookup': { token?: string };
   'POST sys/wrapping/rewrap': { token?: string };

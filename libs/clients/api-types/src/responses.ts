@@ -3572,6 +3572,7 @@ type SysWriteStorageRaftSnapshotDryRunResult = Envelope & {
     readonly usable: boolean;
     readonly warning: string;
   };
+  readonly auth: null;
 };
 
 type SysWriteSyncDestinationsByTypeByNameAssociationsPreviewResult = Envelope & {
