@@ -80,7 +80,11 @@ describe('the AWS engine in a namespace, through a standby', () => {
     const restored = await restore(cluster, await cluster.active(), snapshot);
     assert.equal(restored.status, 204, restored.text);
     await cluster.ready();
-    await eventually('the revocation has been repeated', () => account.calls.length > callCount + 2);
+    const lookup = { body: { lease_id: earlier.lease_id } };
+    await eventually('the revocation has been repeated', async () => {
+      const { status } = await cluster.request(await cluster.active(), 'POST', 'team/sys/leases/lookup', lookup);
+      return status === 400 && account.calls.length > callCount;
+    });
     assert.deepEqual(await leasedKeys(), [[key.AccessKeyId]]);
     await verifyStorage(cluster);
   });

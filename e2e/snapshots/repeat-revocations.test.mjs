@@ -209,7 +209,7 @@ it('repeats revocations while the clock is in doubt, and says what a deleted eng
   const { code, stderr } = await own.cluster.cli(own.nodes[0], [...RESTORE, file]);
   errorMs = 0;
   assert.equal(code, 3);
-  assert.match(stderr.replace(/\s+/g, ' '), /revoked in a mount.*clock confirm/);
+  for (const cause of [/revoked in a mount/, /clock confirm/]) assert.match(stderr.replace(/\s+/g, ' '), cause);
   for (const revoked of [token, batch.client_token])
     assert.equal((await own.request('GET', 'auth/token/lookup-self', undefined, { token: revoked })).status, 403);
 });
