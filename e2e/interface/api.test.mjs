@@ -152,6 +152,7 @@ const leaseOf = (told) => `${ANN.path}/${told['LIST sys/leases/lookup/{prefix}']
 const ELSEWHERE = [
   'DELETE sys/storage/raft/restore-hold',
   'LIST sys/storage/raft/restore-leftovers',
+  'POST sys/storage/raft/snapshot-dry-run',
   'GET {database}/config/{name}',
   'GET {database}/creds/{name}',
   'GET {database}/roles/{name}',

@@ -114,6 +114,10 @@ describe('an operator with snapshots at the web interface', () => {
     await ask('POST', 'database/roles/app', { db_name: 'shop', creation_statements: 'CREATE ROLE "{{name}}" LOGIN' });
     const { username } = await ask('GET', 'database/creds/app');
     await page.getByLabel('Snapshot file').setInputFiles(earlier);
+    await page.getByRole('button', { name: 'Dry run' }).click();
+    const preview = page.getByRole('region', { name: 'Result of the dry run' });
+    await preview.getByRole('rowheader', { name: username }).waitFor();
+    assert.equal((await ask('GET', 'database/roles/app')).db_name, 'shop');
     await page.getByRole('button', { name: 'Restore' }).click();
     await page.getByRole('dialog').getByRole('button', { name: 'Restore' }).click();
     const list = page.getByRole('region', { name: 'Clean up after the restore' });

@@ -84,7 +84,7 @@ it('keeps MFA keys as they are, and brings back that of a deleted entity', async
   const admin = (verb: string, id: string) =>
     post(`identity/mfa/method/totp/admin-${verb}`, { method_id, entity_id: id });
   const storedKey = async (id: string) =>
-    (await server.node.services()!.barrier.get(`sys/mfa/key/${String(method_id)}/${id}`))?.join();
+    (await server.node.services()?.barrier.get(`sys/mfa/key/${String(method_id)}/${id}`))?.join();
   const ids = await Promise.all([0, 1, 2, 3].map(() => add('identity/entity')));
   const [replaced, destroyed, deleted, late] = ids as [string, string, string, string];
   for (const id of [replaced, destroyed, deleted]) await admin('generate', id);

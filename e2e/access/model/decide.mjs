@@ -63,6 +63,12 @@ function restrictionsOf([merged, ...wider], resultFor) {
   return result === NOT_APPLICABLE ? all([grant(mfaOf(merged)), restrictionsOf(wider, resultFor)]) : result;
 }
 
+/** A list also needs the methods of its other spelling. */
+function mfaOfSpellings(rules, request) {
+  const exact = rules.filter(({ path }) => spellings(request).includes(path));
+  return mfaOf(exact.length > 0 ? exact : rulesFor(rules, request.path)[0]);
+}
+
 /** One namespace: the result of its most specific rule if that applies, and else its restrictions. */
 function byOwnPath(namespace, rules, request, asVault) {
   const resultFor = (merged) => resultOf(merged, namespace, request, asVault);
@@ -72,10 +78,7 @@ function byOwnPath(namespace, rules, request, asVault) {
       applies: false,
       result: all(spellings(request).map((path) => restrictionsOf(rulesFor(rules, path), resultFor))),
     };
-  // A list also needs the methods of its other spelling.
-  const exact = rules.filter(({ path }) => spellings(request).includes(path));
-  const mfa = mfaOf(exact.length > 0 ? exact : rulesFor(rules, request.path)[0]);
-  return { applies: true, result: all([resultFor(best), grant(mfa)]) };
+  return { applies: true, result: all([resultFor(best), grant(mfaOfSpellings(rules, request))]) };
 }
 
 const withoutParameters = (merged) =>
@@ -121,7 +124,8 @@ function byOtherPath(namespace, rules, request, { request: there, obeys, hasOwnP
     !has(firstShared, 'sudo') || merged.some(({ policy }) => firstShared.some((wide) => wide.policy === policy));
   const isException =
     coversBoth && narrower.length > 0 && isMeant(narrower[0]) && resultFor(narrower[0]) === NOT_APPLICABLE;
-  return { result: restrictionsOf(holding, resultFor), isException };
+  const mfa = coversBoth && there.operation === 'list' ? mfaOfSpellings(rules, there) : [];
+  return { result: all([restrictionsOf(holding, resultFor), grant(mfa)]), isException };
 }
 
 /** One namespace, with the rules for the other paths to the object. */

@@ -85,6 +85,8 @@ describe('a forced restore is rejected', () => {
   it('during another restore', async () => {
     const restore = await restoreOf(DATA_FORMAT);
     const [, second] = await Promise.allSettled([restore(), restore()]);
-    expect(second).toMatchObject({ reason: { message: 'another snapshot is being restored' } });
+    expect(second).toMatchObject({
+      reason: { message: 'another snapshot is being restored, or checked in a dry run' },
+    });
   });
 });

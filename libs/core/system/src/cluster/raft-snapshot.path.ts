@@ -14,7 +14,7 @@ export interface RestoreResult {
     readonly count: number;
     readonly isComplete: boolean;
     readonly notRepeated: Record<string, number>;
-    /** What was not rolled back, as counts by type. */
+    /** The counts of the objects that were not rolled back, by type. */
     readonly kept: Record<string, number>;
   };
   /** What became of them, as counts by kind. */
