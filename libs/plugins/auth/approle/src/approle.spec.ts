@@ -101,6 +101,18 @@ describe('approle', () => {
     expect(await renew(ofUsedUp, loginMs + 1)).toBeDefined();
   });
 
+  it.each<[Record<string, unknown>, boolean]>([
+    [{}, false],
+    [{ secret_id_num_uses: 1 }, true],
+  ])('renews a login of 0.7.0 whose secret ID is gone only if it can end by itself: %j', async (limits, renews) => {
+    const engine = await withRole(limits);
+    const response = await login(engine, (await issue(engine, 'app', { num_uses: 1 })).id);
+    const internal = { ...response?.login?.internal, role_id: undefined };
+    const renewal = engine.renewLogin(response?.login && { login: { ...response.login, internal } });
+    if (renews) expect(await renewal).toBeDefined();
+    else await expect(renewal).rejects.toThrow('may have been destroyed');
+  });
+
   it.each<[string, string[]]>([
     ['this release', []],
     ['0.7.0', ['role_id']],
