@@ -93,8 +93,6 @@ describe('after an upgrade from 0.7.0', () => {
   });
 
   it('an owner does not become a reader of a protected environment alone', async () => {
-    const policy = () => must(server(), 'GET', `${NAMESPACE}sys/policies/acl/project.shop.owner`);
-    await eventually('the policy is changed', async () => (await policy()).data.version > 1);
     const sent = { token: owner.client_token, body: { member_entity_ids: [owner.entity_id] } };
     const { status } = await call(
       server().url,
@@ -115,6 +113,13 @@ describe('after an upgrade from 0.7.0', () => {
 
   it('the narrowed policies count as generated ones', () => {
     for (const name of ['shop', 'blog']) assert.doesNotMatch(run(coffer, `project show ${name}`), /edited manually/);
+  });
+
+  it('the former client does not write the former policies back', async () => {
+    const formerCli = await programOf(RELEASE);
+    for (const name of ['shop', 'blog'])
+      assert.throws(() => run(formerCli, `project create -force ${name}`), /upgrade this client/);
+    assert.deepEqual(await readableBy(tokens['shop.approver']), ['shop/dev']);
   });
 
   it('a token renews unless its secret ID was destroyed', async () => {

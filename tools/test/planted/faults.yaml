@@ -894,6 +894,33 @@ former-owner-appoints-alone:
     file: apps/cli/src/project/second-person.spec.ts
     name: holds the appointments in a project of 0.7.0, and names its approvers until it is updated
 
+former-approvers-read-production:
+  kind: upgrade
+  file: libs/formats/projects/src/protection-gaps.ts
+  find: "role === 'approver' ? unprotected(project) : project"
+  replace: project
+  test:
+    file: apps/server/src/upgrade/protect-projects.spec.ts
+    name: ends the approvers' access to production once, and keeps an older client from giving it back
+
+former-client-reopens-project:
+  kind: upgrade
+  file: libs/formats/projects/src/settings.ts
+  find: if (!project || project.state) return stored;
+  replace: if (project) return stored;
+  test:
+    file: apps/server/src/upgrade/protect-projects.spec.ts
+    name: ends the approvers' access to production once, and keeps an older client from giving it back
+
+formerly-destroyed-secret-id-renews:
+  kind: upgrade
+  file: libs/plugins/auth/approle/src/approle.engine.ts
+  find: role.secretIdNumUses === 0 && role.secretIdTtlSeconds === 0
+  replace: 'false'
+  test:
+    file: libs/plugins/auth/approle/src/approle.spec.ts
+    name: renews no login of 0.7.0 whose secret ID is gone, unless the role lets it end by itself
+
 owner-without-right-keeps-sending:
   kind: access
   file: libs/core/policies/src/owners/owner-pauses.ts

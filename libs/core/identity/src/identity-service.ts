@@ -46,7 +46,7 @@ import {
 } from './entities.ts';
 import { namedIn, saidTo, viewIn, viewOf } from './entity-view.ts';
 import { markGone } from './gone.ts';
-import { groupByName, groupById } from './group/groups.ts';
+import { groupByName, groupById, putGroup } from './group/groups.ts';
 import { enabledMembers } from './group/enabled-members.ts';
 import { entityBesideMount, groupsBeyond } from './group/groups-beyond.ts';
 import { KnownMemberships } from './group/known-memberships.ts';
@@ -174,6 +174,20 @@ export class IdentityService implements Identity {
   /** A migration: see `upgradeEntities`. */
   upgradeEntities(): Promise<void> {
     return upgradeEntities(this.#deps.backend, this.#deps.transactor);
+  }
+
+  /** For a migration: changes the metadata of a group, if it has any. */
+  async changeGroupMetadata(
+    tx: Transaction,
+    { id: namespaceId }: NamespaceRef,
+    name: string,
+    change: (stored: Readonly<Record<string, string>>) => Readonly<Record<string, string>>,
+  ): Promise<void> {
+    const group = await groupByName(tx, namespaceId, name);
+    if (!group?.metadata) return;
+    const metadata = change(group.metadata);
+    if (isDeepStrictEqual({ ...metadata }, { ...group.metadata })) return;
+    await putGroup(tx, { ...group, metadata, updatedMs: this.#deps.clock.nowMs() }, group);
   }
 
   deactivate(): void {

@@ -234,7 +234,7 @@ export class PolicyService implements PolicyStore {
     const { rules } = parsePolicy(name, write.text);
     if (write.expiresMs && write.expiresMs <= this.#deps.clock.nowMs())
       throw badRequest('refusing to update policy as expiration time has already elapsed');
-    const before = await this.#read(tx, namespace.id, name).catch((error: unknown): undefined => {
+    const before = await this.read(tx, namespace.id, name).catch((error: unknown): undefined => {
       // The version of a damaged policy is unknown, so no check-and-set can pass.
       if (!isCorrupt(error) || write.cas !== undefined) throw error;
       write.warn?.('the stored policy was damaged: it was replaced, and its version starts again at 1');
@@ -277,7 +277,8 @@ export class PolicyService implements PolicyStore {
     tx.delete(recordKey(namespace.id, name));
   }
 
-  async #read(tx: Transaction, namespaceId: string, name: string): Promise<StoredPolicy | undefined> {
+  /** Reads a policy in the transaction that may change it. */
+  async read(tx: Transaction, namespaceId: string, name: string): Promise<StoredPolicy | undefined> {
     const stored = (await tx.getParsed(recordKey(namespaceId, name), parseLoaded))?.stored;
     return stored && !this.#hasExpired(stored) ? stored : undefined;
   }

@@ -17,6 +17,6 @@ export * from './protection-gaps.ts';
 export * from './request.ts';
 export { listMembers } from './role-groups.ts';
 export type { Member } from './role-groups.ts';
-export { listProjects, ownPolicies, projectOf, readProject } from './settings.ts';
+export { listProjects, ownPolicies, projectOf, readProject, withProtectingVersion } from './settings.ts';
 export * from './show.ts';
 export * from './temporary-access.ts';

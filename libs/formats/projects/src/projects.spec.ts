@@ -6,7 +6,6 @@ import type { Role } from './names.ts';
 import { projectWith } from './options.ts';
 import type { Step } from './plan.ts';
 import { roleRules } from './policies.ts';
-import { protectionGaps, withoutGap } from './protection-gaps.ts';
 import type { SendRequest } from './request.ts';
 import { changeMembers } from './role-groups.ts';
 import { metadataOf, projectOf } from './settings.ts';
@@ -135,17 +134,4 @@ describe('writes', () => {
     );
     expect(ids.toSorted()).toEqual(['a', 'b']);
   });
-});
-
-it("makes an owner's appointments wait for approval in an earlier release's policy, and adds no rule", () => {
-  const policy = 'project.shop.owner';
-  const withoutApproval = (rule: string): string => rule.replace(/\n {2}control_group = \{.*\n {2}\}/s, '');
-  const current = rules('owner', 'identity/group/name/').filter((rule) => !rule.includes('shop.developer"'));
-  const stored = withChecksum(policy, current.map(withoutApproval).join('\n\n'));
-  const expected = withChecksum(policy, current.join('\n\n'));
-  expect(stored).not.toContain('control_group');
-  const gaps = [...protectionGaps(new Map([[name, { metadata: metadataOf(shop) }]]))];
-  const gap = gaps.find(({ role }) => role === 'owner');
-  const closed = [stored, expected, `${stored}\n# Edited.`].map((text) => gap && withoutGap(gap, text));
-  expect(closed).toEqual([expected, undefined, undefined]);
 });

@@ -1,8 +1,8 @@
 /* Rules that earlier releases generated, and that open a protected environment to others than its readers. */
 import { isGenerated, withChecksum } from './checksum.ts';
-import { groupPath, roleName, rolesOf } from './names.ts';
+import { roleName, rolesOf } from './names.ts';
 import type { Role } from './names.ts';
-import { isGivenWithApproval, roleRules } from './policies.ts';
+import { roleRules } from './policies.ts';
 import type { Project } from './project.ts';
 import { ProjectError } from './request.ts';
 import { projectOf } from './settings.ts';
@@ -11,12 +11,11 @@ import { withoutOpeningShares } from './shared-paths.ts';
 
 /** What must change in the policy of a role. */
 export interface ProtectionGap {
+  readonly project: string;
   readonly policy: string;
   readonly role: Role;
   /** It must have no rule for these. */
   readonly paths: ReadonlySet<string>;
-  /** By path, the rules that ask for an approval. Each replaces the stored rule for its path. */
-  readonly approvals: ReadonlyMap<string, string>;
 }
 
 /** Generated rules are separated by empty lines, and contain none. */
@@ -25,15 +24,6 @@ const SEPARATOR = '\n\n';
 const pathOf = (rule: string): string => /^path "([^"]+)"/.exec(rule)?.[1] ?? '';
 const pathsOf = (project: Project, role: Role): ReadonlySet<string> =>
   new Set(roleRules(project, role).split(SEPARATOR).map(pathOf));
-
-/** Owners used to appoint anybody alone, also themselves. */
-function approvalsOf(project: Project, role: Role): ReadonlyMap<string, string> {
-  const groups = rolesOf(project)
-    .filter((given) => isGivenWithApproval(project, given))
-    .map((given) => groupPath(roleName(project.name, given)));
-  const rules = roleRules(project, role).split(SEPARATOR);
-  return new Map(rules.filter((rule) => groups.includes(pathOf(rule))).map((rule) => [pathOf(rule), rule]));
-}
 
 const unprotected = (project: Project): Project => ({
   ...project,
@@ -61,8 +51,7 @@ export function* protectionGaps(settings: ReadonlyMap<string, Pick<Group, 'metad
       // Approvers used to read each environment as if it were unprotected.
       const former = role === 'approver' ? unprotected(project) : project;
       const paths = pathsOf(former, role).difference(pathsOf(guarded, role));
-      const approvals = approvalsOf(project, role);
-      if (paths.size + approvals.size > 0) yield { policy: roleName(project.name, role), role, paths, approvals };
+      if (paths.size > 0) yield { project: project.name, policy: roleName(project.name, role), role, paths };
     }
   }
 }
@@ -72,12 +61,11 @@ export function* protectionGaps(settings: ReadonlyMap<string, Pick<Group, 'metad
  *
  * @returns the policy without the gap; undefined if it has none, or if an administrator has edited it
  */
-export function withoutGap({ policy: name, paths, approvals }: ProtectionGap, stored: string): string | undefined {
+export function withoutGap({ policy: name, paths }: ProtectionGap, stored: string): string | undefined {
   const text = stored.trim();
   if (!isGenerated(name, text)) return undefined;
   const rules = text.split(SEPARATOR).slice(1);
   const kept = rules.filter((rule) => !paths.has(pathOf(rule)));
-  const narrowed = kept.map((rule) => approvals.get(pathOf(rule)) ?? rule);
-  const closed = withChecksum(name, narrowed.join(SEPARATOR));
+  const closed = withChecksum(name, kept.join(SEPARATOR));
   return closed === text ? undefined : closed;
 }

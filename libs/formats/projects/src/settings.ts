@@ -27,6 +27,8 @@ export interface Alias {
 
 /** Add one with a change that an older client must not undo. A project has the lowest that its settings need. */
 const SETTINGS_VERSIONS: readonly string[] = ['1', '2', '3'];
+/** A client that knows only earlier versions would open a protected environment to owners, approvers and shares. */
+const PROTECTING_VERSION = '3';
 /** Takes the place of the version while a project is deleted, so that older clients write nothing either. */
 export const BEING_DELETED = 'deleting';
 /** In stored settings of version 2, this may follow the environments of a project with on-call. */
@@ -66,8 +68,7 @@ export function metadataOf(project: Project): Metadata {
   const protectedNames = environments.filter(({ isProtected }) => isProtected).map(({ name }) => name);
   const unprotectedVersion = Object.keys(newer).length > 0 ? '2' : '1';
   return {
-    // A client that knows only version 2 would let owners appoint the readers of a protected environment alone.
-    coffer_project: protectedNames.length > 0 ? '3' : unprotectedVersion,
+    coffer_project: protectedNames.length > 0 ? PROTECTING_VERSION : unprotectedVersion,
     mount,
     environments: environments.map(({ name }) => name).join(),
     protected: protectedNames.join(),
@@ -82,6 +83,20 @@ export function metadataOf(project: Project): Metadata {
 function settingsChecksum(metadata: Metadata, project: Project): string {
   const settings = Object.keys(metadataOf(project)).map((key) => [key, metadata[key] ?? ''] as const);
   return checksum(JSON.stringify(Object.fromEntries(settings)));
+}
+
+/**
+ * The stored metadata with the version that earlier clients refuse to write. A manual edit stays visible.
+ *
+ * @throws ProjectError
+ */
+export function withProtectingVersion(name: string, stored: Metadata): Metadata {
+  const project = projectOf(name, { metadata: stored });
+  // Those clients already refuse a project that is being deleted, or that a newer release wrote.
+  if (!project || project.state) return stored;
+  const metadata = { ...stored, coffer_project: PROTECTING_VERSION };
+  const isEdited = stored.checksum !== settingsChecksum(stored, project);
+  return isEdited ? metadata : { ...metadata, checksum: settingsChecksum(metadata, project) };
 }
 
 /** The mark of a deletion has replaced the version, so the checksum of such settings tells nothing. */

@@ -1,5 +1,5 @@
 import { loopShare } from '@coffer/kernel';
-import { projectNamesIn, protectionGaps, settingsName, withoutGap } from '@coffer/projects';
+import { projectNamesIn, protectionGaps, settingsName, withProtectingVersion, withoutGap } from '@coffer/projects';
 import type { ProtectionGap } from '@coffer/projects';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
@@ -8,7 +8,7 @@ import type { MigrationContext } from './migrations.ts';
 
 /**
  * Deletes the generated rules that let approvers, or the members of other projects, read a protected environment, and
- * makes owners' appointments wait for approval.
+ * keeps earlier clients from writing them back.
  */
 export async function protectProjects(context: MigrationContext): Promise<void> {
   for await (const namespace of context.services.namespaces.within(ROOT_NAMESPACE)) {
@@ -33,10 +33,18 @@ async function projectSettings(
 }
 
 async function close({ services, log }: MigrationContext, namespace: NamespaceRef, gap: ProtectionGap): Promise<void> {
-  const { policies, transactor } = services;
-  const stored = await policies.get(namespace, gap.policy);
-  const text = stored && withoutGap(gap, stored.text);
-  if (!stored || text === undefined) return;
-  await transactor.run((tx) => policies.write(tx, namespace, gap.policy, { text, cas: stored.version }));
-  log.info('narrowed a policy that opened a protected environment', { namespace: namespace.path, policy: gap.policy });
+  const { identity, policies, transactor } = services;
+  const { project, policy } = gap;
+  const isNarrowed = await transactor.run(async (tx) => {
+    await identity.changeGroupMetadata(tx, namespace, settingsName(project), (metadata) =>
+      withProtectingVersion(project, metadata),
+    );
+    const stored = await policies.read(tx, namespace.id, policy);
+    const text = stored && withoutGap(gap, stored.text);
+    if (!stored || text === undefined) return false;
+    await policies.write(tx, namespace, policy, { text, cas: stored.version });
+    return true;
+  });
+  if (!isNarrowed) return;
+  log.info('narrowed a policy that opened a protected environment', { namespace: namespace.path, policy });
 }

@@ -101,16 +101,14 @@ describe('approle', () => {
     expect(await renew(ofUsedUp, loginMs + 1)).toBeDefined();
   });
 
-  it.each<[Record<string, unknown>, boolean]>([
-    [{}, false],
-    [{ secret_id_num_uses: 1 }, true],
-  ])('renews a login of 0.7.0 whose secret ID is gone only if it can end by itself: %j', async (limits, renews) => {
-    const engine = await withRole(limits);
+  it('renews no login of 0.7.0 whose secret ID is gone, unless the role lets it end by itself', async () => {
+    const engine = await withRole();
     const response = await login(engine, (await issue(engine, 'app', { num_uses: 1 })).id);
     const internal = { ...response?.login?.internal, role_id: undefined };
-    const renewal = engine.renewLogin(response?.login && { login: { ...response.login, internal } });
-    if (renews) expect(await renewal).toBeDefined();
-    else await expect(renewal).rejects.toThrow('may have been destroyed');
+    const older = response?.login && { login: { ...response.login, internal } };
+    await expect(engine.renewLogin(older)).rejects.toThrow('may have been destroyed');
+    await engine.update('role/app', { secret_id_num_uses: 1 });
+    expect(await engine.renewLogin(older)).toBeDefined();
   });
 
   it.each<[string, string[]]>([
