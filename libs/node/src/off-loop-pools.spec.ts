@@ -1,5 +1,5 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { getPriority, tmpdir } from 'node:os';
+import { availableParallelism, getPriority, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { OffLoop } from '@coffer/core-api';
@@ -12,7 +12,10 @@ const hanging: Promise<unknown>[] = [];
 
 beforeEach(async () => {
   folder = await mkdtemp(join(tmpdir(), 'coffer-pools-'));
-  const functions = 'export const hang = () => new Promise(() => {}); export const add = (a, b) => a + b;';
+  const functions = `import { readlinkSync } from 'node:fs'; import { getPriority } from 'node:os';
+    export const hang = () => new Promise(() => {});
+    export const add = (a, b) => a + b;
+    export const niceness = () => getPriority(Number(readlinkSync('/proc/thread-self').split('/').at(-1)));`;
   await writeFile(join(folder, 'work.mjs'), functions);
   pools = new OffLoopPools();
 });
@@ -52,19 +55,13 @@ it('has threads for clients with a good token, however many strangers of their a
   expect(await pools.requests.run(work('add'), [1, 2], { ...stranger, hasToken: true })).toBe(3);
 });
 
-it('lets a thread that reads files for somebody have its turn on a busy machine', async () => {
-  const folder = await mkdtemp(join(tmpdir(), 'coffer-pools-'));
-  const path = join(folder, 'work.mjs');
-  const self = "Number(readlinkSync('/proc/thread-self').split('/').at(-1))";
-  await writeFile(
-    path,
-    `import { existsSync, readlinkSync } from 'node:fs'; import { getPriority } from 'node:os';
-    export const niceness = () => (existsSync('/proc/thread-self') ? getPriority(${self}) : 0);`,
-  );
-  const work = { module: pathToFileURL(path), name: 'niceness', effort: () => 'long' as const, run: () => 0 };
-  const pools = new OffLoopPools();
-  // A third of the time where all want it.
-  expect(await pools.fileReads.run(work, [])).toBeLessThanOrEqual(Math.max(5, getPriority()));
-  await pools.close();
-  await rm(folder, { recursive: true });
-});
+it.each(['fileReads', 'mounts', 'requests'] as const)(
+  'runs long work of %s behind the event loop, but not far behind other programs (needs Linux: priorities of threads)',
+  async (whose) => {
+    const niceness = await pools[whose].run(work('niceness', 'long'), []);
+    // The only thread of a single processor shares it with the event loop.
+    const nicenessMax = whose === 'requests' && availableParallelism() === 1 ? 10 : 5;
+    expect(niceness).toBeGreaterThan(0);
+    expect(niceness).toBeLessThanOrEqual(Math.max(nicenessMax, getPriority()));
+  },
+);

@@ -12,7 +12,8 @@ const MOUNT_THREADS = 2;
 /** More would only take turns on the processors of most machines. */
 const REQUEST_THREADS_MAX = 4;
 /**
- * A third of the time where all want it. Further back, logins would starve on a machine that other programs keep busy.
+ * A third of the time that the event loop gets where all want it. Further back, logins and new keys would starve on a
+ * machine that other programs keep busy.
  */
 const NICENESS = 5;
 /** A tenth: for the one that shares the processor of the rest. */
@@ -29,21 +30,14 @@ function requestThreads(): readonly number[] {
   return all.slice(0, REQUEST_THREADS_MAX);
 }
 
-/** Threads for keys stand back behind those that people wait for to log in. */
-const LONG_NICENESS = 15;
-
-function inBackground(settings: OffLoopSettings): OffLoopSettings {
-  return { ...settings, niceness: Array.from({ length: settings.threadsMax }, () => LONG_NICENESS) };
-}
-
 /** Threads for short work, and others for what takes long. What would take longer to hand over runs at once. */
 class DividedPool implements OffLoop {
   readonly #short: OffLoopPool;
   readonly #long: OffLoopPool;
   readonly #replaceWork: NodeParts['replaceWork'];
 
-  /** @param long by default as many threads as for short work, which stand further back */
-  constructor(replaceWork: NodeParts['replaceWork'], short: OffLoopSettings, long = inBackground(short)) {
+  /** @param long by default further threads like those for short work, since a request waits for both */
+  constructor(replaceWork: NodeParts['replaceWork'], short: OffLoopSettings, long = { ...short }) {
     this.#replaceWork = replaceWork;
     this.#short = new OffLoopPool(short);
     this.#long = long === short ? this.#short : new OffLoopPool(long);
@@ -77,9 +71,9 @@ export class OffLoopPools {
   readonly requests: OffLoop;
 
   constructor(clock: Clock = systemClock, replaceWork?: NodeParts['replaceWork']) {
-    this.mounts = new DividedPool(replaceWork, { threadsMax: MOUNT_THREADS }, inBackground({ threadsMax: 1 }));
-    const reader = { threadsMax: 1, niceness: [NICENESS] };
-    this.fileReads = new DividedPool(replaceWork, reader, reader);
+    const oneThread = { threadsMax: 1, niceness: [NICENESS] };
+    this.mounts = new DividedPool(replaceWork, { threadsMax: MOUNT_THREADS }, oneThread);
+    this.fileReads = new DividedPool(replaceWork, oneThread, oneThread);
     const niceness = requestThreads();
     const settings = { threadsMax: niceness.length, waiting: LOGINS_WAITING, niceness, clock };
     // Strangers can send more passwords than are ever hashed: a client with a good token waits for none of them.
