@@ -4,11 +4,24 @@ import { globSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { createObjects } from '../../apps/cli/src/commands/operator/export-objects.fixture.ts';
+import { TERRAFORM_ATTRIBUTES } from '../../libs/clients/import/src/export/terraform-attributes.ts';
 import { Cluster } from '../harness/cluster.mjs';
 import { providerMirror, skipWithout, terraform } from './programs.mjs';
 import { Workspace } from './terraform/workspace.mjs';
 
 const NAMES = ['Ann', 'a "b" \\ ${c} $${d} %{e}', 'line\nbreak', '../../up', 'a_override', 'é'.repeat(200)];
+
+/** The attributes on which the export counts, although the provider's schema does not take them. */
+async function attributesThatAreNotTaken(workspace) {
+  const [provider] = Object.values(JSON.parse(await workspace.run('providers schema', '-json')).provider_schemas);
+  return [...TERRAFORM_ATTRIBUTES].flatMap(([key, names]) => {
+    const [type, nested] = key.split('.');
+    const { block } = provider.resource_schemas[`vault_${type}`];
+    const { attributes, block_types: blocks = {} } = nested ? block.block_types[nested].block : block;
+    const isTaken = (name) => attributes[name]?.optional || attributes[name]?.required || name in blocks;
+    return names.filter((name) => !isTaken(name)).map((name) => `${key}.${name}`);
+  });
+}
 
 describe('an export of mixed objects', { skip: skipWithout(terraform, providerMirror) }, () => {
   let cluster, first;
@@ -16,7 +29,8 @@ describe('an export of mixed objects', { skip: skipWithout(terraform, providerMi
   async function exportTo(node, ...flags) {
     const directory = join(cluster.folder, flags.length > 0 ? 'terraform' : 'export');
     const { code, stdout, stderr } = await cluster.cli(node, ['operator', 'export', ...flags, directory]);
-    assert.equal(code, 0, stderr);
+    // Terraform does not carry all settings.
+    assert.equal(code, flags.length > 0 ? 3 : 0, stderr);
     const names = globSync('**/*.json', { cwd: directory }).sort();
     const files = Object.fromEntries(names.map((name) => [name, readFileSync(join(directory, name), 'utf8')]));
     return { directory, stdout, files };
@@ -69,6 +83,7 @@ describe('an export of mixed objects', { skip: skipWithout(terraform, providerMi
     assert.match(stdout, /\* sys\/events\/webhooks\/chat\n/);
     const workspace = new Workspace(directory, { url: active.url, token: cluster.token });
     await workspace.run('init');
+    assert.deepEqual(await attributesThatAreNotTaken(workspace), []);
     await workspace.run('plan', '-generate-config-out=generated.tf');
     const [, imported] = /(\d+) imported, 0 added, \d+ changed, 0 destroyed/.exec(await workspace.apply()) ?? [];
     assert.ok(imported >= 100, `${imported} objects were imported`);

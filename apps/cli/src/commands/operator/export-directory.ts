@@ -7,6 +7,9 @@ import { UsageError } from '../../flags.ts';
 import { unreadLines } from '../../output/unread-lines.ts';
 import { concurrentReads } from '../../run/environment-path.ts';
 
+/** The exit code of an export that has written all its files, but not all settings. */
+const SETTINGS_LOST = 3;
+
 const FORMATS = new Map([
   ['json', JSON_FILES],
   ['terraform', TERRAFORM_FILES],
@@ -38,7 +41,7 @@ export async function runExport({ args, client, flags, print }: CommandContext):
     readsMax: concurrentReads(client),
   });
   const { objects, unread, covers } = await withErrorPrefix('Error: nothing was exported', reading);
-  const { files, unsupported } = format.filesOf(objects);
+  const { files, unsupported, partial } = format.filesOf(objects);
   const { added, changed, deleted, blocked } = inDirectory(directory, () =>
     updateDirectory(directory, format, files, covers),
   );
@@ -49,12 +52,21 @@ export async function runExport({ args, client, flags, print }: CommandContext):
       `These objects have no import block. The provider has no resource for them, or none that is safe to import:\n\n${lines.join('\n')}\n`,
     );
   }
+  if (partial.length > 0) {
+    const lines = partial.map(({ path, lost }) => `  * ${visibleLine(`${path}: ${lost.join(', ')}`)}`);
+    print.line(
+      'The provider does not carry these settings. An apply may reset them, and another cluster would lack them. ' +
+        `Set them after each apply that changes the object:\n\n${lines.join('\n')}\n`,
+    );
+  }
   const count = objects.length - unsupported.length - blocked.length;
+  const ofAll = count === objects.length ? '' : ` of ${String(objects.length)}`;
+  const inPart = partial.length === 0 ? '' : `, ${String(partial.length)} of them in part`;
   print.line(
-    `Exported ${String(count)} objects to ${directory}. ` +
+    `Exported ${String(count)}${ofAll} objects to ${directory}${inPart}. ` +
       `Files added: ${String(added)}, changed: ${String(changed)}, deleted: ${String(deleted)}.`,
   );
-  if (unread.length + blocked.length === 0) return 0;
+  if (unread.length + blocked.length === 0) return partial.length === 0 ? 0 : SETTINGS_LOST;
   throw new CommandError(
     `The export is incomplete. The files of these paths were left as they were:\n\n` +
       `${unreadLines([...unread, ...blocked])}\n\nTo leave a path out on purpose, give -ignore=PATH.`,

@@ -98,7 +98,7 @@ describe('a hidden value', () => {
     const { code, err } = await run('', env);
     expect([code, noteOf('retail/identity/entity/name/batch')]).toEqual([2, before]);
     expect(err).toContain('* retail/identity/entity/name/batch: its hidden values need retail/sys/config/export-key');
-    expect((await coffer(`operator export -format=terraform ${join(home, 'keyless')}`, env)).code).toBe(0);
+    expect((await coffer(`operator export -format=terraform ${join(home, 'keyless')}`, env)).err).toBe('');
     expect(await run('-ignore=retail/sys/config ')).toMatchObject({ code: 0 });
     expect(noteOf('retail/identity/entity/name/batch')).not.toBe(before);
   });
@@ -210,7 +210,7 @@ it('writes nothing with an invalid token', async () => {
 
 it('writes import blocks, and names what has none', async () => {
   const { code, out } = await coffer(`operator export -format=terraform ${join(home, 'terraform')}`);
-  expect([code, out]).toEqual([0, expect.stringContaining('  * sys/events/webhooks/chat\n')]);
+  expect([code, out]).toEqual([3, expect.stringContaining('  * sys/events/webhooks/chat\n')]);
   const written = files(join(home, 'terraform'));
   expect(written['sys_policies_acl_reader.import.tf']).toContain('to = vault_policy.sys_policies_acl_reader\n');
   expect(Object.values(written).join()).not.toContain(SECRET);
@@ -228,6 +228,23 @@ it('writes import blocks, and names what has none', async () => {
   const readable = ['database_roles_reader', 'database_config_ledger', 'identity_entity_name_ann', 'sys_audit_discard'];
   expect(Object.keys(written)).toEqual(expect.arrayContaining(readable.map((name) => `${name}.import.tf`)));
   expect(written['auth_token_roles_short.import.tf']).toMatch(/token_max_ttl += 600\n.*token_ttl += 300\n/s);
+});
+
+it('names the settings that Terraform would lose, and no default', async () => {
+  const role = { db_name: 'shop', username: 'a', alternate_username: 'b', rotation_period: '720h' };
+  await server.write('database/static-roles/pair', { ...role, skip_import_rotation: true });
+  await server.write('auth/approle/role/bound', { token_strictly_bind_ip: true, policies: ['reader'] });
+  const { out } = await coffer(`operator export -format=terraform ${join(home, 'lost')}`);
+  expect(out.match(/(?<=^ {2}\* )\S+: .*/gm)).toEqual([
+    'auth/approle/role/bound: token_strictly_bind_ip',
+    'database/config/ledger: verify_connection',
+    'database/static-roles/pair: alternate_username',
+    'identity/mfa/method/phone: name',
+    'identity/mfa/method/step-up: name',
+    'sys/auth/tuned: config.max_lease_ttl, config.token_type',
+  ]);
+  expect(out).toMatch(/Exported \d+ of \d+ objects to .*, 6 of them in part\./);
+  expect(files(join(home, 'lost'))['database_static-roles_pair.import.tf']).toContain('settings: alternate_username\n');
 });
 
 it.each([

@@ -8,6 +8,13 @@ export interface ExportFile {
   readonly text: string;
 }
 
+/** An object whose file lacks some of its settings. */
+export interface PartialObject {
+  readonly path: string;
+  /** Their names. */
+  readonly lost: readonly string[];
+}
+
 /**
  * Each file names its object, and the object's path decides the file's name. That is how an export recognizes its own
  * files: there is no index that could be out of date.
@@ -20,10 +27,11 @@ export interface FileFormat {
   readonly fileNameOf: (path: string) => string;
   /** @returns the path of the object that a text of this format names */
   readonly pathIn: (text: string) => string | undefined;
-  /** @returns also the paths of the objects that this format cannot hold */
+  /** @returns also the paths of the objects that this format cannot hold, and those that it holds in part */
   readonly filesOf: (objects: readonly ExportedObject[]) => {
     readonly files: readonly ExportFile[];
     readonly unsupported: readonly string[];
+    readonly partial: readonly PartialObject[];
   };
 }
 

@@ -41,5 +41,6 @@ export const JSON_FILES: FileFormat = {
       text: `${visibleText(JSON.stringify({ path, settings }, withSortedFields, 2))}\n`,
     })),
     unsupported: [],
+    partial: [],
   }),
 };

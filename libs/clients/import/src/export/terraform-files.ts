@@ -1,8 +1,9 @@
 /* A file of `import` blocks for each object. Terraform reads no folders, so all are in the directory itself. */
-import { jsonEscape, jsonObjectIn, visibleText } from '@coffer/kernel';
+import { jsonEscape, jsonObjectIn, visibleLine, visibleText } from '@coffer/kernel';
 import { hashedName } from './file-format.ts';
-import type { ExportFile, FileFormat } from './file-format.ts';
+import type { ExportFile, FileFormat, PartialObject } from './file-format.ts';
 import type { ExportedObject } from './read-configuration.ts';
+import { lostSettings } from './terraform-lost-settings.ts';
 import { IMPORTERS } from './terraform-resources.ts';
 import type { Resource } from './terraform-resources.ts';
 
@@ -61,6 +62,9 @@ function blocksOf({ namespace, path }: ExportedObject, { type, id, part, attribu
   return [block('import', target), block(`resource "vault_${type}" "${label}"`, { ...provider, ...values })];
 }
 
+const lostComment = (lost: readonly string[]): readonly string[] =>
+  lost.length === 0 ? [] : [`# Terraform does not carry these settings: ${visibleLine(lost.join(', '))}\n`];
+
 function pathIn(text: string): string | undefined {
   const [line = ''] = text.split('\n', 1);
   const path = line.startsWith(HEADER) ? jsonObjectIn(line.slice(HEADER.length))?.path : undefined;
@@ -75,15 +79,18 @@ export const TERRAFORM_FILES: FileFormat = {
   filesOf(objects) {
     const files: ExportFile[] = [];
     const unsupported: string[] = [];
+    const partial: PartialObject[] = [];
     const namespaces = new Set<string>();
     for (const object of objects) {
       // Terraform would write the hidden values into the resource that it generates.
       const resources = object.hasHiddenValues ? [] : (IMPORTERS[object.kind]?.(object) ?? []);
       const blocks = resources.flatMap((resource) => blocksOf(object, resource));
+      const lost = blocks.length === 0 ? [] : lostSettings(object, resources);
+      if (lost.length > 0) partial.push({ path: object.path, lost });
       if (blocks.length === 0) unsupported.push(object.path);
-      else files.push(fileOf(object.path, blocks));
+      else files.push(fileOf(object.path, [...lostComment(lost), ...blocks]));
       if (object.namespace !== '') namespaces.add(object.namespace);
     }
-    return { files: [...[...namespaces].map(providerFile), ...files], unsupported };
+    return { files: [...[...namespaces].map(providerFile), ...files], unsupported, partial };
   },
 };

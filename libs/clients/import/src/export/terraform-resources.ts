@@ -13,6 +13,8 @@ export interface Resource {
   readonly id: string;
   /** Tells it from the object's other resources. */
   readonly part?: string;
+  /** The nested block that has further settings. */
+  readonly block?: string;
   /** Its whole configuration, for the types whose configuration Terraform generates with errors. */
   readonly attributes?: Data;
 }
@@ -67,8 +69,9 @@ const SERVER_MASK = 'xxxxx';
 const connection: Importer = (object) => {
   const { plugin_name: plugin, connection_details: details } = object.settings;
   const isMasked = JSON.stringify(details).includes(SERVER_MASK);
-  const isImportable = /^(postgresql|mysql)-database-plugin$/.test(String(plugin)) && !isMasked;
-  return isImportable ? byPath('database_secret_backend_connection')(object) : [];
+  const block = /^(postgresql|mysql)-database-plugin$/.exec(String(plugin))?.[1];
+  if (block === undefined || isMasked) return [];
+  return byPath('database_secret_backend_connection')(object).map((resource) => ({ ...resource, block }));
 };
 
 /** The provider would add the default usages to an empty `key_usage`, and its updates erase `parameter_set`. */
