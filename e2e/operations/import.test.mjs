@@ -89,6 +89,12 @@ describe('operator import', () => {
     }
   });
 
+  it('exits in a dry run as the import will', () => {
+    const { status, stderr } = run('-dry-run', `-keys-file=${keys}`, snapshot);
+    assert.equal(status, 2, stderr);
+    assert.match(stderr, /would be incomplete, because objects stay behind in: .*guests\/: otp\//);
+  });
+
   it('takes over everything at once', async () => {
     const { status, stdout, stderr } = run('-yes', `-keys-file=${keys}`, snapshot);
     assert.equal(status, 2, stdout + stderr);

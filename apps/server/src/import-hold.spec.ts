@@ -266,6 +266,15 @@ describe('what stays behind', () => {
     expect(text).toContain('Stays behind in db/: leases (3): no plugin');
   });
 
+  it('is predicted by a dry run, which records nothing', async () => {
+    for (const body of [{ items: [LEASES] }, { accept: 'db/' }]) await post(PATH, body);
+    const predicted = async (count: number) =>
+      (await post(PATH, { items: [{ ...LEASES, count }], dry_run: true })).data;
+    expect(await predicted(3)).toMatchObject({ left_behind: [{ component: 'db/', count: 3 }] });
+    expect(await predicted(2)).toEqual({ left_behind: [] });
+    expect((await post(PATH, { accept: 'db/', dry_run: true })).status).toBe(400);
+  });
+
   it('blocks the cut-over until it is known, and resolved or accepted', async () => {
     const refusal = async () => {
       const { status, text } = await post('sys/import-cut-over');

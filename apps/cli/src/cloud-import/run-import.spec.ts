@@ -74,6 +74,8 @@ it('lets no name leave the mount', async () => {
 });
 
 it('creates a mount only with -auto-create, and uses none of another kind', async () => {
+  expect(await run('plan', { i: 'value-i' }, { mount: 'new' })).toEqual([1, 'i create']);
+  expect(await run('plan -auto-create', { i: 'value-i' }, { mount: 'new' })).toEqual([0, 'i create']);
   expect(await run('apply -yes', { i: 'value-i' }, { mount: 'new' })).toEqual([1]);
   expect(await run('apply -yes -auto-create', { i: 'value-i' }, { mount: 'new' })).toEqual([0, 'i created']);
   await server.write('sys/mounts/v1', { type: 'kv' });

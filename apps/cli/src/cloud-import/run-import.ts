@@ -69,10 +69,13 @@ export async function runImport(context: CommandContext, mode: 'plan' | 'apply')
   }
   const isTable = print.format === 'table';
   if (isTable) print.line(textOf('Plan', plan));
+  const { missing } = reportOf(plan);
+  if (plan.pending.length > 0 && missing.length > 0 && !flags.bool('auto-create')) {
+    if (mode === 'plan') print.value(reportOf(plan));
+    const advice = mode === 'plan' ? '"apply" needs -auto-create' : 'Run it again with -auto-create';
+    throw new UsageError(`Nothing was changed. ${advice} to create ${missing.join(', ')}.`);
+  }
   if (mode === 'apply' && plan.pending.length > 0) {
-    const { missing } = reportOf(plan);
-    if (missing.length > 0 && !flags.bool('auto-create'))
-      throw new UsageError(`Nothing was changed. Run it again with -auto-create to create ${missing.join(', ')}.`);
     if (!flags.bool('auto-approve'))
       await confirm(context, 'import', '\nImport this?', isTable ? undefined : textOf('Plan', plan));
     await plan.apply();

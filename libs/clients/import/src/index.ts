@@ -3,6 +3,7 @@ export { UNSAFE_NAME, readObject } from './client/read-object.ts';
 export { openImport } from './run/open-import.ts';
 export { ImportError } from './run/import-error.ts';
 export type { Import, ImportOptions, RunOptions } from './run/open-import.ts';
+export type { Forecast } from './run/target.ts';
 export type { Conflict, PartReport, Staying } from './run/report.ts';
 export type { Failure, NamedResult, PartResult } from './run/take-over.ts';
 export type { ImportSource } from './source/open-source.ts';

@@ -4,7 +4,7 @@ import { checkSourceId } from '@coffer/core-records';
 import { field, invalidField, returns, schema } from '@coffer/sdk';
 import type { Infer, PathDeclaration } from '@coffer/sdk';
 import type { HeldMount } from './import-hold.ts';
-import { acceptLeftBehind, recordLeftBehind } from './import-left-behind.ts';
+import { acceptLeftBehind, nextLeftBehind, recordLeftBehind } from './import-left-behind.ts';
 import { parsePlugin } from './import-plugins.ts';
 import type { MountService } from './mount-service.ts';
 
@@ -114,12 +114,16 @@ export const importHoldPaths: readonly PathDeclaration<MountService>[] = [
     read: {
       summary: 'Check what a cut-over would leave unserved',
       runs: 'active',
-      response: returns.data({ problems: schema.strings('What stays behind, and the faults of plugins.') }),
+      response: returns.data({
+        problems: schema.strings('What stays behind, and the faults of plugins.'),
+        plugin_fails: schema.bool('With plugins: one does not start, so a cut-over would be rejected.').optional(),
+      }),
       handler: async ({ hold }: MountService, { source, plugins }, context) => {
         needRootToken(context, 'check an import');
         if (plugins?.length) {
           const problems = await hold.checkPlugins(plugins);
-          return { data: { problems: problems.map(({ message }) => message) } };
+          const fails = problems.some(({ isFailure }) => isFailure);
+          return { data: { problems: problems.map(({ message }) => message), ...(fails && { plugin_fails: true }) } };
         }
         const held = await hold.mounts(source);
         if (source !== undefined && held.length === 0 && !(await hold.cutOvers()).has(source))
@@ -134,6 +138,9 @@ export const importHoldPaths: readonly PathDeclaration<MountService>[] = [
       accept: field.string('A component whose objects may stay behind at the cut-over. They can still be imported.'),
       items: field.slice('What stays behind. Written by "operator import".'),
       plugins: field.strings('With items: the external plugins that the imported objects need.', { default: [] }),
+      dry_run: field.bool('With items: record nothing, and return those that would block a cut-over.', {
+        default: false,
+      }),
     },
     help: { synopsis: 'Records or accepts what an import has left behind.', description: 'Requires a root token.' },
     sudo: true,
@@ -141,14 +148,20 @@ export const importHoldPaths: readonly PathDeclaration<MountService>[] = [
     update: {
       summary: 'Record or accept what stays behind',
       effect: 'ordinary',
-      response: returns.empty,
-      handler: async (_: MountService, { source, accept, items, plugins }, context): Promise<undefined> => {
+      response: returns.data({ left_behind: schema.array('Only of a dry run.', leftShape) }, { optional: true }),
+      handler: async ({ hold }: MountService, { source, accept, items, plugins, dry_run: isDryRun }, context) => {
         needRootToken(context, 'record or accept what stays behind');
         checkSourceId('source', source);
         plugins.forEach(parsePlugin);
         const { transaction } = coreContext(context);
-        if (items) await recordLeftBehind(transaction, source, items, plugins);
-        if (!items || accept !== undefined) await acceptLeftBehind(transaction, source, accept ?? '');
+        const record = items && (await nextLeftBehind(transaction, source, items, plugins));
+        if (isDryRun) {
+          if (!record || accept !== undefined) throw invalidField('dry_run', 'expected items, and no accept');
+          return { data: { left_behind: hold.unresolved(record).map((item) => ({ source, ...item })) } };
+        }
+        if (record) recordLeftBehind(transaction, source, record);
+        if (!record || accept !== undefined) await acceptLeftBehind(transaction, source, accept ?? '');
+        return undefined;
       },
     },
   }),

@@ -135,7 +135,7 @@ export class ImportHold {
   async leftBehind(isRoot: boolean): Promise<readonly (LeftItem & { readonly source: string })[]> {
     const hidden = 'run the command that "coffer operator import status" shows to a root token';
     return [...(await this.#below<LeftBehindRecord>(LEFT_BEHIND))].flatMap(([source, record]) =>
-      this.#unresolved(record).map((item) => ({
+      this.unresolved(record).map((item) => ({
         source,
         ...item,
         ...(auditDeviceOf(item) !== undefined && !isRoot && { remedy: hidden }),
@@ -144,7 +144,7 @@ export class ImportHold {
   }
 
   /** Leaves out what the operator has accepted, and the audit devices that were enabled since. */
-  #unresolved({ items }: LeftBehindRecord): readonly LeftItem[] {
+  unresolved({ items }: LeftBehindRecord): readonly LeftItem[] {
     return items.flatMap(({ isAccepted, ...item }) => {
       const device = auditDeviceOf(item);
       return isAccepted || (device !== undefined && this.#deps.hasAuditDevice(device)) ? [] : [item];
@@ -244,7 +244,7 @@ export class ImportHold {
           refuseFailedPlugins(problems);
           const record = await leftBehindOf(tx, id);
           // Without a log, the mounts were staged by hand, and no import could have recorded anything.
-          if (record || head) refuseLeftBehind(id, record && this.#unresolved(record));
+          if (record || head) refuseLeftBehind(id, record && this.unresolved(record));
         }
         // Stops any run that is under way, or has planned its changes already.
         putImportPage(tx, id, '[]', { pages: (head?.pages ?? 0) + 1, writer: '', finished: head?.finished ?? true });

@@ -37,19 +37,27 @@ function itemOf(sent: unknown): LeftItem {
   return { component, what, count, why, remedy } as LeftItem;
 }
 
-/** An item stays accepted unless its count has grown. @throws RequestError `bad-request` */
-export async function recordLeftBehind(
+/**
+ * The record that would replace the stored one. An item stays accepted unless its count has grown.
+ *
+ * @throws RequestError `bad-request`
+ */
+export async function nextLeftBehind(
   tx: Transaction,
   source: string,
   sent: readonly unknown[],
   plugins: readonly string[],
-): Promise<void> {
+): Promise<LeftBehindRecord> {
   const keyOf = ({ component, what }: LeftItem): string => `${component}\n${what}`;
   const accepted = Map.groupBy((await leftBehindOf(tx, source))?.items.filter((item) => item.isAccepted) ?? [], keyOf);
   const items = sent.map(itemOf).map((item) => {
     return { ...item, isAccepted: accepted.get(keyOf(item))?.some(({ count }) => count >= item.count) ?? false };
   });
-  tx.put(LEFT_BEHIND + source, encodeJson({ items, plugins }));
+  return { items, plugins };
+}
+
+export function recordLeftBehind(tx: Transaction, source: string, record: LeftBehindRecord): void {
+  tx.put(LEFT_BEHIND + source, encodeJson(record));
 }
 
 /** @throws RequestError `bad-request` */
@@ -58,5 +66,5 @@ export async function acceptLeftBehind(tx: Transaction, source: string, componen
   if (!record?.items.some((item) => item.component === component))
     throw invalidField('accept', 'expected a component that "operator import status" lists for this source');
   const items = record.items.map((item) => (item.component === component ? { ...item, isAccepted: true } : item));
-  tx.put(LEFT_BEHIND + source, encodeJson({ ...record, items }));
+  recordLeftBehind(tx, source, { ...record, items });
 }

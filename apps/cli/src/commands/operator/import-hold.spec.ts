@@ -1,6 +1,6 @@
 import { ApiError } from '@coffer/api-client';
 import type { CommandContext } from '../../command.ts';
-import { afterImport, importHoldCommands, wantsCutOver } from './import-hold.ts';
+import { afterDryRun, afterImport, importHoldCommands, wantsCutOver } from './import-hold.ts';
 
 const HELD = { mounts: [{ path: 'db/', type: 'database', source: 'vault' }], cut_overs: {} };
 const CUT_OVER = { mounts: [], cut_overs: { vault: '2026-01-01T00:00:00Z' } };
@@ -65,6 +65,22 @@ describe('the end of operator import', () => {
     expect(await afterImport(context, 'vault', false)).toBe(expected);
     expect(errors.join().includes('write sys/import-left-behind/vault accept=')).toBe(!expected);
   });
+
+  it.each([
+    ['terraform/ (terraform)', [], false, false],
+    ['terraform/ (terraform)', ['force'], false, true],
+    ['audit devices', [], true, true],
+    ['audit devices', ['cut-over'], false, false],
+    [undefined, ['cut-over'], false, true],
+    [undefined, ['cut-over'], true, false],
+  ])(
+    'is predicted when %s stays behind, with %j and a failing plugin: %s',
+    async (component, flags, fails, expected) => {
+      const { context, writes } = cli(flags, { mounts: [], cut_overs: {} });
+      const forecast = { stagesMounts: true, leftBehind: component === undefined ? [] : [{ component }] };
+      expect([await afterDryRun(context, { sourceId: 'vault', forecast }, fails), writes]).toEqual([expected, []]);
+    },
+  );
 
   it('cannot both hold and cut over', () => {
     expect(() => wantsCutOver(cli(['hold', 'cut-over'], HELD).context)).toThrow('exclude each other');

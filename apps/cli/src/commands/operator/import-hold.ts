@@ -1,4 +1,5 @@
 import { ApiError } from '@coffer/api-client';
+import type { Forecast, Import } from '@coffer/import';
 import { visibleLine } from '@coffer/kernel';
 import type { Command, CommandContext } from '../../command.ts';
 import { CommandError, withErrorPrefix } from '../../command-error.ts';
@@ -86,6 +87,49 @@ async function cutOver(
 const cutOverText = ({ length }: readonly HeldMount[]): string =>
   `Success! Cut over: Coffer now manages the leases and credentials of ${String(length)} imported mounts.`;
 
+/** @param stagesMounts the import has yet to stage mounts, which the status then lacks */
+function endOfImport(
+  context: CommandContext,
+  status: HoldStatus,
+  sourceId: string,
+  stagesMounts: boolean,
+): { readonly isStaged: boolean; readonly cutsOver: boolean } {
+  const isStaged = stagesMounts || status.mounts.some(({ source }) => source === sourceId);
+  const awaitsCutOver = isStaged || !Object.hasOwn(status.cut_overs, sourceId);
+  return { isStaged, cutsOver: wantsCutOver(context) && awaitsCutOver };
+}
+
+/** Audit devices are enabled between the import and the cut-over, which insists on them. @returns empty for none */
+function missingComponents(leftBehind: Forecast['leftBehind'], staysStaged: boolean): string {
+  const components = new Set(leftBehind.map(({ component }) => component));
+  if (staysStaged) components.delete(AUDIT_DEVICES);
+  return [...components].join(', ');
+}
+
+/**
+ * Says why an import without rejections would fail at its end. Writes to standard error only.
+ *
+ * @returns whether `afterImport` would succeed
+ */
+export async function afterDryRun(
+  context: CommandContext,
+  { sourceId, forecast }: Pick<Import, 'sourceId' | 'forecast'>,
+  pluginFails: boolean,
+): Promise<boolean> {
+  const { flags, print } = context;
+  if (flags.bool('force')) return true;
+  const { isStaged, cutsOver } = endOfImport(context, await requireStatus(context), sourceId, forecast.stagesMounts);
+  const isCutOverRejected = cutsOver && pluginFails;
+  if (isCutOverRejected) print.error('\nThe cut-over would be rejected, because a plugin does not start.');
+  const components = missingComponents(forecast.leftBehind, isStaged && !cutsOver);
+  if (components !== '')
+    print.error(
+      `\nThe import would be incomplete, because objects stay behind in: ${visibleLine(components)}. Follow the ` +
+        'remedies in the report, or accept that with -force.',
+    );
+  return components === '' && !isCutOverRejected;
+}
+
 /**
  * Cuts over if that was asked for, or says what is left to do. Writes to standard error only.
  *
@@ -95,9 +139,7 @@ const cutOverText = ({ length }: readonly HeldMount[]): string =>
 export async function afterImport(context: CommandContext, sourceId: string, rejected: boolean): Promise<boolean> {
   const { flags, print, program } = context;
   const status = await requireStatus(context);
-  const isStaged = status.mounts.some(({ source }) => source === sourceId);
-  const awaitsCutOver = isStaged || !Object.hasOwn(status.cut_overs, sourceId);
-  const cutsOver = wantsCutOver(context) && awaitsCutOver;
+  const { isStaged, cutsOver } = endOfImport(context, status, sourceId, false);
   if (cutsOver && !rejected) {
     print.error(`\n${cutOverText(await cutOver(context, sourceId, flags.bool('force')))}`);
     return true;
@@ -109,12 +151,9 @@ export async function afterImport(context: CommandContext, sourceId: string, rej
         `server is stopped, run: ${program} operator import cut-over`,
     );
   if (rejected) return false;
-  // Audit devices are enabled between the import and the cut-over, which insists on them.
-  const missing = (status.left_behind ?? []).filter(
-    ({ source, component }) => source === sourceId && !(isStaged && component === AUDIT_DEVICES),
-  );
-  if (missing.length === 0 || flags.bool('force')) return true;
-  const components = [...new Set(missing.map(({ component }) => component))].join(', ');
+  const left = (status.left_behind ?? []).filter(({ source }) => source === sourceId);
+  const components = missingComponents(left, isStaged);
+  if (components === '' || flags.bool('force')) return true;
   print.error(
     `\nThe import is incomplete, because objects stay behind in: ${visibleLine(components)}. Follow the remedies in ` +
       `the report and run it again, or accept each component: ${acceptCommand(program, sourceId)}`,

@@ -6,7 +6,7 @@ import { UsageError } from '../../flags.ts';
 import { cloudFlags, cloudImportCommands } from './import-cloud.ts';
 import { confirm } from './import-confirm.ts';
 import { sourceFlags, sourceOf } from './import-source.ts';
-import { afterImport, holdFlags, wantsCutOver } from './import-hold.ts';
+import { afterDryRun, afterImport, holdFlags, wantsCutOver } from './import-hold.ts';
 import { patientClient, progressPrinter } from './import-progress.ts';
 import { showChangedParts, showConflicts, showReport, showResults } from './import-report.ts';
 import { showWarnings } from './import-warnings.ts';
@@ -50,7 +50,8 @@ async function takeOver(context: CommandContext, opened: Import): Promise<number
   const hasConflicts = reports.some(({ conflicts }) => conflicts !== undefined);
   if (hasConflicts && !isForPeople) print.value({ parts: reports });
   opened.refuseEarly(options);
-  showWarnings(print, await opened.checkPlugins());
+  const plugins = await opened.checkPlugins();
+  showWarnings(print, plugins.warnings);
   const isDry = flags.bool('dry-run');
   if (!isDry) await confirm(context, 'import', '\nImport this?');
   const progress = progressOf(context, reports);
@@ -63,8 +64,9 @@ async function takeOver(context: CommandContext, opened: Import): Promise<number
   else print.value({ parts: reports, results, ...(isIncomplete && { changed_during_import: changedParts }) });
   const rejected = results.some(({ failures }) => failures.length > 0);
   if (isDry) {
+    const wouldSucceed = !rejected && (await afterDryRun(context, opened, plugins.fails));
     print.error('\nThis was a dry run: nothing was changed.');
-    return rejected ? FAILED : 0;
+    return wouldSucceed ? 0 : FAILED;
   }
   if (isIncomplete) {
     showChangedParts(context, changedParts);
@@ -119,7 +121,7 @@ const importing: Command = {
     {
       name: 'dry-run',
       kind: 'bool',
-      help: 'Import into a temporary server in memory, show the same report, and change nothing.',
+      help: 'Import into a temporary server in memory, show the same report, exit with the same code, and change nothing.',
     },
     { name: 'yes', kind: 'bool', help: 'Do not ask for confirmation.' },
     {

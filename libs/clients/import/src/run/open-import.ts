@@ -38,7 +38,7 @@ import { Survey } from './survey.ts';
 import { TakeOver } from './take-over.ts';
 import type { NamedResult, RunSettings } from './take-over.ts';
 import { Reader, clusterWriter, dryWriter } from './target.ts';
-import type { ScratchResponses } from './target.ts';
+import type { Forecast, ScratchResponses } from './target.ts';
 
 /** What stays the same from the report to the run. */
 export interface ImportOptions {
@@ -57,6 +57,13 @@ export interface ImportOptions {
 export interface RunOptions {
   /** The source has stopped, and a cut-over follows. Only then may mounts that are not staged get leases. */
   readonly cutsOver?: boolean;
+}
+
+/** The faults of the plugins that the source needs. */
+export interface PluginCheck {
+  readonly warnings: readonly string[];
+  /** One does not start, so a cut-over would be rejected. */
+  readonly fails: boolean;
 }
 
 type Tell = (part: string, count: number) => void;
@@ -100,6 +107,7 @@ export class Import {
   #begun: Promise<void> | undefined;
   #comparison: Comparison | undefined;
   #changedParts: readonly string[] = [];
+  #forecast: Forecast = { stagesMounts: false, leftBehind: [] };
 
   constructor(source: Source, sourceId: string, client: ApiClient, options: ImportOptions) {
     this.#source = source;
@@ -119,6 +127,11 @@ export class Import {
     return this.#changedParts;
   }
 
+  /** After `dryRun`: how the import would end. */
+  get forecast(): Readonly<Forecast> {
+    return this.#forecast;
+  }
+
   /**
    * Reads everything, and changes no object. If the source is on hold, it records the attempt: any earlier run is
    * stopped, and the cut-over is rejected until a run has finished.
@@ -131,12 +144,13 @@ export class Import {
     yield* this.#comparison.reports;
   }
 
-  /** Has every node start the plugins that the last survey found in use. @returns a warning for each fault */
-  async checkPlugins(): Promise<readonly string[]> {
+  /** Has every node start the plugins that the last survey found in use. */
+  async checkPlugins(): Promise<PluginCheck> {
     const plugins = [...(this.#comparison?.survey.leftBehind.plugins ?? [])].join(',');
-    if (plugins === '') return [];
+    if (plugins === '') return { warnings: [], fails: false };
     const response = await this.#client.send({ method: 'GET', path: 'sys/import-check', query: { plugins } });
-    return (response?.data?.problems ?? ['The check of the plugins gave no result.']) as readonly string[];
+    const warnings = (response?.data?.problems ?? ['The check of the plugins gave no result.']) as readonly string[];
+    return { warnings, fails: response?.data?.plugin_fails === true };
   }
 
   /** Lets a caller stop before it asks for a confirmation. @throws ImportError if `run` would, by the last survey */
@@ -171,7 +185,9 @@ export class Import {
       const trial = new Import(this.#source, this.sourceId, scratch, { ...this.#options, overwrite: false });
       await Array.fromAsync(trial.#apply(await trial.#compare(), { tell, scratch: responses }));
     }
-    yield* this.#apply(comparison, { tell: () => undefined, writer: dryWriter(responses) });
+    this.#forecast = { stagesMounts: false, leftBehind: [] };
+    const writer = dryWriter(this.#client, this.sourceId, responses, this.#forecast);
+    yield* this.#apply(comparison, { tell: () => undefined, writer });
   }
 
   close(): Promise<void> {

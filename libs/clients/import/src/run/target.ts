@@ -121,16 +121,28 @@ export function clusterWriter(root: ApiClient, source: string, reader: Reader, j
 /** The rejections and warnings of a scratch server, by the key of the object. */
 export type ScratchResponses = Map<string, ApiError | readonly string[]>;
 
-/** Writes nothing. */
-export function dryWriter(responses: ScratchResponses): Writer {
+/** What a dry run finds out about the end of the import. */
+export interface Forecast {
+  stagesMounts: boolean;
+  /** What would stay behind, and is neither accepted nor resolved. */
+  leftBehind: readonly { readonly component: string }[];
+}
+
+/** Writes nothing, and fills in the forecast. */
+export function dryWriter(root: ApiClient, source: string, responses: ScratchResponses, forecast: Forecast): Writer {
   return {
-    send: (_namespace, _call, key = '') => {
+    send: (_namespace, call, key = '') => {
+      if (call.body?.import_hold !== undefined) forecast.stagesMounts = true;
       const response = responses.get(key) ?? [];
       return response instanceof ApiError ? Promise.reject(response) : Promise.resolve(response);
     },
     stateOf: () => Promise.resolve(undefined),
     append: () => Promise.resolve(),
     markPart: () => Promise.resolve(),
-    recordLeftBehind: () => Promise.resolve(),
+    recordLeftBehind: async (record) => {
+      const body = { ...record, dry_run: true };
+      const response = await root.send({ method: 'POST', path: `sys/import-left-behind/${source}`, body });
+      forecast.leftBehind = response?.data?.left_behind as Forecast['leftBehind'];
+    },
   };
 }
