@@ -126,6 +126,7 @@ const boundaries = [
 const browserSafeEntryPoints = [
   '@coffer/kernel/decode-text',
   '@coffer/kernel/exact-json',
+  '@coffer/kernel/json-file',
   '@coffer/kernel/duration',
   '@coffer/kernel/nesting',
   '@coffer/kernel/printed-name',

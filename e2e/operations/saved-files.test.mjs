@@ -78,7 +78,7 @@ describe('saved files', () => {
     for (const bytes of [utf16(hcl), `\uFEFF${hcl}`, json]) succeeds(bytes, 'server', '-test', '-config=f');
     const { status, said } = run(latin1(`# r\xe9seau\n${hcl}`), 'server', '-test', '-config=f');
     assert.equal(status, 1);
-    assert.match(said, /f: it is not valid UTF-8: save it as UTF-8/);
+    assert.match(said, /f: it is not valid UTF-8 at line \d+: save it as UTF-8/);
   });
 
   it('give keys and certificates from PEM with blank lines', async () => {

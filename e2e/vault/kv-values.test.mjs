@@ -96,7 +96,7 @@ function importCases() {
 
   it('names bad input', async () => {
     await kv('import secret/bad -', { input: `A=${HIDDEN}\0`, code: 1, says: /it has NUL bytes/ });
-    await kv('import secret/bad -', { input: `{"A":${HIDDEN}}`, code: 1, says: /Invalid JSON/ });
+    await kv('import secret/bad -', { input: `{"A":${HIDDEN}}`, code: 1, says: /not valid JSON at line 1/ });
     await kv('import secret/bad -', { input: '{"A":"\\ud800"}', code: 1, says: /"A" has invalid Unicode/ });
     await kv('import -dry-run secret/bad -', { input: `A=${HIDDEN.repeat(20_000)}`, says: /"A".*128 KiB/ });
     await kv('import secret/bad absent', { code: 1, says: /absent: ENOENT/ });

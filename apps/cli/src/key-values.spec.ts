@@ -89,5 +89,6 @@ describe('data on the command line', () => {
   it('never repeats what was piped in', () => {
     expect(() => parse(['-'], 'hunter2 is no JSON')).toThrow(/^(?!.*hunter2)/);
     expect(() => parse(['-'], 'hunter2 is no JSON')).toThrow('not valid JSON');
+    expect(() => parse(['-'], '{\n// A note.\n}')).toThrow('line 2, column 1: JSON has no comments');
   });
 });

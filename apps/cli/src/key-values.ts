@@ -1,6 +1,14 @@
 import { existsSync } from 'node:fs';
 import { exactNumber, parseExactJson } from '@coffer/api-client';
-import { decodeText, decodeValue, jsonLosses, lossWarning, readFailureOf, readLimited } from '@coffer/kernel';
+import {
+  decodeText,
+  decodeValue,
+  describeInvalidJson,
+  jsonLosses,
+  lossWarning,
+  readFailureOf,
+  readLimited,
+} from '@coffer/kernel';
 import { NESTED_TOO_DEEPLY, isNestedTooDeeply } from '@coffer/kernel/nesting';
 import { UsageError } from './flags.ts';
 import type { Printer } from './output/printer.ts';
@@ -112,8 +120,7 @@ function addJson(data: Map<string, unknown>, text: string, print: Pick<Printer, 
   } catch (error) {
     if (error instanceof RangeError) throw new UsageError(`the JSON is ${NESTED_TOO_DEEPLY}`);
     if (!(error instanceof SyntaxError)) throw error;
-    // The parser's own message quotes the text, which may be a secret.
-    throw new UsageError('expected a JSON object, but it is not valid JSON: check its quotes and commas');
+    throw new UsageError(`expected a JSON object, but it is ${describeInvalidJson(text)}`);
   }
   if (typeof parsed !== 'object' || parsed === null || Array.isArray(parsed) || exactNumber(parsed) !== undefined)
     throw new UsageError('expected a JSON object');

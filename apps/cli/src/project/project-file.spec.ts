@@ -27,5 +27,5 @@ it.each([
 
 it('rejects a second address, and does not quote a file that is not JSON', () => {
   expect(() => parseProject('{"address":"https://a.test","address":"https://b.test"}', 'FILE')).toThrow('twice');
-  expect(() => parseProject('hvs.token', 'FILE')).toThrow(/FILE: not valid JSON$/);
+  expect(() => parseProject('hvs.token', 'FILE')).toThrow(/FILE: not valid JSON at line 1, column 1: (?!.*hvs)/);
 });

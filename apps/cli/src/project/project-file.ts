@@ -1,4 +1,4 @@
-import { jsonLosses, readFailureOf, readTextFile } from '@coffer/kernel';
+import { describeInvalidJson, jsonLosses, readFailureOf, readTextFile } from '@coffer/kernel';
 import { statSync } from 'node:fs';
 import { SetupError } from '../http-flags.ts';
 
@@ -87,9 +87,8 @@ function parseJson(json: string): unknown {
   let value: unknown;
   try {
     value = JSON.parse(json);
-  } catch (error) {
-    // The rest of the message quotes the file, which may be a link to a secret.
-    throw new SetupError(`not valid JSON${/ \(line \d+ column \d+\)$/.exec(String(error))?.[0] ?? ''}`);
+  } catch {
+    throw new SetupError(describeInvalidJson(json));
   }
   const duplicate = jsonLosses(json).find(({ kind }) => kind === 'duplicate');
   if (duplicate) throw new SetupError(`${JSON.stringify(duplicate.field)} is given twice`);

@@ -1,5 +1,6 @@
-import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { InvalidJsonError, parseJsonFile, readFailureOf, readTextFile } from '@coffer/kernel';
 import { StartError, short } from './start-error.ts';
 
 /** The contents of a trial cluster's `init.json`. */
@@ -30,10 +31,9 @@ export function readKeys(file: string): Keys | undefined {
   const reject = (why: string): StartError => new StartError(`${short(file)} ${why}. ${restoreAdvice(file)}`);
   let keys: unknown;
   try {
-    keys = JSON.parse(readFileSync(file, 'utf8'));
+    keys = parseJsonFile(readTextFile(file));
   } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    throw reject(code ? `cannot be read (${code})` : 'is not valid JSON');
+    throw reject(error instanceof InvalidJsonError ? `is ${error.reason}` : `cannot be read (${readFailureOf(error)})`);
   }
   if (!isKeys(keys)) throw reject('lacks "keys_base64" or "root_token"');
   return keys;

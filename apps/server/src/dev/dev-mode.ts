@@ -18,7 +18,7 @@ import {
   REQUEST_DURATION_MS,
 } from '../settings/settings.ts';
 import type { ListenerSettings, ServerSettings, StorageSettings } from '../settings/settings.ts';
-import { Secret, isWindows, makeFoldersSync } from '@coffer/kernel';
+import { Secret, isWindows, makeFoldersSync, parseJsonFile } from '@coffer/kernel';
 import type { LogLevel } from '@coffer/kernel';
 import type { SeedRequest, ServerConfig } from '@coffer/config';
 import type { CofferNode } from '@coffer/node';
@@ -133,7 +133,7 @@ const LEAD_MS_MAX = 30_000;
 
 /** @throws NodeJS.ErrnoException where the keys are gone */
 async function unsealAgain(node: CofferNode, file: string): Promise<DevKeys> {
-  const keys = JSON.parse(readFileSync(file, 'utf8')) as DevKeys;
+  const keys = parseJsonFile(readFileSync(file, 'utf8'), file) as DevKeys;
   await node.unseal(new Secret(Buffer.from(keys.unsealKey, 'base64')), '127.0.0.1', false);
   for (let waitedMs = 0; node.ha().role !== 'active' && waitedMs < LEAD_MS_MAX; waitedMs += 100)
     await node.haChange(100);

@@ -1,3 +1,4 @@
+import { strayTextAt } from '@coffer/kernel/json-file';
 import { ConfigError } from './ast.ts';
 import type { Position } from './ast.ts';
 
@@ -82,7 +83,8 @@ export class Lexer {
     if (char === '<' && this.#grammar === 'hcl') return { kind: 'string', text: this.#heredoc(at), at };
     if (/[0-9.-]/.test(char)) return { kind: 'number', text: this.#number(at), at };
     if (IDENTIFIER_START.test(char)) return { kind: 'identifier', text: this.#identifier(), at };
-    throw this.error(at, `expected a name or a value, found ${JSON.stringify(char)}`);
+    const cause = strayTextAt(this.#text, this.#at);
+    throw this.error(at, cause ?? `expected a name or a value, found ${JSON.stringify(char)}`);
   }
 
   error(at: Position, text: string): ConfigError {

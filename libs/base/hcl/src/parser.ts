@@ -24,6 +24,14 @@ export function parseHclOrJson(text: string, file = 'input'): HclObject {
   return text.trimStart().startsWith('{') ? parseJsonConfig(text, file) : parseHcl(text, file);
 }
 
+/** Errors do not quote these tokens: they may be secrets, also where their quotes are missing. */
+const UNQUOTED_TOKENS: Partial<Record<TokenKind, string>> = {
+  end: 'the end of the file',
+  string: 'a string',
+  identifier: 'a word',
+  number: 'a number',
+};
+
 /** By recursive descent; depth and count are bounded before going down. */
 class Parser {
   readonly #lexer: Lexer;
@@ -69,11 +77,9 @@ class Parser {
     return this.#token.kind === kind;
   }
 
-  /** Values of strings are not told: they may be secrets. */
   #expected(what: string): ConfigError {
     const { kind, text, at } = this.#token;
-    const found = kind === 'end' ? 'the end of the file' : kind === 'string' ? 'a string' : JSON.stringify(text);
-    return this.#lexer.error(at, `expected ${what}, found ${found.slice(0, 60)}`);
+    return this.#lexer.error(at, `expected ${what}, found ${UNQUOTED_TOKENS[kind] ?? JSON.stringify(text)}`);
   }
 
   #count(at: Position): void {

@@ -68,6 +68,7 @@ export * from './logging/reason-of.ts';
 export * from './network/refuse-upgrade.ts';
 export * from './network/same-origin.ts';
 export * from './text/decode-text.ts';
+export * from './text/json-file.ts';
 export * from './text/read-limited.ts';
 export * from './text/saved-text.ts';
 export * from './text/short-list.ts';

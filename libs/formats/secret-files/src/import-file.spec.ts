@@ -74,7 +74,7 @@ it.each([
   ['A=\npostgres://app:hunter2@db?ssl=true', 'Line 2: expected KEY=value'],
   ['\u001bA=1\n\u001bA=hunter2', '"\\u001bA" is defined twice'],
   ['# nothing', 'no keys'],
-  ['{"a": hunter2}', 'Invalid JSON'],
+  ['{"a": hunter2}', 'not valid JSON at line 1, column 7'],
   ['{"a": 1,\n"a": "hunter2"}', 'Line 2: a key is defined twice'],
   ['["hunter2"]', 'not a list'],
   ['{"": "hunter2"}', 'empty name'],

@@ -1,4 +1,5 @@
 import { NotTextError, decodeText } from '@coffer/kernel/decode-text';
+import { describeInvalidJson } from '@coffer/kernel/json-file';
 import { NESTED_TOO_DEEPLY, isNestedTooDeeply } from '@coffer/kernel/nesting';
 import { parseDocument, visit } from 'yaml';
 import type { YAMLError } from 'yaml';
@@ -60,11 +61,7 @@ function parseJson(text: string): unknown {
     if (!hasDuplicateKey(text)) return parseExact(text);
   } catch (error) {
     if (error instanceof RangeError) throw new ImportError(`The JSON is ${NESTED_TOO_DEEPLY}.`);
-    // The parser's message may quote a value.
-    const place = /line \d+ column \d+/.exec(String(error))?.[0];
-    throw new ImportError(
-      `Invalid JSON${place === undefined ? '' : ` at ${place}`}. Check quotes and commas, and remove comments.`,
-    );
+    throw new ImportError(`The text is ${describeInvalidJson(text)}.`);
   }
   // JSON.parse silently keeps the last of two equal keys. JSON is YAML too, and that parser finds the line.
   const duplicate = parseDocument(text).errors.find(({ code }) => code === 'DUPLICATE_KEY');

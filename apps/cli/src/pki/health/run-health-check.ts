@@ -1,7 +1,7 @@
 import { ApiError } from '@coffer/api-client';
 import type { ApiClient } from '@coffer/api-client';
 import { prettyJson, sortedMaps } from '@coffer/go-encodings';
-import { readFailureOf, readTextFile } from '@coffer/kernel';
+import { parseJsonFile, readFailureOf, readTextFile } from '@coffer/kernel';
 import type { CommandContext } from '../../command.ts';
 import { CommandError, failure, withErrorPrefix } from '../../command-error.ts';
 import { cleanPath } from '../../commands/generic.ts';
@@ -108,11 +108,11 @@ function configuredChecks({ flags }: CommandContext): readonly (readonly [Health
 function readChanges(path: string): Data {
   const refuse = (why: string): UsageError => new UsageError(`Failed to read configuration file ${path}: ${why}`);
   try {
-    const value: unknown = JSON.parse(readTextFile(path));
+    const value = parseJsonFile(readTextFile(path));
     if (typeof value === 'object' && value !== null && Object.values(value).every((one) => typeof one === 'object'))
       return value as Data;
   } catch (error) {
-    throw refuse(error instanceof SyntaxError ? error.message : readFailureOf(error));
+    throw refuse(readFailureOf(error));
   }
   throw refuse('expected a JSON object with an object for each check');
 }

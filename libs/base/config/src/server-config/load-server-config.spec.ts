@@ -336,7 +336,7 @@ describe('files and folders', () => {
     expect(loadServerConfig([one, two]).clusterName).toBe('two');
     expect(loadServerConfig([two, one]).clusterName).toBe('one');
     expect(complaint(() => loadServerConfig([one, bad]))).toBe(
-      `${bad}:2:6: expected a value (strings need quotes), found "nope"`,
+      `${bad}:2:6: expected a value (strings need quotes), found a word`,
     );
   });
 

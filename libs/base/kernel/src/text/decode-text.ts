@@ -27,6 +27,23 @@ export function declaredEncoding(bytes: Uint8Array): 'UTF-8' | 'UTF-16LE' | 'UTF
   return 'UTF-8';
 }
 
+/** The decoder does not say where it fails, so it gets one line at a time. */
+function firstInvalidLine(bytes: Uint8Array, encoding: ReturnType<typeof declaredEncoding>): number {
+  const decoder = new TextDecoder(encoding, { fatal: true });
+  const lineFeedBytes = encoding === 'UTF-16LE' ? 2 : 1;
+  let line = 1;
+  for (let start = 0, at = bytes.indexOf(0x0a); at !== -1; at = bytes.indexOf(0x0a, start)) {
+    const piece = bytes.subarray(start, at + lineFeedBytes);
+    start += piece.length;
+    try {
+      if (decoder.decode(piece, { stream: true }).endsWith('\n')) line++;
+    } catch {
+      return line;
+    }
+  }
+  return line;
+}
+
 /**
  * Decodes a file that a person saved: UTF-8, or UTF-16 with a byte order mark, as PowerShell writes it. The mark is
  * dropped, and line endings stay as they are.
@@ -40,7 +57,7 @@ export function decodeText(bytes: Uint8Array, file?: string): string {
   try {
     text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
   } catch {
-    throw new NotTextError(`it is not valid ${encoding}`, file);
+    throw new NotTextError(`it is not valid ${encoding} at line ${String(firstInvalidLine(bytes, encoding))}`, file);
   }
   if (text.includes('\0'))
     throw new NotTextError('it has NUL bytes, like UTF-32 or UTF-16 without a byte order mark', file);

@@ -22,7 +22,9 @@ describe('a saved file', () => {
   });
 
   it.each([
-    [Buffer.from('one\np\xe4ss\n', 'latin1'), /^it is not valid UTF-8.*base64/],
+    [Buffer.from('one\np\xe4ss\n', 'latin1'), /^it is not valid UTF-8 at line 2: .*base64/],
+    [Buffer.concat([Buffer.from('\uFFFD\r\n\n'), Buffer.from('caf\xe9\n\n', 'latin1')]), /UTF-8 at line 3:/],
+    [Buffer.from('\uFEFF\u010a\n\uD800a\n\n', 'utf16le'), /UTF-16LE at line 2:/],
     [Buffer.from('3082fffe01', 'hex'), /^it is not valid UTF-8/],
     [Buffer.from('fffe610062', 'hex'), /not valid UTF-16/],
     [Buffer.from('fffe00d8', 'hex'), /not valid UTF-16/],

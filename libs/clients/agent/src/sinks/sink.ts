@@ -1,7 +1,7 @@
 import { accessSync, constants } from 'node:fs';
 import { dirname } from 'node:path';
 import { ApiClient } from '@coffer/api-client';
-import { Backoff, decodeText, parseBase64, sleep, specialFileAt } from '@coffer/kernel';
+import { Backoff, decodeText, parseBase64, parseJsonFile, sleep, specialFileAt } from '@coffer/kernel';
 import type { AgentToken } from '../auth/auto-auth.ts';
 import type { SinkConfig } from '../config/agent-config.ts';
 import { readOrNone, writeWhole } from '../files/write-file.ts';
@@ -79,7 +79,8 @@ export class Sink {
     const { keyPath, derivesKey: derives, aad } = encryption;
     const file = await readOrNone(keyPath);
     if (!file) throw new Error(`dh_path: the public key file ${keyPath} does not exist`);
-    const { curve25519_public_key: key } = JSON.parse(decodeText(file, keyPath)) as Readonly<Record<string, unknown>>;
+    const parsed = parseJsonFile(decodeText(file, keyPath), keyPath);
+    const { curve25519_public_key: key } = Object(parsed) as Readonly<Record<string, unknown>>;
     const publicKey = parseBase64(typeof key === 'string' ? key : '');
     if (publicKey?.length !== 32) throw new Error(`dh_path: ${keyPath} has no curve25519_public_key of 32 bytes`);
     return sealedToken(text, { publicKey, derives, aad }, this.#world.random);

@@ -1,4 +1,4 @@
-import { isUrl } from '@coffer/kernel';
+import { describeInvalidJson, isUrl } from '@coffer/kernel';
 import { isPlainAddress } from '../plain-address.ts';
 
 /** The types of Google's credentials files, with the members that each needs. */
@@ -22,8 +22,7 @@ export function parseCredentials(text: string, refuse: (reason: string) => Error
   try {
     parsed = JSON.parse(text);
   } catch {
-    // The cause would quote the key.
-    throw refuse('expected a Google credentials file in JSON');
+    throw refuse(`expected a Google credentials file in JSON, but it is ${describeInvalidJson(text)}`);
   }
   return validated(parsed, refuse);
 }

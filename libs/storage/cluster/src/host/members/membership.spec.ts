@@ -391,7 +391,7 @@ describe('raft/peers.json', () => {
   });
 
   it.each([
-    ['{', 'invalid JSON'],
+    ['{', 'not valid JSON at line 1'],
     ['{}', 'expected a list'],
     ['[]', 'expected a list'],
     [[{ id: 'a' }], 'entry 1: expected "address"'],

@@ -1,7 +1,7 @@
 import { access, constants, readFile, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Log } from '@coffer/kernel';
-import { NotTextError, decodeText } from '@coffer/kernel';
+import { NotTextError, decodeText, describeInvalidJson } from '@coffer/kernel';
 import { StorageError, type NodeAddress } from '@coffer/storage';
 import type { ClusterConfig } from '../../cluster.ts';
 import type { DiskIdentity } from '../../disk/identity.ts';
@@ -196,7 +196,7 @@ function readPeers(text: string): readonly ListedPeer[] {
   try {
     parsed = JSON.parse(text);
   } catch {
-    throw wrong('invalid JSON');
+    throw wrong(describeInvalidJson(text));
   }
   if (!Array.isArray(parsed) || parsed.length === 0) throw wrong('expected a list of peers');
   const peers = parsed.map(readPeer);
