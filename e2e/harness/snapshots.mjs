@@ -11,17 +11,11 @@ export async function save(cluster, node) {
   return bytes;
 }
 
-/** As an operator would, it forces a restore that is rejected only because revoked access may come back. */
 export async function restore(cluster, node, archive, options = {}) {
-  const response = await upload(cluster, node, archive, options);
-  const needsForce = response.status === 400 && response.text.includes('To accept that, add -force');
-  return needsForce ? upload(cluster, node, archive, { ...options, force: true }) : response;
-}
-
-async function upload(cluster, node, archive, { force = false, query = '', token = cluster.token }) {
+  const { force = false, query = '', token = cluster.token, headers } = options;
   const response = await fetch(`${node.url}/v1/sys/storage/raft/snapshot${force ? '-force' : ''}${query}`, {
     method: 'POST',
-    headers: { 'X-Vault-Token': token },
+    headers: { 'X-Vault-Token': token, ...headers },
     body: archive,
     redirect: 'manual',
     signal: AbortSignal.timeout(60_000),

@@ -39,10 +39,9 @@ describe('the batch tokens of a copy', () => {
   });
   after(() => Promise.all(sites.map((site) => site.stop())));
 
-  async function restoreFrom(source, site) {
-    const { status, text } = await restore(site.cluster, site.nodes[0], await save(source.cluster, source.nodes[0]), {
-      force: true,
-    });
+  async function restoreFrom(source, site, query = '') {
+    const archive = await save(source.cluster, source.nodes[0]);
+    const { status, text } = await restore(site.cluster, site.nodes[0], archive, { force: true, query });
     assert.ok(status < 300, text);
   }
 
@@ -82,7 +81,8 @@ describe('the batch tokens of a copy', () => {
   });
 
   it('are invalid in the cluster whose snapshot it has restored', async () => {
-    await restoreFrom(a, b);
+    // Only an exact rollback gives up the keys that the drill has made.
+    await restoreFrom(a, b, '?repeat_revocations=false');
     const token = await issue(b);
     assert.deepEqual(await statuses(b, ofProduction, token), [200, 200]);
     assert.deepEqual(await statuses(a, token), [403]);

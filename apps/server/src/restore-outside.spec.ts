@@ -171,9 +171,20 @@ it('keeps nothing in an exact rollback, which a restore of a later snapshot undo
   await restore(older, EXACT);
   expect(await decrypts('exact', ciphertext)).toBe(false);
   expect(await leftovers()).toMatchObject([{ type: 'key', name: 'exact', details: { lost_versions: [2] } }]);
-  await server.write('transit/keys/exact/rotate');
   expect((await restore(newer)).kept).toEqual({});
   expect(await decrypts('exact', ciphertext)).toBe(true);
+});
+
+it('keeps what was written after an exact rollback, if a later snapshot is restored', async () => {
+  await server.write('transit/keys/parted');
+  const older = await save();
+  await server.write('cubbyhole/parted', { key: 'value' });
+  const newer = await save();
+  await restore(older, EXACT);
+  await server.write('transit/keys/parted/rotate');
+  const ciphertext = await encrypt('parted');
+  expect((await restore(newer)).kept).toEqual({ key: 1 });
+  expect(await decrypts('parted', ciphertext)).toBe(true);
 });
 
 it('keeps a newer lease, which ends with its user although its token serves no request', async () => {

@@ -17,22 +17,42 @@ import { actOn, loseNamesSince, outsideNames, recover } from './rollback.mjs';
 export async function saveSnapshot(world) {
   const { site } = world;
   const archive = await eventually('a snapshot is saved', async () => save(site.cluster, await site.leader()));
-  world.backup = { archive, ledger: world.ledger.copy() };
+  world.backup = { archive, ledger: world.ledger.copy(), wasRestored: false };
 }
 
 /** Follows the error of a restore that would lose newer keys: it disables their mounts. @param {World} world */
-async function disableMountsOfKeys(world, error) {
+async function disableMountsOf(world, keys) {
   for (const tenant of world.tenants.values()) await unlock(tenant);
-  for (const [, namespace, mount] of error.matchAll(/\bkey \S+ in ((?:[\w-]+\/)*?)([\w-]+)\/[,.]/g))
-    await world.site.must('DELETE', `${namespace}sys/mounts/${mount}`);
+  for (const { namespace, mount } of keys)
+    await world.site.must('DELETE', `${namespace}sys/mounts/${mount.slice(0, -1)}`);
+}
+
+/** @param {World} world @returns {Promise<{status: number, text: string, detail?: object}>} */
+async function send(world, site, options) {
+  const headers = { 'X-Coffer-Details': 'true' };
+  const response = await upload(site.cluster, await site.leader(), world.backup.archive, { ...options, headers });
+  return { ...response, detail: response.status === 400 ? JSON.parse(response.text).details?.[0] : undefined };
+}
+
+/** Forces a restore that was rejected, and checks that the rejection had a reason. @param {World} world */
+async function force(world, site, options, rejection) {
+  // The backup is always from the present history. Only an earlier restore can hide that from another site.
+  ensure(rejection.detail.is_ancestor || world.backup.wasRestored, 'available', 'restore', rejection.text);
+  const response = await send(world, site, { ...options, force: true });
+  const isComplete = response.status === 200 && JSON.parse(response.text).data.complete;
+  ensure(!isComplete, 'available', 'restore', `it is complete if it is forced, but was rejected: ${rejection.text}`);
+  return response;
 }
 
 /** @param {World} world @returns {Promise<{text: string}>} the response, which may be empty */
 function restoreOn(world, site, options) {
   return eventually(`${site.name} restores a snapshot`, async () => {
-    const { status, text } = await upload(site.cluster, await site.leader(), world.backup.archive, options);
+    const first = await send(world, site, options);
+    const needsForce = first.detail?.type === 'restore-needs-force';
+    const { status, text, detail } = needsForce ? await force(world, site, options, first) : first;
     if (status < 300) return { text };
-    if (text.includes('that only Coffer has') && / key \S+ in /.test(text)) await disableMountsOfKeys(world, text);
+    const keys = detail?.type === 'restore-loses-secrets' ? detail.objects.filter(({ type }) => type === 'key') : [];
+    if (keys.length > 0) await disableMountsOf(world, keys);
     else ensure(status >= 500, 'available', 'restore', `${status} ${text}`);
     throw new Error(`${status} ${text}`);
   });
@@ -41,10 +61,9 @@ function restoreOn(world, site, options) {
 /** @param {World} world @returns {Promise<() => Promise<void>>} what follows it once no action is in flight */
 async function restore(world) {
   await world.heal();
-  // The site that saved the snapshot may have been lost and revoked since.
-  const query = '?repeat_revocations=true&take_over=true';
-  const { text } = await restoreOn(world, world.site, { query });
+  const { text } = await restoreOn(world, world.site, { query: '?repeat_revocations=true' });
   world.restores++;
+  world.backup.wasRestored = true;
   return () => concludeRestore(world, JSON.parse(text).data.complete);
 }
 

@@ -32,6 +32,7 @@ import type { NodeParts } from './node-parts.ts';
 import { haNodes, leaderStatus } from './monitoring/node-report.ts';
 import { NodeSeal } from './seals/node-seal.ts';
 import { knownFormat } from './snapshots/known-format.ts';
+import { NO_RECORDS } from './replication/stored-records.ts';
 import { restoreSite } from './snapshots/site-restore.ts';
 import type { ReceivedSnapshot } from './snapshots/site-restore.ts';
 import { sealedSystemMount } from './seals/sealed-mount.ts';
@@ -226,10 +227,8 @@ export class CofferNode implements NodeOperations, NodeStatus {
       restoring: (snapshot) => this.#restore(snapshot),
       formats: this.#life.formats,
       stateCluster: () => this.#life.info?.id,
-      ownerId: () => this.#replication?.ownerId,
+      replication: () => this.#replication?.records ?? NO_RECORDS,
       decrypter: this.#barrier,
-      isSite: (id) => this.#replication?.records.set?.sites.some(({ clusterId }) => clusterId === id) === true,
-      isHeld: () => this.#replication?.records.isHeld === true,
       decrypt: (state, records) => this.#barrier.openRecordsOf(state, records),
     };
   }

@@ -15,5 +15,6 @@ export { comparisonFailure } from './restore/rejections.ts';
 export { previewRestore } from './restore/preview-restore.ts';
 export { UndoneSummary } from './restore/undone-summary.ts';
 export type { ComparedSnapshot } from './restore/compared-snapshot.ts';
+export type { Restore } from './restore/restore-comparison.ts';
 export type { RollbackDeps } from './rollback-deps.ts';
 export { declarationOf } from './comparison/declarations.ts';

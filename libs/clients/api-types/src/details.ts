@@ -8,6 +8,11 @@ export type ErrorDetail =
   | { readonly type: 'wrong-password' }
   | { readonly type: 'cas-mismatch' }
   | { readonly type: 'temporary-access-denied' }
+  | { readonly type: 'restore-needs-force'; readonly is_ancestor: boolean }
+  | {
+      readonly type: 'restore-loses-secrets';
+      readonly objects: readonly Readonly<Record<'type' | 'name' | 'namespace' | 'mount', string>>[];
+    }
   | { readonly type: 'invalid-field'; readonly field: string; readonly reason: string }
   | { readonly type: 'approval-required'; readonly approvers: string }
   | { readonly type: 'mfa-required'; readonly methods: readonly { readonly name: string; readonly type: string }[] }

@@ -38,7 +38,7 @@ import { ServingSecondary } from './serving-secondary.ts';
 import { SiteKeys } from './site-keys.ts';
 import { SitePort } from './site-port.ts';
 import { confirmServingSites, hasServingSites } from './stale-warnings.ts';
-import { NO_RECORDS, isRecordKey, readRecords } from './stored-records.ts';
+import { NO_RECORDS, isRecordKey, ownerOf, readRecords } from './stored-records.ts';
 import { WriteWaits } from './write-waits.ts';
 
 const STANDBY: HaState = { role: 'standby' };
@@ -122,8 +122,7 @@ export class NodeReplication {
 
   /** See `ReplicationSet.ownerId`. */
   get ownerId(): string | undefined {
-    const { site, set } = this.#records;
-    return site?.mode === 'disabled' ? site.ownerId : set?.ownerId;
+    return ownerOf(this.#records);
   }
 
   /** Whether the services may write, if this node leads. */

@@ -6,6 +6,8 @@ import type { MaybePromise } from '@coffer/kernel';
 import { POSITION_KEY, RESTORE_HOLD_KEY, SET_KEY, SITE_KEY, TAKEOVER_PENDING_KEY } from '@coffer/replication';
 import type { Position, Records, ReplicationSet } from '@coffer/replication';
 
+type RecordReader = Pick<AesGcmBarrier, 'sealed' | 'getParsed'>;
+
 export const NO_RECORDS: Records = { site: undefined, set: undefined, position: undefined };
 
 /** Whether a storage key is one of those that `readRecords` reads. */
@@ -16,8 +18,12 @@ export const isRecordKey = (key: string): boolean =>
   key === RESTORE_HOLD_KEY ||
   key === TAKEOVER_PENDING_KEY;
 
+/** See `ReplicationSet.ownerId`. It outlasts the revocation of a site, and the end of replication. */
+export const ownerOf = ({ site, set }: Records): string | undefined =>
+  site?.mode === 'disabled' ? site.ownerId : set?.ownerId;
+
 /** The replication records of this cluster; at once, unless the disk has just failed. @throws as the barrier */
-export function readRecords(raft: Pick<RaftNode, 'get' | 'clusterId'>, barrier: AesGcmBarrier): MaybePromise<Records> {
+export function readRecords(raft: Pick<RaftNode, 'get' | 'clusterId'>, barrier: RecordReader): MaybePromise<Records> {
   if (barrier.sealed) return NO_RECORDS;
   return whenReady(raft.get(RESTORE_HOLD_KEY), (hold) =>
     whenReady(raft.get(TAKEOVER_PENDING_KEY), (takeover) =>
@@ -30,7 +36,7 @@ export function readRecords(raft: Pick<RaftNode, 'get' | 'clusterId'>, barrier: 
   );
 }
 
-function readRole(raft: Pick<RaftNode, 'get' | 'clusterId'>, barrier: AesGcmBarrier): MaybePromise<Records> {
+function readRole(raft: Pick<RaftNode, 'get' | 'clusterId'>, barrier: RecordReader): MaybePromise<Records> {
   // Empty after the restore of a snapshot with other keys.
   return whenReady(raft.get(SITE_KEY), (stored) =>
     whenReady(stored?.length ? barrier.getParsed(SITE_KEY, parseFrozen) : undefined, (parsed) => {

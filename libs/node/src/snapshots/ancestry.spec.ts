@@ -16,12 +16,12 @@ it.each([
 });
 
 it.each([
-  [{ Index: 1 }, true, true],
-  [{ Index: 10 }, true, false],
-  [{ Index: 1 }, false, false],
-])('keeps credentials over an old snapshot with %j only if it is an earlier own one', async (at, isOwn, keeps) => {
+  [{ Index: 1 }, true, 'present'],
+  [{ Index: 10 }, true, undefined],
+  [{ Index: 1 }, false, undefined],
+])('keeps credentials over an old snapshot with %j only if it is an earlier own one', async (at, isOwn, newer) => {
   const raft = { clusterId: () => 'own', appliedIndex: () => 9, get: () => undefined };
   const deps = { raft, barrier: { get: () => undefined } } as unknown as ReplicationDeps;
   const snapshot = { meta: { ClusterID: 'own', Format: stateFormat(6), ...at }, isOwn };
-  expect((await ancestryOf(deps, snapshot as unknown as ReceivedSnapshot)).isPresentNewer).toBe(keeps);
+  expect((await ancestryOf(deps, snapshot as unknown as ReceivedSnapshot)).newer).toBe(newer);
 });

@@ -2,6 +2,7 @@
 import { encodeJson, parseFrozen } from '@coffer/core-records';
 import { TAKEOVER_PENDING_KEY } from '@coffer/replication';
 import { comparisonFailure, digestOf } from '@coffer/rollback';
+import type { Restore } from '@coffer/rollback';
 import type { ReplicationDeps } from '../replication/replication-deps.ts';
 import { REPLACED_KEY } from '../replication/site-records.ts';
 import { knownFormat } from './known-format.ts';
@@ -17,15 +18,11 @@ interface History {
   /** The digest of `REPLACED_KEY` during that time. */
   readonly mark: string;
   readonly index: number;
-  /** The restore that went back to this index has kept what other systems depend on. */
-  readonly hasKept?: boolean;
+  /** How much the restore that went back to this index has kept for other systems. An exact rollback keeps nothing. */
+  readonly kept?: 'all' | 'own-writes' | undefined;
 }
 
-export interface Ancestry {
-  /** Why the snapshot is not known to be an ancestor of the present state; undefined if it is one. */
-  readonly doubt: string | undefined;
-  /** See `Restore.isPresentNewer`. */
-  readonly isPresentNewer: boolean;
+export interface Ancestry extends Pick<Restore, 'doubt' | 'newer'> {
   /** The plaintext of `REPLACED_KEY` for the restored state. */
   readonly record: Uint8Array;
 }
@@ -46,27 +43,27 @@ const historyOf = ({ meta, replacementMark }: ReceivedSnapshot): History => ({
   index: meta.Index,
 });
 
-const hasKeptOutside = ({ hasKept }: History): boolean => hasKept === true;
+const hasKeptAll = ({ kept }: History): boolean => kept === 'all';
 
 const isSameHistory = (one: History, other: History): boolean =>
   one.clusterId === other.clusterId && one.mark === other.mark;
 
-/**
- * For a snapshot of this cluster or of another of its sites that is no ancestor: whether the present state has taken
- * over what the snapshot knows of other systems. It has not after an exact rollback, or with a disk from a backup.
- */
-function hasFollowedOtherSystems(histories: readonly History[], saved: History): boolean {
+/** See `Restore.newer`, for a snapshot of this cluster or of another of its sites that is no ancestor. */
+function newerState(histories: readonly History[], saved: History, isForked: boolean): Restore['newer'] {
   const restores = histories.slice(0, -1);
   const at = histories.findLastIndex((history) => isSameHistory(history, saved));
-  if (at === restores.length) return false;
-  return restores.slice(at < 0 ? -1 : at).every(hasKeptOutside);
+  // The disks are from a backup. No key rotation tells what was written on them since.
+  if (at === restores.length) return undefined;
+  if (isForked) return 'snapshot';
+  if (restores.slice(at < 0 ? -1 : at).every(hasKeptAll)) return 'present';
+  return restores.at(-1)?.kept === undefined ? 'snapshot' : undefined;
 }
 
 /** The same for a snapshot that does not tell its history: no restore since may have gone back without keeping. */
-function hasAlwaysFollowed(histories: readonly History[], saved: History): boolean {
+function newerThanUnmarked(histories: readonly History[], saved: History): Restore['newer'] {
   const own = histories.at(-1);
   const isAhead = own !== undefined && own.clusterId === saved.clusterId && own.index < saved.index;
-  return !isAhead && histories.slice(0, -1).every(hasKeptOutside);
+  return !isAhead && histories.slice(0, -1).every(hasKeptAll) ? 'present' : undefined;
 }
 
 /**
@@ -75,27 +72,28 @@ function hasAlwaysFollowed(histories: readonly History[], saved: History): boole
  * @throws as `comparisonFailure` for any other restore
  */
 export async function ancestryOf(deps: ReplicationDeps, snapshot: ReceivedSnapshot): Promise<Ancestry> {
+  const { isOwn, position, repeatRevocations } = snapshot;
   const saved = historyOf(snapshot);
-  const recordOf = (earlier: readonly History[], isPresentNewer: boolean): Uint8Array => {
-    const hasKept = isPresentNewer && snapshot.repeatRevocations;
-    return encodeJson([...earlier, { ...saved, hasKept }].slice(-ANCESTORS_MAX));
+  const ancestry = (doubt: string | undefined, newer: Restore['newer'], earlier: readonly History[] = []): Ancestry => {
+    const kept = newer === 'present' ? 'all' : 'own-writes';
+    const history: History = { ...saved, kept: repeatRevocations ? kept : undefined };
+    return { doubt, newer, record: encodeJson([...earlier, history].slice(-ANCESTORS_MAX)) };
   };
-  const unrelated = (doubt: string, isPresentNewer = false): Ancestry => ({
-    doubt,
-    isPresentNewer,
-    record: recordOf([], isPresentNewer),
-  });
   const histories = await presentHistories(deps).catch((error: unknown) => {
-    if (snapshot.repeatRevocations) throw comparisonFailure(error, REPLACED_KEY);
+    if (repeatRevocations) throw comparisonFailure(error, REPLACED_KEY);
     return undefined;
   });
-  if (!histories) return unrelated('the record of earlier restores could not be read');
+  if (!histories) return ancestry('the record of earlier restores could not be read', undefined);
   const isCopy = (await deps.raft.get(TAKEOVER_PENDING_KEY)) !== undefined;
-  const isOriginal = snapshot.isOwn && !isCopy;
+  /** A copy has changed nothing in other systems. Nothing orders the states of two independent clusters. */
+  const unrelated = (doubt: string, newerIfOwn: Restore['newer']): Ancestry => {
+    if (isCopy) return ancestry(doubt, 'snapshot');
+    return ancestry(doubt, isOwn ? newerIfOwn : undefined);
+  };
   if (knownFormat(snapshot.meta.Format) <= UNMARKED_FORMAT_MAX)
-    return unrelated('the snapshot has a data format below 7', isOriginal && hasAlwaysFollowed(histories, saved));
+    return unrelated('the snapshot has a data format below 7', newerThanUnmarked(histories, saved));
   const at = histories.findLastIndex((history) => isSameHistory(history, saved) && saved.index <= history.index);
-  if (at >= 0) return { doubt: undefined, isPresentNewer: true, record: recordOf(histories.slice(0, at), true) };
-  const isPresentNewer = isOriginal && hasFollowedOtherSystems(histories, saved);
-  return unrelated('the present data is not known to descend from the snapshot', isPresentNewer);
+  if (at >= 0 || position === 'passed') return ancestry(undefined, 'present', histories.slice(0, Math.max(at, 0)));
+  const newer = newerState(histories, saved, position === 'forked');
+  return unrelated('the present data is not known to descend from the snapshot', newer);
 }

@@ -66,6 +66,7 @@ describe('a forced restore is rejected', () => {
       folder: join(folder, 'restore'),
       clock: systemClock,
       random: systemRandom,
+      replication: () => ({}),
       log: silentLog,
       formats: { current: () => format, require: () => undefined },
       sealKey: () => ({ encrypt: (bytes: Uint8Array) => bytes }),

@@ -11,6 +11,7 @@ import type { RestoreOptions, RestoreResult, SnapshotOperations, SnapshotSchedul
 import type { SnapshotReader } from '@coffer/core-secrets';
 import type { Clock, Log, Random } from '@coffer/kernel';
 import { RESTORE_HOLD_KEY, TAKEOVER_PENDING_KEY } from '@coffer/replication';
+import type { Records } from '@coffer/replication';
 import { RequestError, badRequest, invalidField } from '@coffer/sdk';
 import { ArchiveError, readArchive, stateFormat, writeArchive } from '@coffer/snapshot';
 import { StorageError } from '@coffer/storage';
@@ -18,8 +19,11 @@ import type { FormatKeeper } from '../format-keeper.ts';
 import { requireIntact } from '../integrity/decrypt-records.ts';
 import { DECRYPTION_DUE_KEY } from '../integrity/decryption-check.ts';
 import { REPLACED_KEY } from '../replication/site-records.ts';
+import { NO_RECORDS, isRecordKey, ownerOf, readRecords } from '../replication/stored-records.ts';
 import { COMPATIBILITY_RECORD } from '../upgrade/compatibility-guard.ts';
 import { RESTORE_MARK } from './restoring.ts';
+import { siteRelationOf } from './site-relation.ts';
+import type { SiteRelation } from './site-relation.ts';
 import type { ReceivedSnapshot } from './site-restore.ts';
 import { SnapshotKeys } from './snapshot-keys.ts';
 import { decryptArchive } from './decrypt-archive.ts';
@@ -42,14 +46,9 @@ export interface RestorableNode {
   readonly restoring: (snapshot: ReceivedSnapshot) => Promise<RestoreResult>;
   /** The id of the cluster whose state is served: another one than the node's after a restore of its snapshot. */
   readonly stateCluster: () => string | undefined;
-  /** See `ReplicationSet.ownerId`; undefined unless the cluster has been replicated. */
-  readonly ownerId?: () => string | undefined;
+  readonly replication: () => Records;
   readonly formats: Pick<FormatKeeper, 'current' | 'require'>;
   readonly decrypter: RecordDecrypter;
-  /** Whether a Raft cluster is a site of this cluster's replication set. */
-  readonly isSite: (clusterId: string) => boolean;
-  /** Whether an earlier restore is still on hold. */
-  readonly isHeld: () => boolean;
   /** The values of records of a state with these keys. @throws BarrierError */
   readonly decrypt: (
     state: StoredKeys | undefined,
@@ -79,7 +78,8 @@ const ON_HOLD =
   'snapshots until "operator raft snapshot release-hold". sys/health returns 472 meanwhile.';
 
 interface ReceivedState extends Pick<ReceivedSnapshot, 'meta' | 'keys' | 'compatibilityRecord' | 'replacementMark'> {
-  readonly wasAwaitingTakeover: boolean;
+  /** Those that `readRecords` reads, as they are stored. */
+  readonly replicationRecords: ReadonlyMap<string, Uint8Array>;
 }
 
 /** Snapshots by hand and by themselves. */
@@ -120,7 +120,7 @@ export class ClusterSnapshots implements NodeSnapshots {
         const { S3Store } = await import('./s3-store.ts');
         return new S3Store(target, pathPrefix);
       },
-      cluster: () => deps.ownerId?.() ?? deps.raft.clusterId() ?? '',
+      cluster: () => ownerOf(deps.replication()) ?? deps.raft.clusterId() ?? '',
       stateCluster: deps.stateCluster,
     });
   }
@@ -219,7 +219,9 @@ export class ClusterSnapshots implements NodeSnapshots {
       callerAccessor,
     }: RestoreOptions = {},
   ): Promise<RestoreResult> {
-    if (takeOver && (hold || this.#deps.isHeld()))
+    // Only a release ends a hold: the next snapshot of a drill has production's credentials too.
+    const mustHold = (): boolean => hold || this.#deps.replication().isHeld === true;
+    if (takeOver && mustHold())
       throw invalidField(
         'take_over',
         'a cluster in quarantine cannot take over. Leave it out, and run "operator raft snapshot release-hold"',
@@ -231,13 +233,11 @@ export class ClusterSnapshots implements NodeSnapshots {
       await rm(folder, { recursive: true, force: true });
       await makeFolders(folder, 0o700);
       const file = join(folder, `${random.uuid()}.state`);
-      const { wasAwaitingTakeover, ...received } = await this.#receive(archive, force, file);
-      const { meta } = received;
-      const id = meta.ID;
-      // Only a release ends a hold: the next snapshot of a drill has production's credentials too.
-      const isHeld = hold || this.#deps.isHeld();
-      const isOwn = meta.ClusterID === raft.clusterId() || this.#deps.isSite(meta.ClusterID);
-      const awaitsTakeover = !takeOver && (!isOwn || wasAwaitingTakeover);
+      const received = await this.#receive(archive, force, file);
+      const id = received.meta.ID;
+      const isHeld = mustHold();
+      const relation = await this.#relationTo(received);
+      const awaitsTakeover = !takeOver && (!relation.isOwn || received.replicationRecords.has(TAKEOVER_PENDING_KEY));
       const marks: StateRecord[] = [RESTORE_MARK, [DECRYPTION_DUE_KEY, EMPTY]];
       if (isHeld) marks.push([RESTORE_HOLD_KEY, EMPTY]);
       if (awaitsTakeover) marks.push([TAKEOVER_PENDING_KEY, EMPTY]);
@@ -251,7 +251,7 @@ export class ClusterSnapshots implements NodeSnapshots {
       if (!isDryRun) log.warn('restoring a snapshot', { id, force, hold: isHeld });
       const result = await restoring({
         ...received,
-        isOwn,
+        ...relation,
         isForced: force,
         skipSealCheck,
         repeatRevocations,
@@ -275,13 +275,13 @@ export class ClusterSnapshots implements NodeSnapshots {
   async #receive(archive: AsyncIterable<Uint8Array>, force: boolean, file: string): Promise<ReceivedState> {
     const { bavail, bsize } = await statfs(this.#deps.folder);
     const keys = new SnapshotKeys();
-    let wasAwaitingTakeover = false;
+    const replicationRecords = new Map<string, Uint8Array>();
     let compatibilityRecord: Uint8Array | undefined;
     let replacementMark: Uint8Array | undefined;
     const inspect = (page: readonly StateRecord[]): void => {
       keys.collect(page);
       for (const [key, value] of page) {
-        if (key === TAKEOVER_PENDING_KEY) wasAwaitingTakeover = true;
+        if (isRecordKey(key)) replicationRecords.set(key, value);
         if (key === COMPATIBILITY_RECORD) compatibilityRecord ??= value;
         if (key === REPLACED_KEY) replacementMark ??= value;
       }
@@ -297,10 +297,29 @@ export class ClusterSnapshots implements NodeSnapshots {
         ...(force ? {} : { unseal: (sealed: Uint8Array) => this.#deps.openSums(keys.stored, sealed) }),
       });
       if (!keys.stored) throw badRequest('the snapshot is not from an initialized cluster');
-      return { meta, keys: keys.stored, wasAwaitingTakeover, compatibilityRecord, replacementMark };
+      return { meta, keys: keys.stored, replicationRecords, compatibilityRecord, replacementMark };
     } finally {
       await handle.close();
     }
+  }
+
+  async #relationTo({ meta, keys, replicationRecords }: ReceivedState): Promise<SiteRelation> {
+    const { decrypt, raft, replication } = this.#deps;
+    const storage = { get: (key: string) => replicationRecords.get(key), clusterId: () => meta.ClusterID };
+    const getParsed = async <T>(key: string, parse: (bytes: Uint8Array) => T): Promise<T | undefined> => {
+      const wanted = new Map(replicationRecords.entries().filter(([one]) => one === key));
+      const plaintext = (await decrypt(keys, wanted)).get(key);
+      return plaintext && parse(plaintext);
+    };
+    let saved = NO_RECORDS;
+    try {
+      saved = await readRecords(storage, { sealed: false, getParsed });
+    } catch (error) {
+      // A snapshot with other keys shares no history with this cluster.
+      if (!(error instanceof BarrierError) || error.code === 'sealed') throw error;
+    }
+    const present = { ...replication(), clusterId: raft.clusterId() };
+    return siteRelationOf(present, { ...saved, clusterId: meta.ClusterID }, meta.Index);
   }
 
   #sealKey(): SealKey {

@@ -16,16 +16,15 @@ import type { ReplicationDeps } from '../replication/replication-deps.ts';
 import { REPLACED_KEY, siteRecords } from '../replication/site-records.ts';
 import type { NodeSeal } from '../seals/node-seal.ts';
 import { ancestryOf } from './ancestry.ts';
+import type { SiteRelation } from './site-relation.ts';
 
 /** A snapshot that has been received and verified. */
-export interface ReceivedSnapshot extends ComparedSnapshot {
+export interface ReceivedSnapshot extends ComparedSnapshot, SiteRelation {
   readonly keys: StoredKeys;
   /** The encrypted `COMPATIBILITY_RECORD`, if the snapshot has one. */
   readonly compatibilityRecord: Uint8Array | undefined;
   /** The encrypted `REPLACED_KEY`, if it has one. */
   readonly replacementMark: Uint8Array | undefined;
-  /** This cluster has saved it, or another site of its replication set. */
-  readonly isOwn: boolean;
   /** Install it even if the configured seals cannot decrypt it. */
   readonly skipSealCheck: boolean;
   /** Replaces the state on every node; see `RaftNode.restore`. A dry run has none. */
@@ -106,9 +105,9 @@ async function keepingSeal(
   const isKept = (key: string): boolean =>
     isSiteLocal(key) || backups.includes(key) || folders.some((folder) => key.startsWith(folder));
   const isSameSeal = await hasSameSealKey(target, keys);
-  const { doubt, isPresentNewer, record } = await ancestryOf(target.comparison, snapshot);
+  const { doubt, newer, record } = await ancestryOf(target.comparison, snapshot);
   values.set(REPLACED_KEY, record);
-  const restore = { snapshot, keyring, doubt, isPresentNewer, systemPrefix };
+  const restore = { snapshot, keyring, doubt, newer, systemPrefix };
   const resultOf = (undone: Omit<RestoreResult, 'isUsable'>): RestoreResult => {
     const isUsable = unreadableCount === 0;
     const warning = [isUsable ? !isSameSeal && SEAL_KEPT : unreadable, undone.warning].filter(Boolean).join(' ');

@@ -1,6 +1,6 @@
 import type { Log } from '@coffer/kernel';
 import { canBeLost } from '@coffer/replication';
-import { RequestError, badRequest } from '@coffer/sdk';
+import { RequestError } from '@coffer/sdk';
 import type { CommitGuard, OptimisticTransactor } from '@coffer/storage';
 import { declarationOf } from '../comparison/declarations.ts';
 import { mountOfKey } from '../comparison/describe-key.ts';
@@ -70,7 +70,11 @@ export async function carryOutRestore(
   const plan = await planRestore(deps, restore, summary);
   if (missedKeys.size > 0) throw new RequestError('unavailable', OVERTAKEN);
   const harm = whyAccessMayReturn(restore, plan);
-  if (harm) throw badRequest(`nothing was restored, because ${harm}. A dry run has the details. ${ADD_FORCE}`);
+  if (harm) {
+    const message = `nothing was restored, because ${harm}. A dry run has the details. ${ADD_FORCE}`;
+    const detail = { type: 'restore-needs-force', is_ancestor: restore.doubt === undefined };
+    throw new RequestError('bad-request', message, { detail });
+  }
   summary.logKept(plan.kept);
   log.flush();
   await install(plan.changes);

@@ -178,16 +178,17 @@ class Planner {
 
   async #addLeftover(found: Found): Promise<void> {
     const isOwn = await this.#leftovers.add(found);
-    if (!isOwn) return;
-    this.#plan.summary.add(found.object, found.place);
-    if (await this.#losesSecret(found)) this.#lostSecrets.push(found);
+    if (isOwn) this.#plan.summary.add(found.object, found.place);
+    if (await this.#losesSecret(found, isOwn)) this.#lostSecrets.push(found);
   }
 
-  async #losesSecret({ object, key }: Found): Promise<boolean> {
-    const { restore, describer } = this.#comparison;
-    // A snapshot that may be newer than the present state may have the successor of the secret.
-    const isCurrent = restore.isPresentNewer || object.change === 'created';
-    return object.isOnlyCopy === true && isCurrent && !(await describer.belongsToImportSource(object, key));
+  /** @param isOwn false if the original of this copy has the secret too, unless the copy has made it */
+  async #losesSecret({ object, key }: Found, isOwn: boolean): Promise<boolean> {
+    const { restore, describer, isWrittenSince } = this.#comparison;
+    if (!object.isOnlyCopy || (await describer.belongsToImportSource(object, key))) return false;
+    // A newer snapshot has the successor of a secret that both states had.
+    const isSuperseded = restore.newer === 'snapshot' && object.change !== 'created';
+    return (isOwn && !isSuperseded) || isWrittenSince(key);
   }
 
   async #addUncertain(found: Found): Promise<void> {

@@ -1,7 +1,7 @@
 /* A restore that would lose what it must keep changes nothing. The exact rollback is never rejected here. */
 import { BarrierError } from '@coffer/barrier';
 import { AssertionFailure } from '@coffer/kernel';
-import { RequestError, badRequest } from '@coffer/sdk';
+import { RequestError } from '@coffer/sdk';
 import { StorageError } from '@coffer/storage';
 import type { Found } from './deleted-entities.ts';
 
@@ -39,14 +39,13 @@ export function comparisonFailure(error: unknown, key?: string): unknown {
 /** @throws RequestError `bad-request` if there is any object whose secret would be gone for good */
 export function rejectLostSecrets(lost: readonly Found[]): void {
   if (lost.length === 0) return;
-  const names = lost
-    .slice(0, NAMED_MAX)
-    .map(({ object, place }) => `${object.type} ${object.name} in ${place.namespace}${place.mount}`);
+  const objects = lost.slice(0, NAMED_MAX).map(({ object: { type, name }, place }) => ({ type, name, ...place }));
+  const names = objects.map(({ type, name, namespace, mount }) => `${type} ${name} in ${namespace}${mount}`);
   if (lost.length > NAMED_MAX) names.push(`and ${String(lost.length - NAMED_MAX)} more`);
-  throw badRequest(
+  const message =
     'nothing was restored, because the snapshot lacks keys or passwords that only Coffer has, and that cannot be ' +
-      `kept: ${names.join(', ')}. Save a snapshot of the present data. Give each such connection a password that ` +
-      'you know, in its system and in Coffer. Delete the other objects, and restore again. Do not disable a mount ' +
-      `that the snapshot has, which would lose its rotated credentials and its revocations. Or use ${EXACT}`,
-  );
+    `kept: ${names.join(', ')}. Save a snapshot of the present data. Give each such connection a password that ` +
+    'you know, in its system and in Coffer. Delete the other objects, and restore again. Do not disable a mount ' +
+    `that the snapshot has, which would lose its rotated credentials and its revocations. Or use ${EXACT}`;
+  throw new RequestError('bad-request', message, { detail: { type: 'restore-loses-secrets', objects } });
 }

@@ -8,6 +8,7 @@ import { findDifferences } from '../comparison/differences.ts';
 import type { Differences, Priority } from '../comparison/differences.ts';
 import { PresentState } from '../comparison/present-state.ts';
 import { RecordDescriber } from '../comparison/record-describer.ts';
+import { storedTerm } from '../comparison/stored-term.ts';
 import type { RollbackDeps } from '../rollback-deps.ts';
 import type { ComparedSnapshot } from './compared-snapshot.ts';
 import { RestoredStates } from './restored-states.ts';
@@ -24,8 +25,11 @@ export interface Restore {
   readonly keyring: Uint8Array;
   /** Why the present state is not known to descend from the snapshot. */
   readonly doubt: string | undefined;
-  /** The present state knows other systems as they are after the snapshot. A descendant always does. */
-  readonly isPresentNewer: boolean;
+  /**
+   * The state that knows other systems as they are later, if that is known. A descendant always does. Whatever this
+   * says, a record is newer than the snapshot's if this cluster has written it since the two parted.
+   */
+  readonly newer: 'present' | 'snapshot' | undefined;
   /** The storage prefix of the `sys/` mount. */
   readonly systemPrefix: string;
 }
@@ -38,6 +42,8 @@ export interface RestoreComparison extends Omit<Differences, 'byKey'> {
   readonly describer: RecordDescriber;
   readonly declarationOf: (key: string) => Declaration | undefined;
   readonly priorityOf: (key: string) => Priority;
+  /** Whether a present record was written after the two states parted. A promotion or a restore rotates the key. */
+  readonly isWrittenSince: (key: string) => Promise<boolean>;
   /** When the comparison began. */
   readonly nowMs: number;
 }
@@ -71,7 +77,7 @@ function priorityOfRecord(key: string, declared: Declaration | undefined, presen
 export async function compareWithSnapshot(
   deps: RollbackDeps,
   restore: Restore,
-  { decrypt }: OtherKeyring,
+  { decrypt, sharedTerm }: OtherKeyring,
   changes: Changes,
 ): Promise<RestoreComparison> {
   const { pages, lookup } = restore.snapshot;
@@ -91,5 +97,8 @@ export async function compareWithSnapshot(
   const states = new RestoredStates(deps.barrier, { differences: byKey, decrypt, lookup, isCompared }, changes);
   const describer = new RecordDescriber(present, states, fork);
   await describer.load();
-  return { deps, restore, present, states, describer, declarationOf, priorityOf, nowMs, isTruncated, isBulkTruncated };
+  const isWrittenSince = async (key: string): Promise<boolean> =>
+    ((await storedTerm(deps.raft, key)) ?? 0) > sharedTerm;
+  const ofRecords = { declarationOf, priorityOf, isWrittenSince };
+  return { deps, restore, present, states, describer, ...ofRecords, nowMs, isTruncated, isBulkTruncated };
 }

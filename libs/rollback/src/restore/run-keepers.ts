@@ -44,10 +44,12 @@ function contextOf({ deps, present, states, describer }: RestoreComparison, addU
 
 /** Runs the keeper of one record, if it has one and the snapshot has its mount or namespace. */
 async function keep(comparison: RestoreComparison, context: RestoreContext, key: string): Promise<KeptObject | void> {
-  const { deps, restore, states, declarationOf, nowMs } = comparison;
+  const { deps, restore, states, declarationOf, isWrittenSince, nowMs } = comparison;
   const declared = declarationOf(key);
-  const keeper = restore.isPresentNewer ? declared?.kind.keep : declared?.kind.keepInDoubt;
-  if (!declared || !keeper) return;
+  if (!declared?.kind.keep) return;
+  const isNewer = restore.newer === 'present' || (await isWrittenSince(key));
+  const keeper = isNewer ? declared.kind.keep : declared.kind.keepInDoubt;
+  if (!keeper) return;
   const whole = states.writable('');
   const place = mountOfKey(key);
   const isShared = place ? await context.sharedMount(place.uuid) : await hasNamespaceIn(whole, namespaceIdOfKey(key));
