@@ -514,9 +514,9 @@ tasks:
   in-process/releases/format-gates: { tier: fast, seconds: 6 }
   in-process/replication/sites:
     tier: core
-    seconds: 80
+    seconds: 85
     cores: 0.5
-    tests: [dr, lost-writes-status, performance, site-rules]
+    tests: [dr, lost-writes-status, performance, restored-sites, site-rules]
   in-process/replication/lost-secondary: { tier: rotating, seconds: 36, cores: 0.5 }
   in-process/replication/lost-writes-exposure: { tier: rotating, seconds: 123, cores: 0.5 }
   in-process/replication/primary-restarts: { tier: rotating, seconds: 30, cores: 0.5 }

@@ -1923,11 +1923,38 @@ restore-loses-key-versions:
 restore-prefers-an-exact-rollback:
   kind: fix
   file: libs/node/src/snapshots/ancestry.ts
-  find: 'hasKept === true'
+  find: "kept === 'all'"
   replace: 'true'
   test:
     file: apps/server/src/restore-outside.spec.ts
     name: 'keeps nothing in an exact rollback'
+
+revoked-primary-counts-as-stranger:
+  kind: restore
+  file: libs/node/src/snapshots/site-relation.ts
+  find: 'owner !== undefined &&'
+  replace: 'false &&'
+  test:
+    file: e2e/replication/restored-sites.test.mjs
+    name: takes the snapshot of a revoked primary for its own, also without replication
+
+restore-prefers-outdated-credentials:
+  kind: restore
+  file: libs/node/src/snapshots/ancestry.ts
+  find: if (isForked) return 'snapshot';
+  replace: ''
+  test:
+    file: e2e/replication/restored-sites.test.mjs
+    name: takes from a snapshot what a disaster has lost, and keeps what was written since
+
+restore-loses-writes-after-exact-rollback:
+  kind: restore
+  file: libs/rollback/src/restore/run-keepers.ts
+  find: (await isWrittenSince(key))
+  replace: 'false'
+  test:
+    file: apps/server/src/restore-outside.spec.ts
+    name: keeps what was written after an exact rollback
 
 restore-forgets-a-newer-lease:
   kind: fix
