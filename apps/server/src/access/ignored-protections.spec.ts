@@ -5,7 +5,7 @@ const server = await TestServer.start();
 afterAll(() => server.stop());
 for (const type of ['kv-v1', 'kv-v2', 'transit', 'pki', 'ssh', 'ldap', 'consul', 'database', 'aws', 'gcp'])
   await server.write(`sys/mounts/${type}`, { type });
-for (const type of ['userpass', 'approle', 'okta', 'gcp', 'aws', 'oidc'])
+for (const type of ['userpass', 'approle', 'okta', 'gcp', 'aws', 'oidc', 'kubernetes'])
   await server.write(`sys/auth/${type}`, { type });
 await server.write('sys/namespaces/team');
 await server.write('auth/token/roles/limited', { allowed_policies: 'default' });
@@ -112,7 +112,7 @@ describe('a protection that would be ignored', () => {
     ['DELETE kv-v2/metadata/app?version=1', undefined, 'version is not supported'],
     ['DELETE kv-v2/data/app', { versions: [7] }, 'versions is not supported'],
     ['DELETE kv-v1/app?dry_run', undefined, 'dry_run is not supported'],
-    ['DELETE sys/mounts/kv-v1', { dryRun: true }, 'dry_run is not supported'],
+    ['DELETE sys/mounts/kv-v1', { dryRun: true }, 'dryRun is not supported'],
     ['DELETE sys/policies/acl/p?cas=0', undefined, 'cas is not supported'],
     ['POST kv-v1/app?cas=0', { value: 'b' }, 'cas is not supported'],
     ['POST kv-v2/data/app', { ...SECRET, delete_version_after: '1h' }, 'delete_version_after is not supported'],
@@ -121,7 +121,6 @@ describe('a protection that would be ignored', () => {
     ['POST auth/token/create', { max_ttl: '1h' }, 'max_ttl is not supported'],
     [USER, { password: 'p', disabled: true }, 'disabled is not supported'],
     [USER, { password: 'p', enabled: false }, 'enabled is not supported'],
-    ['GET database/creds/app?ttl=1m', undefined, 'ttl is not supported'],
     ['POST auth/token/roles/new', { token_policies: 'a' }, 'use allowed_policies'],
     ['POST pki/issue/app', { common_name: 'a.test', key_usage: 'DigitalSignature' }, 'key_usage is not supported'],
     ['POST pki/sign/app', { csr, ext_key_usage: ['ClientAuth'] }, 'ext_key_usage is not supported'],
@@ -165,6 +164,110 @@ describe('a protection that would be ignored', () => {
   it('shows no value, and no name that may be one', async () => {
     const { status, text } = await send('POST auth/token/create', { 'my ttl is hidden': 'hidden' });
     expect([status, text.includes('hidden')]).toEqual([400, false]);
+  });
+});
+
+const KUBERNETES_ROLE = { bound_service_account_names: 'a', bound_service_account_namespaces: 'a' };
+const DATABASE_ROLE = { db_name: 'db', creation_statements: 'SELECT 1' };
+const JWT_ROLE = { role_type: 'jwt', user_claim: 'sub', bound_subject: 'a' };
+
+async function errorsOf(line: string, body?: unknown): Promise<readonly string[]> {
+  const { status, text } = await send(line, body);
+  expect(status).toBe(400);
+  return (JSON.parse(text) as { readonly errors: readonly string[] }).errors;
+}
+
+describe('the error for an ignored limit', () => {
+  it.each<[string, unknown, string]>([
+    ['POST auth/kubernetes/role/vault', { ...KUBERNETES_ROLE, bound_audiences: 'vault' }, 'use audience'],
+    ['POST auth/kubernetes/role/a', { bound_namespaces: 'a' }, 'use bound_service_account_namespaces'],
+    ['POST auth/kubernetes/config', { token_ttl: '1h' }, 'set token_ttl in auth/kubernetes/role/NAME'],
+    ['POST database/roles/a', { ...DATABASE_ROLE, ttl: '1h' }, 'use default_ttl'],
+    ['POST auth/oidc/role/a', { ...JWT_ROLE, bound_issuer: NOWHERE }, 'set bound_issuer in auth/oidc/config'],
+    ['POST auth/oidc/role/a', { ...JWT_ROLE, bound_repository: 'a/b' }, 'bound_claims'],
+    ['POST auth/token/create', { max_ttl: '1h' }, 'use explicit_max_ttl'],
+    ['POST auth/token/create', { bound_cidrs: '10.0.0.0/8' }, 'set token_bound_cidrs in auth/token/roles/ROLE_NAME'],
+    ['POST auth/token/renew-self', { ttl: '1h' }, 'use increment'],
+    ['POST pki/issue/app', { common_name: 'a.test', key_usage: 'CertSign' }, 'set key_usage in pki/roles/NAME'],
+    ['POST ssh/roles/a', { ...SSH_CA, valid_principals: 'ann' }, 'use allowed_users'],
+    ['POST kv-v2/data/app', { ...SECRET, ttl: '1h' }, 'delete_version_after in kv-v2/metadata/PATH'],
+    ['DELETE kv-v2/data/app?version=1', undefined, 'set versions in kv-v2/delete/PATH or versions in kv-v2/destroy/'],
+    ['POST kv-v1/app?cas=0', { value: 'b' }, 'X-Coffer-If-Match'],
+    ['POST transit/keys/app', { max_lease_ttl: '1h' }, 'set max_lease_ttl in sys/mounts/transit/tune'],
+    [USER, { password: 'p', disabled: true }, 'set disabled in identity/entity/id/ID'],
+    [USER, { password: 'p', lockout_threshold: 3 }, 'set user_lockout_config in sys/auth/userpass/tune'],
+    ['POST database/config/db', { ...POSTGRESQL, sslmode: 'verify-full' }, 'in connection_url'],
+    ['POST transit/keys/app', { max_uses: 3 }, 'remove it'],
+  ])('of %s with %j says: %s', async (line, body, remedy) => {
+    expect(await errorsOf(line, body)).toEqual([expect.stringContaining(remedy)]);
+  });
+
+  it('names the parameter that was sent', async () => {
+    expect(await errorsOf('POST auth/token/roles/new', { policies: 'ci' })).toEqual([
+      'policies is not supported by this operation: use allowed_policies; nothing was changed',
+    ]);
+  });
+
+  it('names all faults at once', async () => {
+    const role = { secretid_ttl: '1h', token_max_tll: '1h', token_ttl: 'soon', token_num_uses: 'few' };
+    expect(await errorsOf('POST auth/approle/role/faulty', role)).toEqual([
+      expect.stringContaining('"token_num_uses"'),
+      expect.stringContaining('"token_ttl"'),
+      'unknown parameter secretid_ttl: did you mean secret_id_ttl?',
+      'unknown parameter token_max_tll: did you mean token_max_ttl?; nothing was changed',
+    ]);
+  });
+
+  // The public scripts in which Vault drops these limits. The engines' own specs have their other rejections.
+  it.each<[string, unknown, string]>([
+    ['POST auth/token/roles/new', { ttl: '1h' }, 'did you mean token_ttl?'],
+    ['POST auth/token/roles/new', { max_ttl: '1h' }, 'did you mean token_max_ttl?'],
+    ['POST auth/token/roles/new', { max_ttl: '768h', period: '1h' }, 'did you mean token_max_ttl?'],
+    [USER, { password: 'p', token_policy: 'ann' }, 'did you mean token_policies?'],
+    ['POST auth/userpass/users/carl', { pasword: 'carl' }, 'did you mean password?'],
+  ])('still stops %s with %j', async (line, body, error) => {
+    expect(await errorsOf(line, body)).toEqual([expect.stringContaining(error)]);
+  });
+});
+
+describe('a limit that already holds', () => {
+  const ISSUER = 'https://ci.example.com';
+  beforeAll(async () => {
+    await server.write('sys/auth/ci', { type: 'jwt' });
+    await server.write('auth/ci/config', { jwt_validation_pubkeys: certificate, bound_issuer: ISSUER });
+    await server.write('sys/mounts/brief', { type: 'database', config: { default_lease_ttl: '1h' } });
+    await server.write('brief/roles/long', { ...DATABASE_ROLE, default_ttl: '8h' });
+    await server.write('pki/roles/client', { allow_any_name: true, key_type: 'ec', max_ttl: '1h', server_flag: false });
+  });
+
+  it.each<[string, unknown, string]>([
+    ['POST auth/ci/role/a', { ...JWT_ROLE, bound_issuer: ISSUER }, '[bound_issuer]'],
+    ['POST auth/kubernetes/role/b', { ...KUBERNETES_ROLE, audience: 'a', bound_audiences: 'a' }, '[bound_audiences]'],
+    ['POST database/roles/b', { ...DATABASE_ROLE, ttl: '1h', max_ttl: '1h' }, '[ttl]'],
+    ['POST brief/roles/b', { ...DATABASE_ROLE, ttl: '2h' }, '[ttl]'],
+    ['POST auth/token/roles/yearly', { orphan: true, max_ttl: '8760h' }, '[max_ttl]'],
+    ['POST pki/issue/client', { common_name: 'a.test', server_flag: false, max_ttl: '2h' }, '[max_ttl server_flag]'],
+    ['POST ssh/roles/otp', { key_type: 'otp', default_user: 'a', ttl: '768h' }, 'ttl'],
+  ])('only warns, also the second time: %s with %j', async (line, body, warning) => {
+    for (let round = 0; round < 2; round++) expect(warningsOf(await expectSuccess(line, body))).toContain(warning);
+  });
+
+  it.each<[string, unknown, string]>([
+    ['POST auth/ci/role/b', { ...JWT_ROLE, bound_issuer: NOWHERE }, 'bound_issuer'],
+    ['POST brief/roles/c', { ...DATABASE_ROLE, ttl: '30m' }, 'ttl'],
+    ['POST brief/roles/long', { ...DATABASE_ROLE, ttl: '2h' }, 'ttl'],
+    ['POST brief/roles/c', { ...DATABASE_ROLE, ttl: '2h', default_ttl: '8h' }, 'ttl'],
+    ['POST pki/issue/client', { common_name: 'a.test', server_flag: false, max_ttl: '1m' }, 'max_ttl'],
+    ['POST pki/sign-verbatim/client', { csr, server_flag: false }, 'server_flag'],
+  ])('is not a stricter one: %s with %j', async (line, body, name) => {
+    expect(await errorsOf(line, body)).toEqual([expect.stringMatching(`^${name} is not supported`)]);
+  });
+
+  it('does not let a token that may only create a role replace one', async () => {
+    await server.write('sys/policies/acl/creator', { policy: 'path "auth/ci/role/*" { capabilities = ["create"] }' });
+    const { client_token: token } = (await server.write('auth/token/create', { policies: 'creator' })).auth;
+    const write = async () => (await send('POST auth/ci/role/c', { ...JWT_ROLE, bound_issuer: ISSUER }, token)).status;
+    expect([(await write()) < 300, await write()]).toEqual([true, 403]);
   });
 });
 

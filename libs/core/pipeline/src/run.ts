@@ -17,6 +17,7 @@ import type {
   Fields,
   Operation,
   OperationDeclaration,
+  ParameterFault,
   Request,
   RequestContext,
   RequestError,
@@ -110,6 +111,8 @@ export interface CallerRun extends UnsealedRun {
   identityPolicies: readonly string[] | undefined;
   /** Why the fields are invalid; reported only to an authorized caller. */
   fieldError: RequestError | undefined;
+  /** Faults of valid fields, of which the mount may excuse some. See `rejectIgnoredLimits`. */
+  ignoredLimits?: readonly ParameterFault[];
   /** A use of the token was spent on this request, or cannot be. */
   isUseSettled: boolean;
   /** The token expires with this request, and its leases with it. */

@@ -9,7 +9,7 @@ import { ErrorWithEtag } from '../outcome.ts';
 import type { Answered } from '../outcome.ts';
 import type { ServingRun } from '../run.ts';
 import { isRead, runsWhere } from '../runs-where.ts';
-import { plainReader, rehearseRead } from './rehearsed-read.ts';
+import { comparedReader, rehearseRead } from './rehearsed-read.ts';
 
 /** Not `If-Match`: proxies rewrite standard ETags, and Vault's clients retry its status 412. */
 export const IF_MATCH_HEADER = 'x-coffer-if-match';
@@ -44,12 +44,6 @@ async function etagOf(run: ServingRun, result: ReadResult): Promise<string> {
   const content = jsonChunks([...place, response?.status ?? 200, data ?? null], '');
   await forEachSharing(content, (chunk) => void hmac.update(chunk));
   return hmac.digest('base64url');
-}
-
-/** The handler that a write repeats the read with; undefined if the path has none. */
-function comparedReader(run: ServingRun): ServingRun['declared']['handler'] | undefined {
-  const { read } = run.path.operations;
-  return read?.comparedBy === true ? read.handler : (read?.comparedBy ?? plainReader(run));
 }
 
 /** Whether the request asks for an ETag, and a write to its path could repeat it. */

@@ -1,11 +1,12 @@
 import type { HeldRequest, Inspector, Route } from '@coffer/core-api';
 import { RequestError, coerceFields } from '@coffer/sdk';
-import type { ServingRun } from '../run.ts';
+import type { RoutedRun } from '../run.ts';
 import { plainReader, rehearseRead } from './rehearsed-read.ts';
 
 type Sent = Pick<HeldRequest, 'namespace' | 'operation' | 'data'>;
 
-function rerouted(run: ServingRun, route: Route, { namespace, operation, data }: Sent): ServingRun | undefined {
+/** The run as another request. Undefined unless a built-in engine serves that route. */
+export function rerouted(run: RoutedRun, route: Route, { namespace, operation, data }: Sent): RoutedRun | undefined {
   const { path, mount, captures, relativePath } = route;
   if (!path || mount.starting || mount.entry.external) return undefined;
   const request = { ...run.request, namespace, path: mount.prefix + relativePath, operation, data, headers: {} };
@@ -13,7 +14,7 @@ function rerouted(run: ServingRun, route: Route, { namespace, operation, data }:
   return { ...run, route, path, request, fields };
 }
 
-export const inspectorOf = (run: ServingRun): Inspector => ({
+export const inspectorOf = (run: RoutedRun): Inspector => ({
   async read(tx, route, namespace, decision) {
     const reading = rerouted({ ...run, decision }, route, { namespace, operation: 'read', data: {} });
     const read = reading && plainReader(reading);

@@ -8,6 +8,7 @@ import { isRouted } from '../run.ts';
 import type { CallerRun } from '../run.ts';
 import { leadToReason } from './explained-refusal.ts';
 import { denyApprovalCheck } from './hold.stage.ts';
+import { rejectIgnoredLimits } from './ignored-limits.ts';
 import { unlessOpened } from './opened-path.stage.ts';
 import { accessOf } from './reauthorize.ts';
 import { contextFor } from '../serve/request-context.ts';
@@ -22,7 +23,8 @@ export function authorizeCaller(run: CallerRun): MaybePromise<void> {
   return whenReady(unlessOpened(run, authorize), () => {
     // Where the operation is not there, that is what is wrong.
     if (run.fieldError && run.declared) throw run.fieldError;
-    denyApprovalCheck(run);
+    if (run.ignoredLimits) return rejectIgnoredLimits(run, run.ignoredLimits).then(() => denyApprovalCheck(run));
+    return denyApprovalCheck(run);
   });
 }
 

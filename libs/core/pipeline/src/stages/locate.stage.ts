@@ -5,14 +5,16 @@ import type { Router } from '@coffer/core-api';
 import type { MaybePromise } from '@coffer/kernel';
 import {
   ERRORS,
+  ParameterError,
   ROOT_NAMESPACE,
   RequestError,
   badRequest,
   coerceFields,
   errorsInAList,
   ignoredProtectionError,
+  protectionError,
 } from '@coffer/sdk';
-import type { Operation, Request } from '@coffer/sdk';
+import type { Coerced, Operation, Request } from '@coffer/sdk';
 import type { CoreServices } from '../node-status.ts';
 import { isRouted } from '../run.ts';
 import type { CallerRun, LocatedRun, Run, ServingRun } from '../run.ts';
@@ -114,29 +116,48 @@ function refuseListOfOpenPath({ namespace, path }: Request, router: Router): voi
 
 /** Types the fields, once it is clear that this node serves the request. @throws RequestError `bad-request` */
 export function typeFields(run: LocatedRun): void {
+  const unsafe = setFields(run);
+  if (unsafe) throw unsafe;
+}
+
+/**
+ * @returns the error of ignored limits, if the mount may already give one of them
+ * @throws RequestError `bad-request`, with all faults of the parameters
+ */
+function setFields(run: LocatedRun): ParameterError | undefined {
   const { path, route, request } = run;
-  if (!path || !route) return;
+  if (!path || !route) return undefined;
   // This rejects a reason that the audit log could not keep whole.
   reasonOf(request);
-  const typed = coerceFields(
-    path.fields,
-    route.captures,
-    request.data,
+  const { entry, prefix, type } = route.mount;
+  const isPlugin = entry.external !== undefined;
+  const unsafe = ignoredProtectionError(path, route.captures, request, isPlugin, { prefix, paths: type.paths });
+  let typed: Coerced;
+  try {
     // `withInputWarnings` reports the parameters that the protocol does not know either.
-    path.arbitraryFields ?? path.moreFields ?? path.protocolParameters !== undefined,
-  );
-  const unsafe = ignoredProtectionError(path, route.captures, request, route.mount.entry.external !== undefined);
-  if (unsafe) throw unsafe;
+    const isOpen = path.arbitraryFields ?? path.moreFields ?? path.protocolParameters !== undefined;
+    typed = coerceFields(path.fields, route.captures, request.data, isOpen);
+  } catch (error) {
+    throw error instanceof ParameterError && unsafe ? withFurtherFaults(error, unsafe) : error;
+  }
+  if (unsafe && !unsafe.faults.some(({ isHarmless }) => isHarmless)) throw unsafe;
   run.fields = typed.values;
   run.dropsInput = typed.dropsInput;
   run.warnings.push(...typed.warnings);
+  return unsafe;
+}
+
+function withFurtherFaults(invalid: ParameterError, unsafe: ParameterError): ParameterError {
+  const further = unsafe.faults.filter(({ field }) => !invalid.faults.some((fault) => fault.field === field));
+  return further.length > 0 ? protectionError([...invalid.faults, ...further], invalid.detail) : invalid;
 }
 
 /** As `typeFields`, but keeps what is wrong until it is known whether the caller may hear of it. */
 export function tryTypeFields(run: CallerRun): void {
   if (run.fields) return;
   try {
-    typeFields(run);
+    const unsafe = setFields(run);
+    if (unsafe) run.ignoredLimits = unsafe.faults;
   } catch (error) {
     if (!(error instanceof RequestError)) throw error;
     run.fieldError = error;

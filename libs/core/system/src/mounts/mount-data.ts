@@ -4,6 +4,7 @@ import {
   field,
   invalidField,
   isRawJson,
+  protectionOf,
   rejectUnknownProtections,
   unknownMembers,
 } from '@coffer/sdk';
@@ -193,7 +194,13 @@ export function rejectProtectionsInOptions(
   stored?: Readonly<Record<string, string>> | null,
 ): void {
   const changed = Object.entries(sent).filter(([name, value]) => stored?.[name] !== value);
-  rejectUnknownProtections('options', Object.fromEntries(changed), ['version', 'cas_required']);
+  rejectUnknownProtections('options', Object.fromEntries(changed), ['version', 'cas_required'], remedyOfOption);
+}
+
+function remedyOfOption(name: string): string | undefined {
+  if (protectionOf(name) === 'safety-option') return undefined;
+  if (/^(default|max)[-_]lease[-_]ttl$/.test(name)) return "set it in the mount's config, or tune the mount";
+  return "write it to the engine's own paths, such as config";
 }
 
 function readLockout(sent: unknown): Partial<UserLockoutTuning> | undefined {

@@ -465,6 +465,7 @@ export function createPaths(deps: TokenEngineDeps): readonly PathDeclaration<nul
       },
       dependsOn,
       previewToken: async (_: null, sent, context) => preview(deps, await withRole(sent, context)),
+      limitedBy: ['roles/:role_name'],
       help: { synopsis: 'Creates a token with the settings of a token role.' },
       effect: 'ordinary',
       harmless: true,

@@ -118,6 +118,7 @@ const secretIdPath = definePath('role/:role_name/secret-id', {
   fields: issueFields,
   issues: issuedSecretId,
   dependsOn: rolePolicies,
+  limitedBy: ['role/:role_name'],
   help: { synopsis: 'Issues secret IDs of a role, and lists their accessors.' },
   effect: 'ordinary',
   update: {
@@ -140,6 +141,7 @@ const customSecretIdPath = definePath('role/:role_name/custom-secret-id', {
   fields: secretIdFields,
   issues: issuedSecretId,
   dependsOn: rolePolicies,
+  limitedBy: ['role/:role_name'],
   help: { synopsis: 'Registers a custom secret ID.' },
   otherPaths: samePaths('role/:role_name/secret-id'),
   effect: 'ordinary',

@@ -11,6 +11,7 @@ const settingsResponse = returns.settings(roleFields, ['name']);
 
 export const rolePath = definePath('role/:name', {
   fields: roleFields,
+  limitedBy: ['config'],
   help: {
     synopsis: 'Creates, reads, updates and deletes a role.',
     description: 'A role defines which JWTs are accepted, and the properties of the tokens that it issues.',

@@ -38,6 +38,7 @@ const settingsResponse = returns.settings(fields, ['name']);
 
 export const groupPath = definePath('groups/:name+', {
   fields,
+  limitedBy: ['config'],
   help: { synopsis: 'Maps a group to policies.' },
   read: {
     summary: 'Read the policies of a group',

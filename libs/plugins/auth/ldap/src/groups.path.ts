@@ -25,6 +25,7 @@ const settingsResponse = returns.settings(settingFields, ['name']);
 
 export const groupPath = definePath('groups/:name+', {
   fields: settingFields,
+  limitedBy: ['config'],
   help: {
     synopsis: 'Maps a group to policies.',
     description: 'Changes do not affect existing tokens. To block those, disable the entity.',

@@ -28,6 +28,7 @@ const settingsResponse = returns.settings(settingFields, ['name'], {
 
 export const userPath = definePath('users/:name+', {
   fields: settingFields,
+  limitedBy: ['config'],
   help: {
     synopsis: 'Maps an LDAP user to policies and groups.',
     description: 'Changes do not affect existing tokens. To block those, disable the entity.',

@@ -61,6 +61,7 @@ const settingsResponse = returns.settings(settingFields, ['name']);
 
 const userPath = definePath('users/:name+', {
   fields: settingFields,
+  limitedBy: ['config'],
   help: { synopsis: 'Maps a user to policies and groups.' },
   read: {
     summary: 'Read the policies and groups of a user',
@@ -90,6 +91,7 @@ const groupsPath = listOf('groups', groups, 'Lists the groups that are mapped to
 
 const groupPath = definePath('groups/:name+', {
   fields: { name: field.name('Name of the group.', { spelling: 'folded' }), policies: policiesField },
+  limitedBy: ['config'],
   help: { synopsis: 'Maps a group to policies.' },
   read: {
     summary: 'Read the policies of a group',

@@ -15,6 +15,7 @@ const settingsResponse = returns.settings(fields, ['name']);
 
 export const userPath = definePath('users/:name+', {
   fields,
+  limitedBy: ['config'],
   help: {
     synopsis: 'Maps a RADIUS user to policies.',
     description: 'Changes do not affect existing tokens. To block those, disable the entity.',

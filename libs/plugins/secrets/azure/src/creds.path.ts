@@ -1,6 +1,14 @@
 import { CloudFailure } from '@coffer/cloud-client';
 import type { Lifetime } from '@coffer/schedule/azure';
-import { badRequest, definePath, defineSecretType, field, invalidField } from '@coffer/sdk';
+import {
+  badRequest,
+  definePath,
+  defineSecretType,
+  field,
+  invalidField,
+  requestedTtlField,
+  withRequestedTtl,
+} from '@coffer/sdk';
 import type { ReadableView } from '@coffer/sdk';
 import { REPLICATION_MS } from './azure-object.ts';
 import type { AzureObject, OwnedObjects } from './azure-object.ts';
@@ -102,13 +110,14 @@ async function issue(creation: Creation, role: Role, lifetime: Lifetime): Promis
 }
 
 export const credsPath = definePath('creds/:role', {
-  fields: { role: field.lowerCaseString('Name of the role.', { default: '', word: true }) },
+  fields: { role: field.lowerCaseString('Name of the role.', { default: '', word: true }), ttl: requestedTtlField },
+  limitedBy: ['roles/:role'],
   dependsOn: (_: Azure, { role }, { view }) => roles.has(view, role),
   help: { synopsis: 'Generates a client ID and a client secret.' },
   read: {
     summary: 'Generate credentials',
     runs: 'active',
-    handler: async (azure: Azure, { role: name }, context) => {
+    handler: async (azure: Azure, { role: name, ttl }, context) => {
       const role = await roleOf(context.view, name);
       const lifetime = secretLifetime(role, azure.mount.system.maxLeaseTtlSeconds());
       const issued = await context.outside({ ...pendingRemoval, onlyCreates: true }, async (begin, signal) => {
@@ -126,10 +135,8 @@ export const credsPath = definePath('creds/:role', {
         );
       const lease = { role: name, server, objects, isPermanentlyDeleted: role.isPermanentlyDeleted, endMs };
       const maxTtlSeconds = maxTtlSecondsOf(role, nowMs, endMs);
-      return {
-        data: { client_id: clientId, client_secret: secret },
-        secret: clientSecret.grant(lease, { ttlSeconds: role.ttlSeconds, maxTtlSeconds }),
-      };
+      const grant = clientSecret.grant(lease, { ttlSeconds: role.ttlSeconds, maxTtlSeconds });
+      return withRequestedTtl({ data: { client_id: clientId, client_secret: secret }, secret: grant }, ttl, context);
     },
   },
 });

@@ -7,9 +7,11 @@ import {
   field,
   invalidField,
   listPath,
-  rejectUnknownProtections,
+  parameterFault,
+  protectionError,
   returns,
   unknownParameters,
+  unknownProtections,
 } from '@coffer/sdk';
 import type { DataOf, FieldValues, JsonObject, RequestContext, ResponseWith } from '@coffer/sdk';
 import { claimConnectionAccounts } from './account-uses.ts';
@@ -271,15 +273,32 @@ function warningsOf(connection: Connection): readonly string[] {
   ];
 }
 
+const remedyOfTls: Readonly<Partial<Record<keyof ConnectionDetails, string>>> = {
+  tls_min_version: 'remove it, and require TLS 1.3 on the database server',
+  tls_server_name: 'connect by the name that the certificate has',
+};
+
+/** No driver accepts less than TLS 1.2. */
+const holdsAnyway = ({ details }: Connection, name: string): boolean =>
+  name === 'tls_min_version' && details.tls_min_version !== 'tls13';
+
 /** Before the driver connects, which would send the password without the protection. @throws RequestError */
 function rejectIgnoredProtections(connection: Connection, fields: Fields, sent: JsonObject): void {
-  rejectUnknownProtections('request body', sent, connectionFields);
-  const { unusedFields, pluginName } = driverTypeOf(connection);
-  const ignored = (['tls', 'tls_min_version', 'tls_server_name'] as const).find(
-    (name) => Boolean(fields[name]) && unusedFields.includes(name),
+  const { unusedFields, pluginName, tlsRemedy } = driverTypeOf(connection);
+  const remedyOf = (name: string): string | undefined => {
+    if (/tls|ssl/i.test(name)) return tlsRemedy;
+    return /^((default|max)_)?ttl$/.test(name) ? "set default_ttl and max_ttl in the mount's roles/NAME" : undefined;
+  };
+  const unused = (['tls', 'tls_min_version', 'tls_server_name'] as const).filter(
+    (name) => Boolean(fields[name]) && unusedFields.includes(name) && !holdsAnyway(connection, name),
   );
-  if (ignored === undefined) return;
-  throw badRequest(`${ignored} is not supported by ${pluginName}: remove it, and configure TLS with the other fields`);
+  const faults = [
+    ...unknownProtections('request body', sent, connectionFields, remedyOf),
+    ...unused.map((name) =>
+      parameterFault(name, `${name} is not supported by ${pluginName}`, remedyOfTls[name] ?? tlsRemedy),
+    ),
+  ];
+  if (faults.length > 0) throw protectionError(faults);
 }
 
 /** Warnings of what was sent for a built-in driver, and only an external plugin could read. */

@@ -1,4 +1,4 @@
-import { badRequest, definePath, field } from '@coffer/sdk';
+import { badRequest, definePath, field, requestedTtlField, withRequestedTtl } from '@coffer/sdk';
 import type { RequestContext, ResponseOf } from '@coffer/sdk';
 import { passwordStatements, removalStatements } from './checked-statements.ts';
 import { connectionForRole, driverTypeOf } from './connection.ts';
@@ -19,21 +19,23 @@ import type { User } from './user.ts';
 import { credsResponse } from './responses.ts';
 
 export const credsPath = definePath('creds/:name', {
-  fields: { name: field.name('Name of the role.', { word: true }) },
+  fields: { name: field.name('Name of the role.', { word: true }), ttl: requestedTtlField },
+  limitedBy: ['roles/:name'],
   issues: 'lease',
   help: { synopsis: 'Generates dynamic credentials: a database user that is dropped when its lease expires.' },
   read: {
     summary: 'Username and password of a new user',
     runs: 'active',
     response: credsResponse,
-    handler: async (database: Database, { name }, context) => {
+    handler: async (database: Database, { name, ttl }, context) => {
       const role = await roles.get(context.view, name);
       if (!role) throw badRequest(`unknown role: ${name}`);
       // Also for who only joins in what another token of the entity got.
       const connection = await connectionForRole(context.view, role.dbName, name);
       rejectCredentialFault(connection, role);
       const sharing = { name, role, isShared: role.isSharedPerEntity };
-      return sharedUser.answer(database, sharing, context, (own) => makeCreds(database, connection, name, role, own));
+      const make = (own: RequestContext) => makeCreds(database, connection, name, role, own);
+      return withRequestedTtl(await sharedUser.answer(database, sharing, context, make), ttl, context);
     },
   },
 });

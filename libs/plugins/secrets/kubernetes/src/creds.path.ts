@@ -62,6 +62,7 @@ export const credsPath = definePath('creds/:name', {
     audiences: field.commaStrings('Audiences of the token.'),
   },
   dependsOn: (_: Cluster, { name }, { view }) => roles.has(view, name),
+  limitedBy: ['roles/:name'],
   help: { synopsis: 'Generates a service account token and, depending on the role, the service account.' },
   secretAnswer: true,
   effect: 'ordinary',

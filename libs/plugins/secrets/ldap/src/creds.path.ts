@@ -1,4 +1,4 @@
-import { definePath, field } from '@coffer/sdk';
+import { definePath, field, requestedTtlField, withRequestedTtl } from '@coffer/sdk';
 import type { RequestContext, Response } from '@coffer/sdk';
 import { configOf, newPassword } from './config.ts';
 import { accountSecret, create, leasedAccounts, makingAccount, sharedAccount } from './dynamic-account.ts';
@@ -10,18 +10,20 @@ import type { Role } from './role.ts';
 import { newUsername } from './username.ts';
 
 export const credsPath = definePath('creds/:name+', {
-  fields: { name: field.lowerCaseString('Name of the role.', { default: '' }) },
+  fields: { name: field.lowerCaseString('Name of the role.', { default: '' }), ttl: requestedTtlField },
+  limitedBy: ['role/:name'],
   issues: 'lease',
   help: { synopsis: 'Generates dynamic credentials: an account that is deleted when its lease expires.' },
   secretAnswer: true,
   read: {
     summary: 'A new account',
     runs: 'active',
-    handler: async (ldap: Ldap, { name }, context): Promise<Response | undefined> => {
+    handler: async (ldap: Ldap, { name, ttl }, context): Promise<Response | undefined> => {
       const role = await roles.get(context.view, name);
       if (!role) return undefined;
       const sharing = { name, role, isShared: role.isSharedPerEntity };
-      return sharedAccount.answer(ldap, sharing, context, (own) => makeAccount(ldap, name, role, own));
+      const response = await sharedAccount.answer(ldap, sharing, context, (own) => makeAccount(ldap, name, role, own));
+      return withRequestedTtl(response, ttl, context);
     },
   },
 });

@@ -29,6 +29,7 @@ const settingsResponse = returns.settings(fields, ['name']);
 
 export const rolePath = definePath('role/:name', {
   fields,
+  limitedBy: ['config/lease'],
   help: { synopsis: 'Manages roles, which define the permissions of tokens.' },
   exists: (_: Nomad, { name }, { view }) => roles.has(view, name),
   read: {

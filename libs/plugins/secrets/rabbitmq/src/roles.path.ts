@@ -30,6 +30,7 @@ const settingsResponse = returns.settings(fields, ['name'], {
 
 export const rolePath = definePath('roles/:name', {
   fields,
+  limitedBy: ['config/lease'],
   help: { synopsis: 'Manages roles, which define the permissions of users.' },
   read: {
     summary: 'A role',

@@ -69,6 +69,7 @@ const credsFields = {
 
 export const credsPath = definePath('creds/:role', {
   fields: credsFields,
+  limitedBy: ['roles/:role'],
   dependsOn: (_: Ssh, { role }, { view }) => roles.has(view, role),
   help: {
     synopsis: 'Generates a one-time password (OTP) for a host.',

@@ -1,5 +1,5 @@
-import { badRequest, collection, field, parseCidr } from '@coffer/sdk';
-import type { FieldValues } from '@coffer/sdk';
+import { badRequest, collection, field, parameterFault, parseCidr, protectionError } from '@coffer/sdk';
+import type { FieldValues, ParameterFault } from '@coffer/sdk';
 
 const none: Readonly<Record<string, string>> = {};
 
@@ -126,19 +126,30 @@ const EVERY_ADDRESS: readonly string[] = ['0.0.0.0/0', '::/0'];
 const SOURCE_ADDRESS = 'to limit where clients connect from, set source-address in default_critical_options';
 const MOUNT_TTL = "one-time passwords have the mount's default_lease_ttl, so tune that";
 
-/** Each type of role ignores the other type's fields. @throws RequestError for a limit among them */
-export function rejectIgnoredLimits(type: 'ca' | 'otp', sent: FieldValues<typeof caFields & typeof otpFields>): void {
-  const reject = (name: string, remedy: string): never => {
-    throw badRequest(`${name} is not supported by a role of key_type ${type}: ${remedy}; nothing was changed`);
+/**
+ * Each type of role ignores the other type's fields.
+ *
+ * @param otpTtlSeconds how long a one-time password lasts. It cannot be renewed, so this is also its maximum.
+ * @throws RequestError for the limits among those fields that do not hold anyway
+ */
+export function rejectIgnoredLimits(
+  type: 'ca' | 'otp',
+  sent: FieldValues<typeof caFields & typeof otpFields>,
+  otpTtlSeconds: number,
+): void {
+  const faults: ParameterFault[] = [];
+  const reject = (name: string, remedy: string): void => {
+    faults.push(parameterFault(name, `${name} is not supported by a role of key_type ${type}`, remedy));
   };
   if (type === 'ca') {
     if (namesIn(sent.cidr_list).some((block) => !EVERY_ADDRESS.includes(block))) reject('cidr_list', SOURCE_ADDRESS);
     if (namesIn(sent.exclude_cidr_list).length > 0) reject('exclude_cidr_list', SOURCE_ADDRESS);
-    return;
+  } else {
+    for (const name of ['ttl', 'max_ttl'] as const)
+      if (sent[name] > 0 && sent[name] < otpTtlSeconds) reject(name, MOUNT_TTL);
+    if (Object.keys(sent.default_critical_options).length > 0) reject('default_critical_options', 'use key_type ca');
   }
-  if (sent.ttl > 0) reject('ttl', MOUNT_TTL);
-  if (sent.max_ttl > 0) reject('max_ttl', MOUNT_TTL);
-  if (Object.keys(sent.default_critical_options).length > 0) reject('default_critical_options', 'use key_type ca');
+  if (faults.length > 0) throw protectionError(faults);
 }
 
 /** @param what begins the error. @throws RequestError */

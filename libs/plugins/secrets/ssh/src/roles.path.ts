@@ -72,7 +72,7 @@ export const rolePath = definePath('roles/:role', {
       'allowed_user_key_lengths',
     ],
     response: returns.empty,
-    handler: async (_: Ssh, { role: name, key_type: type, ...sent }, { view, warn, request }): Promise<undefined> => {
+    handler: async (ssh: Ssh, { role: name, key_type: type, ...sent }, { view, warn, request }): Promise<undefined> => {
       const { cidr_list, exclude_cidr_list, port, allowed_user_key_lengths: lengths } = sent;
       const ca = Object.fromEntries(
         Object.entries(sent).filter(([each]) => Object.hasOwn(caFields, each)),
@@ -82,7 +82,7 @@ export const rolePath = definePath('roles/:role', {
       if (type === '') throw badRequest('missing key type');
       if (type === 'dynamic') throw badRequest('dynamic key type roles are no longer supported');
       if (type !== 'ca' && type !== 'otp') throw badRequest('invalid key type');
-      rejectIgnoredLimits(type, sent);
+      rejectIgnoredLimits(type, sent, ssh.mount.system.defaultLeaseTtlSeconds());
       const { default_user, allowed_users } = sent;
       const kept = await keptSettings(request, ['issuer_ref', 'allow_commas_in_identity_templates'], async () => {
         const before = await roles.get(view, name);
@@ -92,6 +92,8 @@ export const rolePath = definePath('roles/:role', {
         type === 'ca'
           ? checkedCaRole({ ...ca, ...kept }, lengths)
           : checkedOtpRole({ default_user, allowed_users, cidr_list, exclude_cidr_list, port });
+      if (type === 'otp' && (sent.ttl > 0 || sent.max_ttl > 0))
+        warn("ttl and max_ttl have no effect: one-time passwords have the mount's default_lease_ttl");
       if (type === 'otp' && (port < 0 || port > 65_535))
         warn('port is outside 1 to 65535: no client can connect to it');
       roles.put(view, name, role);

@@ -79,6 +79,7 @@ export const signPath = definePath('sign/:role', {
   },
   work: 'credential-signing',
   dependsOn: (_: Ssh, { role }, { view }) => roles.has(view, role),
+  limitedBy: ['roles/:role'],
   help: { synopsis: 'Signs an SSH public key.' },
   update: {
     summary: 'The signed certificate',
@@ -104,6 +105,7 @@ export const issuePath = definePath('issue/:role', {
   },
   work: 'credential-signing',
   dependsOn: (_: Ssh, { role }, { view }) => roles.has(view, role),
+  limitedBy: ['roles/:role'],
   help: {
     synopsis: 'Generates an SSH key pair with a certificate.',
     description: 'The private key is returned once and not stored. Prefer sign if the client can generate its own key.',

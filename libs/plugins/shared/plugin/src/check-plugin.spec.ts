@@ -79,6 +79,7 @@ it.each(
     alsoNeeds: 'more',
     protocolParameters: /^state$/,
     toleratedParameters: () => [],
+    limitedBy: ['config'],
   } satisfies CorePathTraits & Required<ServerTraits>),
 )("rejects the server's trait %s", (name, value) => {
   expect(() => check([path('a', { [name]: value })])).toThrow(`declares ${name}, which an external plugin cannot have`);

@@ -50,6 +50,7 @@ const TRAITS: Readonly<
   publicOperations: REMOVE,
   protocolParameters: REMOVE,
   toleratedParameters: REMOVE,
+  limitedBy: REMOVE,
   onSecondary: REMOVE,
   awaitsServingSites: REMOVE,
   onFullDisk: REMOVE,

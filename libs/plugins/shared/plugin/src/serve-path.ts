@@ -64,7 +64,8 @@ export async function servePath(running: RunningEngine, asked: PathRequest): Pro
   const declared = path.operations[isUpdate ? 'update' : asked.operation];
   if (!declared) throw new RequestError('unsupported-operation');
   const [work, fields] = prepare(running, asked);
-  const unsafe = ignoredProtectionError(path, asked.match.captures, work.request, true);
+  const mount = { prefix: '', paths: live.type.paths };
+  const unsafe = ignoredProtectionError(path, asked.match.captures, work.request, true, mount);
   if (unsafe) throw unsafe;
   const unused = inputWarnings(path, asked.match.captures, work.request, true);
   const done = await running.transact({ ...work, isHandler: true }, async (given, own) => {

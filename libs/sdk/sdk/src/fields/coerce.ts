@@ -1,6 +1,7 @@
 import { RequestError, badRequest, invalidField } from '../errors.ts';
 import { isNameSpelling } from './field.ts';
 import type { Field, Fields, Spelling } from './field.ts';
+import type { Detail } from '../details.ts';
 import type { JsonObject } from '../request.ts';
 import {
   DURATION_SECONDS_MAX,
@@ -16,7 +17,9 @@ import {
 } from '@coffer/kernel';
 import { parseNestedJson } from '../paths/nested-json.ts';
 import { foldName, spell } from '../paths/spelling.ts';
-import { unusedInput } from './unused-input.ts';
+import { ParameterError, parameterFault } from './parameter-error.ts';
+import type { ParameterFault } from './parameter-error.ts';
+import { isLeftOut, unusedInput } from './unused-input.ts';
 import type { UnusedInput } from './unused-input.ts';
 import { valueOfNull } from './zero-value.ts';
 
@@ -57,7 +60,7 @@ export interface Coerced extends UnusedInput {
  * Types what a client sent by a path's declaration.
  *
  * @param captures the parameters of the path; they win over the body
- * @throws RequestError `bad-request`, naming the field and what was expected
+ * @throws ParameterError that names each invalid field and what was expected, and each that is declared `rejected`
  */
 export function coerceFields(
   fields: Fields,
@@ -66,12 +69,27 @@ export function coerceFields(
   arbitrary: boolean,
 ): Coerced {
   const values = Object.create(null) as Record<string, unknown>;
+  const faults: ParameterFault[] = [];
+  let detail: Detail | undefined;
   for (const name in fields) {
     const declared = fields[name] as Field<unknown>;
     const given = Object.hasOwn(captures, name) ? captures[name] : sentValue(data, name, declared);
     const sent = given === null ? valueOfNull(declared.kind) : given;
-    values[name] = sent === undefined ? declared.default : coerce(name, declared, sent);
+    try {
+      values[name] = sent === undefined ? declared.default : coerce(name, declared, sent);
+    } catch (error) {
+      if (!(error instanceof RequestError)) throw error;
+      const reason = error.detail?.reason;
+      faults.push({ field: name, remedy: typeof reason === 'string' ? reason : error.message, message: error.message });
+      detail ??= error.detail;
+      continue;
+    }
+    if (declared.rejected !== undefined && !isLeftOut(values[name], declared.default)) {
+      const sentName = [name, ...(declared.aliases ?? [])].find((one) => Object.hasOwn(data, one)) ?? name;
+      faults.push(parameterFault(sentName, `"${sentName}" is not supported`, declared.rejected));
+    }
   }
+  if (faults.length > 0) throw new ParameterError(faults, detail);
   return { values, ...unusedInput({ fields, captures, data, values }, arbitrary) };
 }
 

@@ -3,45 +3,68 @@ import { field } from './field.ts';
 import type { Fields } from './field.ts';
 import {
   IGNORED_PARAMETERS_MAX,
+  NO_SUCH_LIMIT,
   TOO_MANY_IGNORED,
   fieldsMeantBy,
+  fieldsToUse,
   misplacedProtection,
-  protectionError,
   unsupportedLimit,
   unsupportedSafetyOption,
 } from './ignored-parameter.ts';
+import { sameLimits, similarLimits, subjectOf } from './limit-subject.ts';
+import { protectionError } from './parameter-error.ts';
+import type { ParameterFault } from './parameter-error.ts';
 import { listed, unknownNames } from './unused-input.ts';
 import { isBlank } from './zero-value.ts';
 
 const UNTYPED = field.any('A member whose type the handler checks.');
 
 /**
- * For options that a handler parses itself: rejects a protection among those that it does not read.
+ * For options that a handler parses itself: finds the protections among those that it does not read.
  *
- * @param where names the options in the error
+ * @param where names the options in the messages
  * @param known the options that the handler reads. Names alone suffice where `protectionOf` can tell from them.
- * @throws RequestError `bad-request`
+ * @param remedyElsewhere tells where a limit belongs, if that is not among the known options
  */
-export function rejectUnknownProtections(where: string, sent: JsonObject, known: Iterable<string> | Fields): void {
+export function unknownProtections(
+  where: string,
+  sent: JsonObject,
+  known: Iterable<string> | Fields,
+  remedyElsewhere?: (name: string) => string | undefined,
+): readonly ParameterFault[] {
   const declared: Fields =
     Symbol.iterator in known ? Object.fromEntries([...known].map((name) => [name, UNTYPED])) : known;
+  const unknown = unknownNames(sent, declared);
+  if (unknown.length === 0) return [];
+  const located = (fault: ParameterFault): ParameterFault => ({ ...fault, message: `${where}: ${fault.message}` });
+  if (unknown.length > IGNORED_PARAMETERS_MAX) return [located(TOO_MANY_IGNORED)];
   const fields = Object.entries(declared).map(([name, one]) => ({
     name,
     declared: one,
+    subject: subjectOf(name),
     place: where,
     sent: sent[name],
   }));
-  const unknown = unknownNames(sent, declared);
-  if (unknown.length > IGNORED_PARAMETERS_MAX) throw protectionError(`${where}: ${TOO_MANY_IGNORED}`);
-  for (const name of unknown) {
+  const remedyOf = (name: string): string =>
+    remedyElsewhere?.(name) ??
+    fieldsToUse(sameLimits(name, fields)) ??
+    fieldsToUse(similarLimits(name, fields)) ??
+    NO_SUCH_LIMIT;
+  return unknown.flatMap((name) => {
     const parameter = { name, value: sent[name] };
     const meant = fieldsMeantBy(parameter, fields);
-    const problem =
+    const fault =
       meant.length > 0
-        ? misplacedProtection(parameter, meant, true)
-        : (unsupportedSafetyOption(parameter) ?? unsupportedLimit(parameter));
-    if (problem !== undefined) throw protectionError(`${where}: ${problem}`);
-  }
+        ? misplacedProtection(parameter, meant, true, remedyOf)
+        : (unsupportedSafetyOption(parameter, remedyOf) ?? unsupportedLimit(parameter, remedyOf));
+    return fault ? [located(fault)] : [];
+  });
+}
+
+/** Rejects what `unknownProtections` finds. @throws ParameterError */
+export function rejectUnknownProtections(...options: Parameters<typeof unknownProtections>): void {
+  const faults = unknownProtections(...options);
+  if (faults.length > 0) throw protectionError(faults);
 }
 
 /**

@@ -1,4 +1,3 @@
-import { badRequest } from '../errors.ts';
 import type { Field, Fields } from './field.ts';
 import type { JsonObject } from '../request.ts';
 import { isBlank, isZeroValue } from './zero-value.ts';
@@ -27,7 +26,6 @@ interface Input {
  * Finds parameters that the path overrides, that nobody declared, or that are declared to have no effect.
  *
  * @param arbitrary the handler takes undeclared parameters, too
- * @throws RequestError `bad-request` for a value in a field that is declared `rejected`
  */
 export function unusedInput(input: Input, arbitrary: boolean): UnusedInput {
   const { fields, captures, data } = input;
@@ -73,11 +71,9 @@ export function listed(names: readonly string[]): string {
 function noEffectWarnings({ fields, values }: Input): string[] {
   const warnings: string[] = [];
   for (const name in fields) {
-    const { noEffect, rejected, default: usual } = fields[name] as Field<unknown>;
-    if (noEffect === undefined && rejected === undefined) continue;
-    if (isLeftOut(values[name], usual)) continue;
-    if (rejected !== undefined) throw badRequest(`"${name}" is not supported: ${rejected}`);
-    warnings.push(`"${name}" has no effect: ${String(noEffect)}`);
+    const { noEffect, default: usual } = fields[name] as Field<unknown>;
+    if (noEffect === undefined || isLeftOut(values[name], usual)) continue;
+    warnings.push(`"${name}" has no effect: ${noEffect}`);
   }
   return warnings;
 }

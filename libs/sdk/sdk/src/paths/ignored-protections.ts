@@ -1,13 +1,11 @@
 import { foldName, isTypoOf, normalizedName, wordsOfName } from '@coffer/kernel';
-import type { RequestError } from '../errors.ts';
-import type { Field } from '../fields/field.ts';
 import {
   DISTINCT_LENGTH_MIN,
   IGNORED_PARAMETERS_MAX,
   TOO_MANY_IGNORED,
   fieldsMeantBy,
   misplacedProtection,
-  protectionError,
+  misspelt,
   sentTwice,
   shown,
   typedValue,
@@ -15,21 +13,26 @@ import {
   unsupportedLimit,
   unsupportedSafetyOption,
 } from '../fields/ignored-parameter.ts';
-import type { IgnoredParameter, KnownField } from '../fields/ignored-parameter.ts';
-import { protectionOf } from '../fields/protections.ts';
+import type { IgnoredParameter, KnownField, RemedyOf } from '../fields/ignored-parameter.ts';
+import { parameterFault, protectionError } from '../fields/parameter-error.ts';
+import type { ParameterError, ParameterFault } from '../fields/parameter-error.ts';
+import { asksForProtection, protectionOf } from '../fields/protections.ts';
 import { isBlank, isZeroValue } from '../fields/zero-value.ts';
-import type { JsonObject, Request } from '../request.ts';
-import { fieldNamed, isBodyOperation, usesField } from './field-use.ts';
-import type { OperationDeclaration, PathDeclaration } from './path.ts';
-
-/** A request, with the declarations of its route. */
-interface RoutedRequest extends Pick<Request, 'operation' | 'data' | 'ignored'> {
-  readonly path: PathDeclaration;
-  readonly declared: OperationDeclaration<never, PathDeclaration['fields']>;
-  readonly captures: Readonly<Record<string, string>>;
-  /** Whether the handler gets the parameters that the path does not declare. */
-  readonly takesUndeclared: boolean;
-}
+import type { Request } from '../request.ts';
+import { fieldNamed, isBodyOperation } from './field-use.ts';
+import { harmlessCheck, holdsByRequest } from './harmless-limits.ts';
+import { limitRemedy, selectionRemedy } from './limit-remedy.ts';
+import type { PathDeclaration } from './path.ts';
+import {
+  hasEffects,
+  isUsed,
+  knownFields,
+  objectIn,
+  optionsOf,
+  parameterPlace,
+  writesObject,
+} from './routed-request.ts';
+import type { RoutedMount, RoutedRequest } from './routed-request.ts';
 
 interface LocatedParameter extends IgnoredParameter {
   /** It lies in an object that nobody declared, so its name may be the client's own. */
@@ -43,11 +46,17 @@ const RESPONSE_MEMBERS_MIN = 3;
 /** A delete that ignores one of these words removes more than its client selected. */
 const SELECTING_WORDS: readonly string[] = ['version', 'versions', 'revision', 'revisions'];
 
+const WRAP_TTL_IN_HEADER: ParameterFault = {
+  field: 'wrap_ttl',
+  remedy: 'send it in the header X-Vault-Wrap-TTL',
+  message: 'wrap_ttl must be sent in the header X-Vault-Wrap-TTL',
+};
+
 /**
  * The error for a request that would run without a protection that its client asked for: one that is misplaced,
  * misspelt, contradicted or unsupported. `protectionOf` tells which fields are protections. Misplaced input never takes
  * effect, so policies, approvers and the audit log see all that does. It is also the error for a write whose change
- * would be lost: see `lostSetting`.
+ * would be lost: see `lostSettings`. It needs only declarations. A fault that stored data may excuse has `isHarmless`.
  *
  * @param captures the parameters of the path
  * @param isPlugin with `arbitraryFields`, it may take undeclared parameters in any operation, not only in writes
@@ -57,130 +66,132 @@ export function ignoredProtectionError(
   captures: Readonly<Record<string, string>>,
   { operation, data, ignored }: Pick<Request, 'operation' | 'data' | 'ignored'>,
   isPlugin: boolean,
-): RequestError | undefined {
+  mount: RoutedMount,
+): ParameterError | undefined {
   if (!ignored && isBlank(data)) return undefined;
   const declared = path.operations[operation === 'create' ? 'update' : operation];
   if (!declared) return undefined;
   const takesUndeclared =
     (path.arbitraryFields ?? path.moreFields) === true && (isPlugin || isBodyOperation(operation));
-  const request = { path, declared, captures, operation, data, ignored, takesUndeclared };
-  const problem =
-    unreadBody(request) ??
-    emptySafetyOption(request) ??
-    repeatedProtection(request) ??
-    ignoredProtection(request) ??
-    unknownParameter(request) ??
-    lostSetting(request);
-  return problem === undefined ? undefined : protectionError(problem);
+  const faults = faultsOf({ mount, path, declared, captures, operation, data, ignored, takesUndeclared });
+  return faults.length > 0 ? protectionError(faults) : undefined;
 }
 
-/** Other reads neither change nor issue anything, so most protections mean nothing to them. */
-const hasEffects = ({ operation, declared }: RoutedRequest): boolean =>
-  operation === 'delete' || isBodyOperation(operation) || declared.runs === 'active';
+function faultsOf(request: RoutedRequest): readonly ParameterFault[] {
+  const faults = [...unreadBody(request), ...emptySafetyOptions(request), ...repeatedProtections(request)];
+  const parameters = ignoredParameters(request)
+    .take(IGNORED_PARAMETERS_MAX + 1)
+    .toArray();
+  if (parameters.length > IGNORED_PARAMETERS_MAX) return [...faults, TOO_MANY_IGNORED];
+  faults.push(...ignoredProtections(request, parameters));
+  // A parameter gets only its first fault, which is the most exact one.
+  for (const fault of [...unknownParameters(request), ...lostSettings(request)])
+    if (!faults.some(({ field }) => field === fault.field)) faults.push(fault);
+  return faults;
+}
 
-const isUsed = ({ path, operation }: RoutedRequest, field: Field<unknown>): boolean =>
-  (field.noEffect ?? field.rejected) === undefined && usesField(path, operation, field);
-
-function unreadBody(request: RoutedRequest): string | undefined {
+function unreadBody(request: RoutedRequest): readonly ParameterFault[] {
   const unparsed = request.ignored?.unparsed;
-  if (!unparsed || unparsed.text !== undefined || !hasEffects(request)) return undefined;
-  return 'the request body was not read: send parameters in the query string, and no body';
+  if (!unparsed || unparsed.text !== undefined || !hasEffects(request)) return [];
+  return [parameterFault('', 'the request body was not read', 'send parameters in the query string, and no body')];
 }
 
-function emptySafetyOption(request: RoutedRequest): string | undefined {
+function emptySafetyOptions(request: RoutedRequest): readonly ParameterFault[] {
   const { path, data } = request;
+  const faults: ParameterFault[] = [];
   for (const name in data) {
     const field = Object.hasOwn(path.fields, name) ? path.fields[name] : undefined;
     if (field && isBlank(data[name]) && isUsed(request, field) && protectionOf(name, field) === 'safety-option')
-      return `${name}: expected ${field.kind === 'bool' ? 'true or false' : 'a value'}`;
+      faults.push(parameterFault(name, name, `expected ${field.kind === 'bool' ? 'true or false' : 'a value'}`));
   }
-  return undefined;
+  return faults;
 }
 
 /** Of two keys in a JSON object, only the last counts. Either value of a switch may be the safe one. */
-function repeatedProtection({ path, ignored, takesUndeclared }: RoutedRequest): string | undefined {
-  const repeated = ignored?.conflictingKeys?.find((name) => {
+function repeatedProtections({ path, ignored, takesUndeclared }: RoutedRequest): readonly ParameterFault[] {
+  const repeated = (ignored?.conflictingKeys ?? []).filter((name) => {
     const field = fieldNamed(path.fields, name);
     if (!field) return !takesUndeclared && protectionOf(name) === 'safety-option';
     return field.kind === 'bool' || protectionOf(name, field) !== 'none';
   });
-  return repeated === undefined ? undefined : sentTwice(repeated);
+  return repeated.map(sentTwice);
 }
 
-function ignoredProtection(request: RoutedRequest): string | undefined {
-  let fields: readonly KnownField[] | undefined;
-  let count = 0;
-  for (const parameter of ignoredParameters(request)) {
-    count++;
-    if (count > IGNORED_PARAMETERS_MAX) return TOO_MANY_IGNORED;
-    fields ??= knownFields(request);
+function ignoredProtections(
+  request: RoutedRequest,
+  parameters: readonly LocatedParameter[],
+): readonly ParameterFault[] {
+  if (parameters.length === 0) return [];
+  const fields = knownFields(request);
+  const remedyOf: RemedyOf = (name) => limitRemedy(request, name, fields);
+  return parameters.flatMap((parameter) => {
+    const selection = unsupportedSelection(request, parameter);
+    if (selection) return [selection];
     const meant = fieldsMeantBy(parameter, fields);
-    const problem =
-      misplacedProtection(parameter, meant, request.operation !== 'patch') ??
-      unsupportedSelection(request, parameter) ??
-      (meant.length === 0 ? unsupportedProtection(request, parameter) : undefined);
-    if (problem !== undefined) return problem;
-  }
-  return undefined;
+    const fault =
+      meant.length > 0
+        ? misplacedProtection(parameter, meant, request.operation !== 'patch', remedyOf)
+        : unsupportedProtection(request, parameter, remedyOf);
+    return fault ? unlessHarmless(request, parameter, fields, fault) : [];
+  });
 }
 
-function unsupportedSelection(request: RoutedRequest, { name, value }: IgnoredParameter): string | undefined {
-  if (request.operation !== 'delete' || isZeroValue(value) || isCopy(request, { name, value })) return undefined;
-  const selecting = SELECTING_WORDS.find((word) => word === name.toLowerCase());
-  return selecting === undefined ? undefined : unsupported(selecting);
+function unlessHarmless(
+  request: RoutedRequest,
+  parameter: IgnoredParameter,
+  fields: readonly KnownField[],
+  fault: ParameterFault,
+): readonly ParameterFault[] {
+  if (holdsByRequest(parameter, fields)) return [];
+  const isHarmless = harmlessCheck(request, parameter, fields);
+  return [isHarmless ? { ...fault, isHarmless } : fault];
+}
+
+function unsupportedSelection(request: RoutedRequest, parameter: IgnoredParameter): ParameterFault | undefined {
+  const { name, value } = parameter;
+  if (request.operation !== 'delete' || isZeroValue(value) || isCopy(request, parameter)) return undefined;
+  return SELECTING_WORDS.includes(name.toLowerCase()) ? unsupported(name, selectionRemedy(request, name)) : undefined;
 }
 
 /** For a parameter that resembles no field. */
-function unsupportedProtection(request: RoutedRequest, parameter: LocatedParameter): string | undefined {
+function unsupportedProtection(
+  request: RoutedRequest,
+  parameter: LocatedParameter,
+  remedyOf: RemedyOf,
+): ParameterFault | undefined {
   const { path, takesUndeclared } = request;
-  if (wordsOfName(parameter.name).join('_') === 'wrap_ttl' && unsupportedLimit(parameter) !== undefined)
-    return 'wrap_ttl must be sent in the header X-Vault-Wrap-TTL';
+  const { name, value } = parameter;
+  if (wordsOfName(name).join('_') === 'wrap_ttl' && asksForProtection(name, undefined, value, undefined))
+    return WRAP_TTL_IN_HEADER;
   // The standard protocols require that servers ignore the parameters that they do not know.
   if (!hasEffects(request) || path.protocolParameters || isCopy(request, parameter)) return undefined;
-  const problem =
-    unsupportedSafetyOption(parameter) ?? (parameter.isInUnknownObject ? undefined : unsupportedLimit(parameter));
-  if (problem === undefined || !takesUndeclared) return problem;
-  return `${problem}, or send it in ${parameterPlace(request)} if the engine takes it there`;
+  const orMoved = takesUndeclared ? `, or send it in ${parameterPlace(request)} if the engine takes it there` : '';
+  const wayOut: RemedyOf = (wanted) => remedyOf(wanted) + orMoved;
+  return (
+    unsupportedSafetyOption(parameter, wayOut) ??
+    (parameter.isInUnknownObject ? undefined : unsupportedLimit(parameter, wayOut))
+  );
 }
 
 /** Whether a parameter repeats a part of the path, or an undeclared parameter that the handler gets. */
-function isCopy({ captures, data, takesUndeclared }: RoutedRequest, { name, value }: IgnoredParameter): boolean {
+function isCopy({ path, captures, data, takesUndeclared }: RoutedRequest, { name, value }: IgnoredParameter): boolean {
   if (typeof value !== 'string') return false;
   const taken = takesUndeclared && Object.hasOwn(data, name) ? data[name] : undefined;
   // A name in the path may have been folded.
   const isInPath = Object.values(captures).some((part) => part === value || part === foldName(value));
-  return isInPath || taken === value || JSON.stringify(taken) === value;
+  return (isInPath && namesObject(path, name)) || taken === value || JSON.stringify(taken) === value;
 }
 
-const parameterPlace = ({ operation, path }: RoutedRequest): string =>
-  isBodyOperation(operation) && !path.streamedBody ? 'the top level of the body' : 'the query string';
-
-/** The path's fields, followed by the members of its maps of options. */
-function knownFields(request: RoutedRequest): readonly KnownField[] {
-  const { path, captures, data } = request;
-  const fields: KnownField[] = [];
-  const members: KnownField[] = [];
-  for (const [name, declared] of Object.entries(path.fields)) {
-    if (Object.hasOwn(captures, name)) {
-      fields.push({ name, declared, place: 'the path', sent: captures[name] });
-    } else if (isUsed(request, declared)) {
-      const names = [name, ...(declared.aliases ?? []), declared.newerName];
-      const sentAs = names.find((one) => one !== undefined && Object.hasOwn(data, one));
-      const sent = sentAs === undefined ? undefined : data[sentAs];
-      fields.push({ name, declared, place: parameterPlace(request), sent });
-      for (const [member, option] of Object.entries(optionsOf(declared) ?? {}))
-        members.push({ name: member, declared: option, place: `the map ${name}`, sent: objectIn(sent)?.[member] });
-    } else if (hasEffects(request)) {
-      fields.push({ name, declared, place: undefined, sent: undefined });
-    }
-  }
-  return [...fields, ...members];
+/**
+ * Whether a parameter is called as the object of the path is: `role` for `role/:name`, or `username`. Any other has
+ * the same value by chance, as `bound_audiences=vault` in a role named `vault`.
+ */
+function namesObject({ pattern }: PathDeclaration, name: string): boolean {
+  const sent = normalizedName(name);
+  if (/(name|id|path)$/.test(sent) && protectionOf(name) === 'none') return true;
+  const nouns = wordsOfName(pattern).map((word) => word.replace(/ies$/, 'y').replace(/s$/, ''));
+  return nouns.includes(sent.replace(/name$/, ''));
 }
-
-const optionsOf = (field: Field<unknown>): Field<unknown>['members'] => field.members ?? field.knownOptions;
-
-const objectIn = (value: unknown): JsonObject | undefined =>
-  typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as JsonObject) : undefined;
 
 /** All that the request holds and the handler will not see. */
 function* ignoredParameters(request: RoutedRequest): Generator<LocatedParameter> {
@@ -228,52 +239,48 @@ function membersSentBack({ path, operation, data }: RoutedRequest): readonly str
 }
 
 /** See `OperationDeclaration.rejectsUnknown`. */
-function unknownParameter(request: RoutedRequest): string | undefined {
+function unknownParameters(request: RoutedRequest): readonly ParameterFault[] {
   const { path, captures, data, declared } = request;
   const { rejectsUnknown } = declared;
-  if (rejectsUnknown === undefined) return undefined;
+  if (rejectsUnknown === undefined) return [];
   const used = Object.entries(path.fields).filter(([, field]) => isUsed(request, field));
   const isTurnedOn = used.some(([name, field]) => name === rejectsUnknown && typedValue(field, data[name]) === true);
-  if (rejectsUnknown !== true && !isTurnedOn) return undefined;
+  if (rejectsUnknown !== true && !isTurnedOn) return [];
   const names = used.map(([name]) => name);
-  if (Object.keys(data).every((name) => names.includes(name) || isBlank(data[name]))) return undefined;
+  const unknown = Object.keys(data).filter((name) => !names.includes(name) && !isBlank(data[name]));
   const expected = names.filter((name) => !Object.hasOwn(captures, name));
-  return `unknown parameter: expected only ${expected.join(', ').replace(/, (?=\w+$)/, ' and ')}`;
-}
-
-/** Whether the request writes to a stored object. Clients send dummy bodies to actions, such as a rotation. */
-function writesObject({ path, operation }: RoutedRequest): boolean {
-  if (!isBodyOperation(operation) || path.target === false || path.streamedBody) return false;
-  const { read } = path.operations;
-  return (path.target ?? path.exists) !== undefined || (read !== undefined && (read.runs ?? 'any') === 'any');
+  const remedy = `expected only ${expected.join(', ').replace(/, (?=\w+$)/, ' and ')}`;
+  return unknown
+    .slice(0, IGNORED_PARAMETERS_MAX)
+    .map((name) => parameterFault(shown(name), 'unknown parameter', remedy));
 }
 
 /**
- * Describes the mistake of a write to an object that would succeed without its change: a setting is misspelt, or no
- * parameter is known.
+ * The mistakes of a write to an object that would succeed without its change: a setting is misspelt, or no parameter
+ * is known.
  */
-function lostSetting(request: RoutedRequest): string | undefined {
+function lostSettings(request: RoutedRequest): readonly ParameterFault[] {
   const { path, captures, data, takesUndeclared } = request;
-  if (takesUndeclared || path.protocolParameters || !writesObject(request)) return undefined;
+  if (takesUndeclared || path.protocolParameters || !writesObject(request)) return [];
   const unknown = Object.keys(data).filter(
     (name) => !fieldNamed(path.fields, name) && !isBlank(data[name]) && !isCopy(request, { name, value: data[name] }),
   );
-  if (unknown.length === 0) return undefined;
+  if (unknown.length === 0) return [];
   const tolerated = [...(path.toleratedParameters?.(data) ?? []), ...membersSentBack(request)];
   const lost = unknown.filter((name) => !tolerated.includes(name));
   const settings = Object.entries(path.fields).filter(
     ([name, field]) => isUsed(request, field) && !Object.hasOwn(captures, name),
   );
   const omitted = settings.map(([name]) => name).filter((name) => !Object.hasOwn(data, name));
-  // Clients send zero values for what the user left out.
-  for (const name of lost.filter((one) => !isZeroValue(data[one]))) {
+  const hasKnown = Object.keys(data).some((name) => fieldNamed(path.fields, name) && !Object.hasOwn(captures, name));
+  return lost.flatMap((name) => {
     const meant = omitted.find(
       (setting) => setting.length >= DISTINCT_LENGTH_MIN && isTypoOf(normalizedName(name), normalizedName(setting)),
     );
-    if (meant !== undefined) return `unknown parameter ${shown(name)}: did you mean ${meant}?`;
-  }
-  const [first] = lost;
-  const hasKnown = Object.keys(data).some((name) => fieldNamed(path.fields, name) && !Object.hasOwn(captures, name));
-  if (first === undefined || hasKnown || settings.length === 0) return undefined;
-  return `unknown parameter ${shown(first)}: the write has no known parameter. Correct it, or send none`;
+    // Clients send zero values for what the user left out.
+    if (meant !== undefined && !isZeroValue(data[name])) return [misspelt(name, meant)];
+    if (hasKnown || settings.length === 0) return [];
+    const message = `unknown parameter ${shown(name)}: the write has no known parameter. Correct it, or send none`;
+    return [{ field: shown(name), remedy: 'correct it, or send no parameter', message }];
+  });
 }

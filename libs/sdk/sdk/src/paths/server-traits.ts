@@ -21,6 +21,11 @@ export interface ServerTraits {
    */
   readonly toleratedParameters?: (data: JsonObject) => readonly string[];
   /**
+   * The stored objects of the same mount whose limits all hold for its requests, such as `roles/:role` for
+   * `issue/:role`. A parameter that repeats such a limit causes a warning instead of an error.
+   */
+  readonly limitedBy?: readonly string[];
+  /**
    * Its writes may add a little to a nearly full disk. `reserve`: within the client's allowance, for a step of a login
    * or an operator's remedy. `renewal`: without an allowance, since repeating it adds nothing.
    */
