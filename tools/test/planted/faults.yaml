@@ -1032,7 +1032,7 @@ write-drops-bound-issuer:
 misspelt-setting-succeeds:
   kind: fix
   file: libs/sdk/sdk/src/paths/ignored-protections.ts
-  find: 'if (meant !== undefined) return'
+  find: 'if (meant !== undefined && !isZeroValue(data[name])) return'
   replace: 'if (false) return'
   test:
     file: apps/server/src/access/ignored-protections.spec.ts
@@ -1041,8 +1041,8 @@ misspelt-setting-succeeds:
 unknown-write-succeeds:
   kind: fix
   file: libs/sdk/sdk/src/paths/ignored-protections.ts
-  find: 'if (first === undefined || hasKnown || settings.length === 0) return undefined;'
-  replace: 'if (settings) return undefined;'
+  find: 'if (hasKnown || settings.length === 0) return [];'
+  replace: 'if (settings) return [];'
   test:
     file: apps/server/src/access/ignored-protections.spec.ts
     name: 'is rejected: POST transit/keys/misspelt with {"algorithm":"rsa-4096"}'
@@ -1577,6 +1577,33 @@ allowed-user-name-in-any-case:
   test:
     file: libs/core/policies/src/parameters.spec.ts
     name: 'a rule that allows the host node:web.test allows only what is the same'
+
+limit-equal-to-name-passes:
+  kind: fix
+  file: libs/sdk/sdk/src/paths/ignored-protections.ts
+  find: 'isInPath && namesObject(path, name)'
+  replace: 'isInPath'
+  test:
+    file: apps/server/src/access/ignored-protections.spec.ts
+    name: 'of POST auth/kubernetes/role/vault with {"bound_service_account_names":"a","bound_service_account_namespaces":"a","bound_audiences":"vault"} says: use audience'
+
+longer-ttl-counts-as-limit:
+  kind: access
+  file: libs/sdk/sdk/src/paths/harmless-limits.ts
+  find: 'actual > 0 && actual <= wanted'
+  replace: 'actual > 0'
+  test:
+    file: apps/server/src/access/ignored-protections.spec.ts
+    name: 'is not a stricter one: POST brief/roles/c with {"db_name":"db","creation_statements":"SELECT 1","ttl":"30m"}'
+
+ignored-limit-always-excused:
+  kind: access
+  file: libs/core/pipeline/src/stages/ignored-limits.ts
+  find: 'if (harmful.length > 0) throw'
+  replace: 'if (false) throw'
+  test:
+    file: apps/server/src/access/ignored-protections.spec.ts
+    name: 'is not a stricter one: POST auth/ci/role/b with {"role_type":"jwt","user_claim":"sub","bound_subject":"a","bound_issuer":"https://127.0.0.1:1"}'
 
 folded-copy-of-path-rejected:
   kind: fix
