@@ -12,7 +12,7 @@ import { SCREENS, fillScreens } from './screens.mjs';
 
 /** Screens that show nothing of the API, what is for other machines, or an action whose result differs each time. */
 const WITHOUT =
-  /^(access-\w+|project.*|account|overview|audit-entry|new-policy|snapshots|import|engine-path|ssh|pki|database|transit|totp|try-login|no-screen|tools|new-token|one-time-link|approvals|incident|replication)$/;
+  /^(access-\w+|project.*|account|overview|audit-entry|new-policy|snapshots|import|engine-path|ssh|pki|database|transit|totp|try-login|no-screen|tools|new-token|one-time-link|approvals|incident|replication|rotation(-form)?)$/;
 const run = promisify(execFile);
 
 describe('what is copied from the web interface', () => {
