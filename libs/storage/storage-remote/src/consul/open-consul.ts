@@ -1,5 +1,5 @@
 import type { Clock, Log } from '@coffer/kernel';
-import { lockTimeoutMs } from '../node/lock.codec.ts';
+import { withLockTimeout } from '../node/lock-timeout.ts';
 import { RecordLock } from '../records/record-lock.ts';
 import { RecordStore } from '../records/record-store.ts';
 import type { LockStore, RemoteStore } from '../remote-store.ts';
@@ -22,7 +22,6 @@ export function consulStore(settings: ConsulSettings, clock: Clock, log: Log): R
 
 /** A lock in Consul, with connections of its own: signs of life do not queue behind data. */
 export function consulLock(settings: ConsulSettings, clock: Clock, log: Log, leaseMs?: number): LockStore {
-  const requestMsMax = Math.min(settings.requestMsMax, lockTimeoutMs(leaseMs));
-  const client = new ConsulClient({ ...settings, requestMsMax }, clock, log);
+  const client = new ConsulClient(withLockTimeout(settings, leaseMs), clock, log);
   return new RecordLock(new ConsulRecords(client, settings.path), log);
 }

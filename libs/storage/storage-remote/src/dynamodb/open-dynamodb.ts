@@ -1,5 +1,5 @@
 import type { Clock, Log } from '@coffer/kernel';
-import { lockTimeoutMs } from '../node/lock.codec.ts';
+import { withLockTimeout } from '../node/lock-timeout.ts';
 import { RecordLock } from '../records/record-lock.ts';
 import { RecordStore } from '../records/record-store.ts';
 import type { LockStore, RemoteStore } from '../remote-store.ts';
@@ -21,6 +21,5 @@ export function dynamodbStore(settings: DynamodbSettings, clock: Clock, log: Log
 
 /** A lock in a table of DynamoDB, with connections of its own: signs of life do not queue behind data. */
 export function dynamodbLock(settings: DynamodbSettings, clock: Clock, log: Log, leaseMs?: number): LockStore {
-  const requestMsMax = Math.min(settings.requestMsMax, lockTimeoutMs(leaseMs));
-  return new RecordLock(new DynamodbRecords({ ...settings, requestMsMax }, clock, LOCK_CAPACITY), log);
+  return new RecordLock(new DynamodbRecords(withLockTimeout(settings, leaseMs), clock, LOCK_CAPACITY), log);
 }

@@ -1,4 +1,5 @@
 import type { ClientRequest } from 'node:http';
+import { sleep } from '@coffer/kernel';
 import type { CancelTimer, Clock, Log } from '@coffer/kernel';
 import { StorageError } from '@coffer/storage';
 import { closedError } from '../closed-error.ts';
@@ -24,7 +25,7 @@ export interface EtcdConnection {
 }
 
 const WATCH_AGAIN_MS = 1000;
-/** A rejected login is repeated no sooner, since each costs etcd a password hash; in milliseconds. */
+/** A failed login is repeated no sooner, since each costs etcd a password hash; in milliseconds. */
 const LOGIN_AGAIN_MS = 1000;
 /** Reads avoid transactions for so long after etcd was found full, in milliseconds. */
 const FULL_MS = 1000;
@@ -41,9 +42,13 @@ export class EtcdClient {
   readonly #clock: Clock;
   readonly #log: Log;
   readonly #transport: HttpTransport;
+  readonly #attemptMsMax: number;
+  readonly #loginMsMax: number;
   #at = 0;
   /** Resolves to the token. All requests share one login. */
   #login: Promise<string> | undefined;
+  /** The next login waits for it, after one that got no verdict. */
+  #loginPause: Promise<void> | undefined;
   /** Of the last login, for the watch. */
   #token: string | undefined;
   #fullUntilMs = 0;
@@ -51,8 +56,15 @@ export class EtcdClient {
   #watching: ClientRequest | undefined;
   #cancelWatch: CancelTimer | undefined;
 
-  constructor(settings: EtcdConnection, clock: Clock, log: Log) {
+  /**
+   * @param loginMsMax the timeout of a login. It is never shortened as that of other requests is: etcd finishes the
+   *   password hash of an abandoned login, so each further attempt would be slower than the last.
+   */
+  constructor(settings: EtcdConnection, clock: Clock, log: Log, loginMsMax = settings.requestMsMax) {
+    const { addresses, requestMsMax } = settings;
     this.#settings = settings;
+    this.#attemptMsMax = addresses.length > 1 ? Math.min(requestMsMax, ATTEMPT_MS_MAX_OF_SEVERAL) : requestMsMax;
+    this.#loginMsMax = loginMsMax;
     this.#clock = clock;
     this.#log = log;
     this.#transport = new HttpTransport('etcd', () => settings.tls?.() ?? {}, clock, log);
@@ -124,8 +136,9 @@ export class EtcdClient {
 
   async #logIn(name: string): Promise<string> {
     const password = this.#settings.password ?? '';
+    await this.#loginPause;
     try {
-      const answer = await this.#anywhere('/v3/auth/authenticate', { name, password }, undefined);
+      const answer = await this.#anywhere('/v3/auth/authenticate', { name, password }, undefined, this.#loginMsMax);
       const { token } = answer as { readonly token?: string };
       if (token === undefined) throw new StorageError('disk', 'etcd returned no token for the configured username');
       this.#token = token;
@@ -133,23 +146,41 @@ export class EtcdClient {
       this.#watching?.destroy();
       return token;
     } catch (error) {
-      const forget = (): void => {
-        this.#login = undefined;
-      };
-      if (error instanceof StorageError) this.#clock.after(LOGIN_AGAIN_MS, forget);
-      else forget();
+      this.#pauseLogins(error);
       throw error;
     }
   }
 
+  /** During the pause, requests fail at once after a rejection. After other failures, they wait for the next login. */
+  #pauseLogins(error: unknown): void {
+    const forget = (): void => {
+      this.#login = undefined;
+    };
+    if (error instanceof StorageError) {
+      this.#clock.after(LOGIN_AGAIN_MS, forget);
+      return;
+    }
+    forget();
+    if (!(error instanceof NotSent)) this.#loginPause = sleep(this.#clock, LOGIN_AGAIN_MS);
+  }
+
   /** Where a request could not even be sent, the next address is tried. */
-  async #anywhere(path: string, body: unknown, token: string | undefined): Promise<unknown> {
+  async #anywhere(
+    path: string,
+    body: unknown,
+    token: string | undefined,
+    timeoutMs = this.#attemptMsMax,
+  ): Promise<unknown> {
     const { addresses } = this.#settings;
     for (let attempt = 1; ; attempt++) {
       if (this.#transport.closed) throw closedError();
       const at = this.#at;
       try {
-        return await this.#post(addresses[at % addresses.length] ?? '', path, body, token);
+        return await this.#post(
+          new URL(path, addresses[at % addresses.length]),
+          this.#question(body, token),
+          timeoutMs,
+        );
       } catch (error) {
         if (error instanceof Unreachable && this.#at === at) this.#at++;
         if (!(error instanceof NotSent) || attempt >= addresses.length) throw error;
@@ -157,10 +188,8 @@ export class EtcdClient {
     }
   }
 
-  async #post(address: string, path: string, body: unknown, token: string | undefined): Promise<unknown> {
-    const { addresses, requestMsMax } = this.#settings;
-    const patienceMs = addresses.length > 1 ? Math.min(requestMsMax, ATTEMPT_MS_MAX_OF_SEVERAL) : requestMsMax;
-    const answer = await this.#transport.ask(new URL(path, address), this.#question(body, token), patienceMs);
+  async #post(url: URL, question: HttpQuestion, timeoutMs: number): Promise<unknown> {
+    const answer = await this.#transport.ask(url, question, timeoutMs);
     this.#dateMs = Date.parse(answer.headers.date ?? '');
     return answerOf(answer.status, answer.text);
   }

@@ -1,5 +1,5 @@
 import type { Clock, Log } from '@coffer/kernel';
-import { lockTimeoutMs } from '../node/lock.codec.ts';
+import { withLockTimeout } from '../node/lock-timeout.ts';
 import type { LockStore, RemoteStore } from '../remote-store.ts';
 import { EtcdClient } from './etcd-client.ts';
 import type { EtcdConnection } from './etcd-client.ts';
@@ -20,7 +20,7 @@ export function etcdStore(settings: EtcdSettings, clock: Clock, log: Log): Remot
 /** A lock in an etcd cluster, with connections of its own: signs of life do not queue behind data. */
 export function etcdLock(settings: EtcdSettings, clock: Clock, log: Log, leaseMs?: number): LockStore {
   // With several addresses, there has to be time to ask another one.
-  const lockMsMax = lockTimeoutMs(leaseMs) / Math.min(settings.addresses.length, 2);
-  const requestMsMax = Math.min(settings.requestMsMax, lockMsMax);
-  return new EtcdLock(new EtcdClient({ ...settings, requestMsMax }, clock, log), settings.path);
+  const attempts = Math.min(settings.addresses.length, 2);
+  const client = new EtcdClient(withLockTimeout(settings, leaseMs, attempts), clock, log, settings.requestMsMax);
+  return new EtcdLock(client, settings.path);
 }

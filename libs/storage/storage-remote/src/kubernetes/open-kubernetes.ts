@@ -1,5 +1,5 @@
 import type { Clock, Log } from '@coffer/kernel';
-import { lockTimeoutMs } from '../node/lock.codec.ts';
+import { withLockTimeout } from '../node/lock-timeout.ts';
 import type { LockStore, RemoteStore } from '../remote-store.ts';
 import { KubernetesClient } from './kubernetes-client.ts';
 import type { KubernetesConnection } from './kubernetes-client.ts';
@@ -22,6 +22,8 @@ export function kubernetesStore(settings: KubernetesSettings, clock: Clock, log:
 
 /** A lock in a Lease, with connections of its own: signs of life do not queue behind data. */
 export function kubernetesLock(settings: KubernetesSettings, clock: Clock, log: Log, leaseMs?: number): LockStore {
-  const requestMsMax = Math.min(settings.requestMsMax, lockTimeoutMs(leaseMs));
-  return new KubernetesLock(new KubernetesClient({ ...settings, requestMsMax }, clock, log), namesOf(settings.path));
+  return new KubernetesLock(
+    new KubernetesClient(withLockTimeout(settings, leaseMs), clock, log),
+    namesOf(settings.path),
+  );
 }

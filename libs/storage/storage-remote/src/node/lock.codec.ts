@@ -15,9 +15,6 @@ const FORMER_LEASE_MS = 3000;
 const LEASE_MS_MAX = 60_000;
 const TEXT_LENGTH_MAX = 512;
 
-/** The timeout of a request about the lock, in milliseconds. It leaves time for another attempt within the lease. */
-export const lockTimeoutMs = (leaseMs = LEASE_MS): number => 0.6 * leaseMs;
-
 /** The fields of a lock's record, as a database returns them. */
 export interface RawLock {
   readonly epoch: unknown;

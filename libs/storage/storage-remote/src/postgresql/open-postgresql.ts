@@ -1,5 +1,5 @@
 import type { Clock, Log } from '@coffer/kernel';
-import { lockTimeoutMs } from '../node/lock.codec.ts';
+import { lockTimeoutMs } from '../node/lock-timeout.ts';
 import type { LockStore, RemoteStore } from '../remote-store.ts';
 import { AbandonedStatements } from './abandoned-statements.ts';
 import { Connections } from './connections.ts';
