@@ -6,7 +6,7 @@ import { closedError } from '../closed-error.ts';
 import { Unreachable } from '../remote-store.ts';
 import type { AbandonedStatements } from './abandoned-statements.ts';
 import { clientOptions, readConnectionUrl } from './connection-url.ts';
-import { IS_REPLICA, failureOf, failureOfGuard, failureOfNotice } from './server-failure.ts';
+import { IS_REPLICA, OnReplica, failureOf, failureOfGuard, failureOfNotice, isFromServer } from './server-failure.ts';
 
 export interface ConnectionSettings {
   /** `postgres://user:password@host:port/database?sslmode=verify-full&sslrootcert=…`; secret. */
@@ -33,6 +33,8 @@ export interface Statement {
 interface Session {
   /** An SQL comment before each statement, by which its backend is found, also behind a pooler. */
   readonly tag: string;
+  /** By the monotonic clock. */
+  readonly openedMs: number;
   /** Set once a commit has stopped waiting for the replica. The connection is not used again. */
   unreplicated?: Unreachable | undefined;
 }
@@ -42,6 +44,11 @@ const IDLE_MS_MAX = 30_000;
 const LISTEN_AGAIN_MS = 1000;
 /** Before another attempt at the start. */
 const CONNECT_AGAIN_MS = 1000;
+/**
+ * Each login costs the server a process, and usually a password hash. So no connection is opened for so long after a
+ * rejected login, and a younger one is not replaced because of a refusal. In milliseconds.
+ */
+const LOGIN_AGAIN_MS = 500;
 
 /**
  * Connections to one database: a pool, and one that listens. Behind a pooler that lends server connections for a
@@ -58,6 +65,7 @@ export class Connections {
   #pool: Pool | undefined;
   #listener: Client | undefined;
   #cancelListen: CancelTimer | undefined;
+  #rejectedLogin: { readonly failure: Error; readonly untilMs: number } | undefined;
   #pooled = false;
   #closed = false;
 
@@ -100,7 +108,7 @@ export class Connections {
   }
 
   async #begin(client: ClientBase): Promise<void> {
-    const session: Session = { tag: `/* coffer ${systemRandom.uuid()} */ ` };
+    const session: Session = { tag: `/* coffer ${systemRandom.uuid()} */ `, openedMs: this.#clock.monotonicMs() };
     this.#sessions.set(client, session);
     // The statement under way fails with the same error.
     client.on('error', (error) => this.#log.debug('a database connection failed', { error }));
@@ -130,12 +138,24 @@ export class Connections {
     const pool = this.#pool;
     if (!pool || this.#closed) throw closedError();
     try {
-      const client = await pool.connect().catch((error: unknown) => {
-        throw failureOf(error);
-      });
+      const client = await this.#connect(pool);
       return await this.#run(client, statement);
     } catch (error) {
       throw this.#closed ? closedError() : error;
+    }
+  }
+
+  /** Takes an idle connection, or opens one. Soon after a rejected login, it fails in the same way instead. */
+  async #connect(pool: Pool): Promise<PoolClient> {
+    const rejected = this.#rejectedLogin;
+    const needsLogin = pool.idleCount <= pool.waitingCount;
+    if (rejected && needsLogin && this.#clock.monotonicMs() < rejected.untilMs) throw rejected.failure;
+    try {
+      return await pool.connect();
+    } catch (error) {
+      const failure = failureOf(error);
+      if (isFromServer(error)) this.#rejectedLogin = { failure, untilMs: this.#clock.monotonicMs() + LOGIN_AGAIN_MS };
+      throw failure;
     }
   }
 
@@ -158,7 +178,9 @@ export class Connections {
     }
     const failure = outcome instanceof Error ? outcome : (session.unreplicated ?? failureOfGuard(outcome));
     // A new connection may lead to a better server. It also has no plans that go on hiding rows after BYPASSRLS.
-    client.release(failure !== undefined);
+    const isUsable = outcome instanceof StorageError || failure instanceof OnReplica;
+    const isYoung = this.#clock.monotonicMs() - session.openedMs < LOGIN_AGAIN_MS;
+    client.release(failure !== undefined && !(isUsable && isYoung));
     if (failure) throw failure;
     return outcome as QueryResult;
   }

@@ -29,7 +29,7 @@ interface Failure {
 export function failureOf(error: unknown): Unreachable | StorageError {
   const { code, message, severity } = error as Failure;
   const text = typeof message === 'string' && message !== '' ? message : String(code ?? 'no response');
-  if (typeof code !== 'string' || typeof severity !== 'string' || PASSING.test(code))
+  if (typeof code !== 'string' || !isFromServer(error) || PASSING.test(code))
     return new Unreachable(text, { cause: error });
   // A server that crashes while it writes its log, as on a full disk, may find the commit there when it recovers.
   if (severity === 'PANIC') return new Unreachable(text, { cause: error });
@@ -37,16 +37,22 @@ export function failureOf(error: unknown): Unreachable | StorageError {
   return new Refused(repairOf(code), `the database returned an error (SQLSTATE ${code}): ${text}`, { cause: error });
 }
 
+/** Whether an error of the driver is the server's own, and not one of the network or a timeout. */
+export const isFromServer = (error: unknown): boolean => typeof (error as Failure).severity === 'string';
+
 /** A missing table is no evidence of lost data: it may only be in a schema that the role can no longer use. */
 function repairOf(sqlstate: string): Repair {
   if (/^(28...|42501|42P01)$/.test(sqlstate)) return 'permissions';
   return sqlstate.startsWith('53') ? 'capacity' : 'store';
 }
 
+/** The statement has reached a replica, which may be promoted at any moment. */
+export class OnReplica extends Unreachable {}
+
 /** What the column of `guard` says is wrong with a result, if anything. */
 export function failureOfGuard({ rows }: QueryResult): Unreachable | StorageError | undefined {
   const unfit = (rows[0] as { readonly unfit?: string | null } | undefined)?.unfit;
-  if (unfit === 'replica') return new Unreachable(IS_REPLICA);
+  if (unfit === 'replica') return new OnReplica(IS_REPLICA);
   if (unfit === 'row-security') return new Refused('permissions', HAS_ROW_SECURITY);
   return undefined;
 }

@@ -18,7 +18,13 @@ const RELEASED = { epoch: 1, beat: 1, holder: undefined };
 
 /** Timeouts pass ten times as fast while `isFast` is set. */
 let isFast = false;
-const clock: Clock = { ...systemClock, after: (ms, run) => systemClock.after(isFast ? ms / 10 : ms, run) };
+/** The monotonic time, while a test holds it. */
+let heldMs: number | undefined;
+const clock: Clock = {
+  ...systemClock,
+  monotonicMs: () => heldMs ?? systemClock.monotonicMs(),
+  after: (ms, run) => systemClock.after(isFast ? ms / 10 : ms, run),
+};
 
 beforeAll(async () => {
   server = await runPostgresql();
@@ -29,6 +35,7 @@ beforeAll(async () => {
 
 afterEach(async () => {
   isFast = false;
+  heldMs = undefined;
   await admin.query('ROLLBACK');
   await requireReplica('');
   for (const each of opened.splice(0).reverse()) await each.close();
@@ -221,5 +228,42 @@ describe('a role that loses its access', () => {
     await expect(lock.write({ ...RELEASED, beat: 2 }, mark)).rejects.toThrow('row-level security');
     await admin.query('ALTER ROLE modest BYPASSRLS');
     expect((await lock.read())?.mark).toBe(mark);
+  });
+});
+
+describe('a PostgreSQL that refuses', () => {
+  const DENIED = { repair: 'permissions' };
+
+  /** Opens a store with a role of the same name, and stops the time. */
+  async function openAs(role: string): Promise<RemoteStore> {
+    await admin.query(`CREATE ROLE ${role} LOGIN; GRANT CREATE ON SCHEMA public TO ${role}`);
+    heldMs = 0;
+    return open(postgresqlStore, role, `postgres://${role}@127.0.0.1:${String(server.port)}/postgres`);
+  }
+
+  it('gets no new login for each denied statement', async () => {
+    const store = await openAs('denied');
+    const ours = "usename = 'denied' AND application_name = 'coffer' ORDER BY pid";
+    const before = await backends(ours);
+    await admin.query('REVOKE ALL ON denied FROM denied');
+    for (let read = 0; read < 3; read++) await expect(store.get('a')).rejects.toMatchObject(DENIED);
+    expect(await backends(ours)).toEqual(before);
+    heldMs = 1000;
+    await expect(store.get('a')).rejects.toMatchObject(DENIED);
+    await until(async () => (await backends(ours)).length < before.length);
+    await admin.query('GRANT ALL ON denied TO denied');
+    expect(await store.get('a')).toEqual({ value: undefined, index: 0 });
+  });
+
+  it('gets no login during the pause after it has rejected one, and open connections go on serving', async () => {
+    const store = await openAs('barred');
+    await admin.query('ALTER ROLE barred NOLOGIN');
+    const readTwice = async (): Promise<string[]> =>
+      (await Promise.allSettled([store.get('a'), store.get('b')])).map(({ status }) => status);
+    expect(await readTwice()).toEqual(['fulfilled', 'rejected']);
+    await admin.query('ALTER ROLE barred LOGIN');
+    expect(await readTwice()).toEqual(['fulfilled', 'rejected']);
+    heldMs = 1000;
+    expect(await readTwice()).toEqual(['fulfilled', 'fulfilled']);
   });
 });
