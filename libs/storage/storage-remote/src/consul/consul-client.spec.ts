@@ -89,6 +89,29 @@ it('takes a list that Consul says it has filtered for a denial', async () => {
   await expect(consul.keys('a/', true)).rejects.toMatchObject({ repair: 'permissions' });
 });
 
+/** Lists a prefix with one key, at a Consul that responds so to the question about the token's rights. */
+async function listed(status: number, text: string, asked: string[] = []): Promise<readonly string[]> {
+  const consul = await clientOf(({ method = '' }, response) => {
+    asked.push(method);
+    if (method === 'GET') response.end('["a/b="]');
+    else response.writeHead(status).end(text);
+  });
+  return consul.keys('a/', true);
+}
+
+it.each([
+  [200, '[{"Allow":true}]'],
+  [401, 'ACL support disabled'],
+])('confirms a list with one more request (%i %s)', async (status, text) => {
+  const asked: string[] = [];
+  expect(await listed(status, text, asked)).toEqual(['a/b=']);
+  expect(asked).toEqual(['GET', 'POST']);
+});
+
+it.each([401, 403, 404, 405])('trusts no list if a proxy blocks its confirmation with status %i', async (status) => {
+  await expect(listed(status, 'blocked')).rejects.toThrow('must pass POST /v1/internal/acl/authorize');
+});
+
 it.each([
   [403, 'permissions'],
   [404, 'store'],

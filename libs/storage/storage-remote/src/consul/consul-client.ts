@@ -46,8 +46,7 @@ interface TxnAnswer {
 /** How `cas`, `check-index` (twice) and `check-not-exists` fail. All else is a refusal, and may name any key. */
 const COMPARED = /index is stale$|^failed index check|^failed to check index|^key ".*" exists$/;
 const ABSENT = /^failed to check index, key ".*" doesn't exist$/;
-/** No key of ours has this in it. */
-const UNUSED = '==';
+const AUTHORIZE = 'internal/acl/authorize';
 const WATCH_AGAIN_MS = 1000;
 /** Consul answers a watch after this time even if nothing changed, with up to a sixteenth more. */
 const WATCH_SECONDS = 60;
@@ -98,33 +97,36 @@ export class ConsulClient {
    * All keys that begin with a prefix.
    *
    * @param folded those of a folder below it are told once, by its name
-   * @throws Refused if the token may not read the prefix, or has a narrower rule below it
+   * @throws Refused unless the token may write all keys of the prefix: the list might lack some
    */
   async keys(prefix: string, folded: boolean): Promise<readonly string[]> {
     const query = `keys&consistent${folded ? '&separator=/' : ''}`;
     const { status, headers, text } = await this.#ask(`kv/${pathOf(prefix)}?${query}`, { method: 'GET' });
     if (headers['x-consul-results-filtered-by-acls'] === 'true') throw refused('the keys were filtered by ACLs');
-    // Old versions and anonymous tokens get no such header. Only the denial matters here.
-    const [, mayOmit] = await Promise.all([this.areAbsent([prefix]), this.#hasNarrowerRule(prefix)]);
-    if (mayOmit) throw refused(`an ACL rule restricts keys below ${prefix}, so its list may be incomplete`);
+    // An agent may know an outdated policy, so the servers confirm an empty list. Only their denial matters.
+    if (status === NOT_FOUND) await this.areAbsent([prefix]);
+    if (!(await this.#mayWriteAll(prefix)))
+      throw refused(`an ACL rule has denied access below ${prefix}, so its list may be incomplete`);
     return status === NOT_FOUND ? [] : (JSON.parse(text) as string[]);
   }
 
   /**
-   * Whether the token may write below a prefix, but not everywhere there. Only the endpoint of Consul's UI tells that.
-   * It is undocumented, so a refusal of the question, or the same verdict for a prefix without keys, proves nothing.
+   * Consul marks a filtered list only since 1.11, and never for the anonymous token. No documented call tells whether a
+   * rule hides keys below a prefix, so this asks the endpoint of Consul's UI.
+   *
+   * @throws Refused if Consul does not say
    */
-  async #hasNarrowerRule(prefix: string): Promise<boolean> {
-    const questions = [prefix, prefix + UNUSED].map((Segment) => ({
-      Resource: 'key',
-      Segment,
-      Access: 'write-prefix',
-    }));
-    const answer = await this.#send('internal/acl/authorize', { method: 'POST', body: JSON.stringify(questions) });
-    // That is also the response where ACLs are disabled.
-    if (answer.status !== 200 && answer.status !== TOO_MANY && answer.status < 500) return false;
-    const [all, unused] = JSON.parse(accepted(answer).text) as readonly { readonly Allow?: boolean }[];
-    return all?.Allow === false && unused?.Allow === true;
+  async #mayWriteAll(prefix: string): Promise<boolean> {
+    const body = JSON.stringify([{ Resource: 'key', Segment: prefix, Access: 'write-prefix' }]);
+    const answer = await this.#send(AUTHORIZE, { method: 'POST', body });
+    const { status, text } = answer;
+    if (status === UNAUTHORIZED && text.includes('ACL support disabled')) return true;
+    if (status !== 200 && status !== TOO_MANY && status < 500) {
+      const reason = `Consul did not confirm that a list is complete (status ${String(status)}: ${text.trim()})`;
+      throw new Refused('permissions', reason, { how: `A proxy in front of Consul must pass POST /v1/${AUTHORIZE}` });
+    }
+    const [verdict] = JSON.parse(accepted(answer).text) as readonly { readonly Allow?: boolean }[];
+    return verdict?.Allow === true;
   }
 
   /** Tells the agent something. @throws Unreachable, StorageError where it does not take it */
@@ -182,6 +184,7 @@ export class ConsulClient {
   }
 }
 
+const UNAUTHORIZED = 401;
 const FORBIDDEN = 403;
 const NOT_FOUND = 404;
 const CONFLICT = 409;

@@ -195,12 +195,25 @@ if (consulProgram()) {
       },
     );
 
-    it('serves reads to a token that may not write', async () => {
+    it('serves values to a token that may not write, but no list, which might be incomplete', async () => {
       await allow('key_prefix "x/" { policy = "read" }');
       expect(await store.get('missing')).toEqual({ value: undefined, index: 1 });
-      expect(await store.list('missing/', {})).toEqual({ value: [], index: 1 });
       await expect(store.commit(groupOf(1, 1, [['a', 'b']]))).rejects.toMatchObject(DENIED);
+      await allow('key_prefix "x/" { policy = "read" } key_prefix "x/data/core/" { policy = "deny" }');
+      await expect(store.list('', {})).rejects.toMatchObject({ repair: 'permissions' });
     });
+  });
+
+  it('lists without a token where the ACLs allow all by default', async () => {
+    const { program, url } = await runConsul({ settings: { acl: { enabled: true, default_policy: 'allow' } } });
+    try {
+      const store = await open({ url });
+      await store.claim(1);
+      await store.commit(groupOf(1, 0, [['a', 'one']]));
+      expect((await store.list('', {})).value).toEqual(['a']);
+    } finally {
+      await program.remove();
+    }
   });
 
   it('shows the certificate that Consul asks for', async () => {
