@@ -1,6 +1,7 @@
 import type { JsonObject } from '@coffer/sdk';
 import { objectsWhere, textsOf } from './change.ts';
 import type { Change } from './change.ts';
+import { INVALID_OIDS } from './pki-oids.ts';
 import { rolesWithUnknownUsages } from './pki-usages.ts';
 import { REVOKED_ISSUERS } from './revoked-issuers.ts';
 import { faultyDatabaseRoles } from './database-roles.ts';
@@ -77,6 +78,7 @@ export const ENGINE_CHANGES: readonly Change[] = [
     remedy: 'Correct the names, or empty the field to allow every usage. Then replace the certificates of the role',
     find: rolesWithUnknownUsages,
   },
+  INVALID_OIDS,
   REVOKED_ISSUERS,
   {
     code: 'acme-default-directory',

@@ -3,6 +3,7 @@ import type { Role } from '@coffer/projects';
 import type { JsonObject } from '@coffer/sdk';
 import type { StoredNamespace } from '../stored-namespaces.ts';
 import type { Change, Find, Finding, Source } from './change.ts';
+import { INVALID_OIDS } from './pki-oids.ts';
 
 /** The previous release reports the owners that have lost their access as a condition. */
 async function* ownerlessSenders(namespace: StoredNamespace, { reader }: Source): AsyncIterable<Finding> {
@@ -54,4 +55,5 @@ export const RELEASE_CHANGES: readonly Change[] = [
     remedy: 'Give "reader -env=ENV" to approvers who must still read',
     find: openingPolicies((role) => role === 'approver'),
   },
+  INVALID_OIDS,
 ];

@@ -12,10 +12,11 @@ import type { FoundIssuer } from '../issuers/issuers.ts';
 import type { Key } from '../issuers/keys.ts';
 import { checkNameConstraints } from '../names/check-constraints.ts';
 import { refuseEndDots } from '../names/name-forms.ts';
+import { rejectChangedRoleOid } from '../names/object-ids.ts';
 import { toSerialKey } from '../pki.ts';
 import type { Pki } from '../pki.ts';
 import { policyOf } from './policy-identifiers.ts';
-import { changedOidsOf } from './role.ts';
+import { invalidOidsOf } from './role.ts';
 import type { Role } from './role.ts';
 import { trustedNames } from '../names/subject.ts';
 import type { Subject } from '../names/subject.ts';
@@ -113,6 +114,9 @@ export async function signAndKeep(
   { view, offLoop, warn }: Pick<RequestContext, 'view' | 'offLoop' | 'warn'>,
   acme?: CertificateOrder,
 ): Promise<Issued> {
+  // The allowed other SANs matter only to a request that has some, and are checked with it.
+  for (const { field, oid } of invalidOidsOf(role))
+    if (field !== 'allowed_other_sans') rejectChangedRoleOid(field, oid);
   if (names.some((name) => name.endsWith('.'))) refuseEndDots(names, await chainOf(view, issuer));
   const issued = await issueCertificate(
     mount,
@@ -127,7 +131,6 @@ export async function signAndKeep(
     },
     { offLoop, warn },
   );
-  for (const text of changedOidsOf(role)) warn(`the role's ${text}`);
   if (isVerbatim) checkReadable(issued.certificate);
   await checkNameConstraints(view, issuer, issued.certificate);
   if (!role.no_store)

@@ -49,17 +49,30 @@ describe('an OID whose second number is too large', () => {
     await expect(engine.update('roles/edge', { ...ROLE, policy_identifiers: '0.40' })).rejects.toThrow('1.0');
   });
 
-  it('lets a stored role issue as before and be changed, with a warning until it is corrected', async () => {
-    const oids = { policy_identifiers: ['1.50.3'], ext_key_usage_oids: ['0.41'] };
-    const role = { ...ANY_ROLE, ...ROLE, ...oids, allowed_other_sans: ['1.50.4;UTF8:*'] };
+  it.each([
+    ['policy_identifiers', '1.50.3'],
+    ['policy_identifiers', '{"oid":"1.50.3","notice":"a"}'],
+    ['ext_key_usage_oids', '1.50.3'],
+  ])('keeps a stored role from issuing until its %s is corrected (%#)', async (field, stored) => {
+    await engine.mount.transact((view) => roles.put(view, 'old', { ...ANY_ROLE, ...ROLE, [field]: [stored] }));
+    const before = await engine.list('certs');
+    const error = new RegExp(`the role's ${field}: 1\\.50\\.3.*2\\.10\\.3.*Patch the role`);
+    await expect(engine.update('sign/old', { csr })).rejects.toThrow(error);
+    await expect(engine.update('issue/old', { common_name: 'a.test' })).rejects.toThrow(error);
+    expect(await engine.list('certs')).toEqual(before);
+    await expect(engine.patch('roles/old', { ttl: 30 })).rejects.toThrow(`${field}: 1.50.3`);
+    await engine.patch('roles/old', { [field]: '2.10.3' });
+    const response = await engine.update('sign/old', { csr });
+    expect(printed(response?.data?.certificate)).toContain('2.10.3');
+  });
+
+  it('allows no other SAN in a stored role, whose requests without one are signed', async () => {
+    const role = { ...ANY_ROLE, ...ROLE, allowed_other_sans: ['1.50.4;UTF8:*'] };
     await engine.mount.transact((view) => roles.put(view, 'old', role));
-    const response = await engine.update('sign/old', { csr, other_sans: '2.10.4;UTF8:a' });
-    expect(printed(response?.data?.certificate)).toContain('Policy: 2.10.3');
-    expect(engine.warnings.join('\n')).toMatch(/policy_identifiers.*1\.50\.3.*2\.10\.3/);
-    expect((await engine.patch('roles/old', { ttl: 30 }))?.warnings).toHaveLength(3);
-    await expect(engine.patch('roles/old', { policy_identifiers: '1.51' })).rejects.toThrow('1.51');
-    await engine.patch('roles/old', { policy_identifiers: '2.10.3', ext_key_usage_oids: '', allowed_other_sans: '' });
-    expect(await warningsOf('sign/old', { csr })).not.toContain('OID');
+    await expect(engine.update('sign/old', { csr, other_sans: '2.10.4;UTF8:a' })).rejects.toThrow(
+      "the role's allowed_other_sans: 1.50.4",
+    );
+    expect((await engine.update('sign/old', { csr }))?.data?.certificate).toBeDefined();
   });
 });
 

@@ -4,18 +4,28 @@ import type { Policy } from '@coffer/x509';
 
 /**
  * A policy of a role: an OID, or as Vault keeps it `{"oid": …, "cps": …, "notice": …}` in a text. A stored role may
- * have an OID that is written as another: `changedOidsOf` finds those.
+ * have an OID that is written as another: `invalidOidsOf` finds those.
  *
  * @throws RequestError
  */
 export function policyOf(text: string): Policy {
-  const json = text.startsWith('{') ? parseNestedJson(text) : { oid: text };
-  const { oid, cps = '', notice = '' } = (json ?? {}) as Readonly<Record<string, unknown>>;
+  const { oid, cps = '', notice = '' } = membersOf(text);
   if (typeof oid !== 'string' || !der.canonicalObjectId(oid))
     throw badRequest(`policy identifier "${text}" is not a valid OID`);
   if (typeof cps !== 'string' || /[^!-~]/.test(cps) || typeof notice !== 'string')
     throw invalidField('policy_identifiers', `cps must be an ASCII URL and notice a string, got ${text}`);
   return { oid, cps, notice };
+}
+
+/** The OID of a policy that has not been checked, or '' if it has none. */
+export function policyOidOf(text: string): string {
+  const { oid } = membersOf(text);
+  return typeof oid === 'string' ? oid : '';
+}
+
+function membersOf(text: string): Readonly<Record<string, unknown>> {
+  const json = text.startsWith('{') ? parseNestedJson(text) : { oid: text };
+  return (json ?? {}) as Readonly<Record<string, unknown>>;
 }
 
 /**

@@ -3,9 +3,9 @@ import { badRequest, collection, field, invalidField, parseCidr } from '@coffer/
 import type { Collection, FieldValues } from '@coffer/sdk';
 import { der } from '@coffer/x509';
 import { checkHashBits, checkedBits } from '../issuers/keys.ts';
-import { changedOidText, rejectChangedOid } from '../names/object-ids.ts';
+import { isChangedOid, rejectChangedOid } from '../names/object-ids.ts';
 import { allowedOtherName } from '../names/other-name.ts';
-import { policyOf } from './policy-identifiers.ts';
+import { policyOf, policyOidOf } from './policy-identifiers.ts';
 import { SAME_EXTENDED_USAGES, SAME_KEY_USAGES } from './usages.ts';
 import { AFTER_BOUNDS, BEFORE_BOUNDS, timeOf } from './validity.ts';
 
@@ -152,26 +152,31 @@ export const roles: Collection<Role> = {
   put: (view, name, role) => storedRoles.put(view, name, toStored(role)),
 };
 
-/** @throws RequestError */
-function checkUsageSyntax(oids: readonly string[]): void {
-  const oid = oids.find((text) => !der.canonicalObjectId(text));
-  if (oid !== undefined) throw badRequest(`"${oid}" could not be parsed as a valid oid for an extended key usage`);
-}
-
-/** For the `ext_key_usage_oids` of a request. @throws RequestError */
+/** For the `ext_key_usage_oids` of a request or a role. @throws RequestError */
 export function checkUsageIds(oids: readonly string[]): void {
-  checkUsageSyntax(oids);
-  for (const oid of oids) rejectChangedOid('ext_key_usage_oids', oid);
+  for (const oid of oids) {
+    if (!der.canonicalObjectId(oid))
+      throw badRequest(`"${oid}" could not be parsed as a valid oid for an extended key usage`);
+    rejectChangedOid('ext_key_usage_oids', oid);
+  }
 }
 
-/** Describes each OID of a checked role that is written as another. Only a role that already has one may keep it. */
-export const changedOidsOf = onceForEach((role: Role): readonly string[] => {
+type OidField = 'policy_identifiers' | 'ext_key_usage_oids' | 'allowed_other_sans';
+
+interface RoleOid {
+  readonly field: OidField;
+  readonly oid: string;
+}
+
+/** Returns the OIDs of a role that would be written as other ones. It ignores malformed entries. */
+export const invalidOidsOf = onceForEach((role: Pick<Role, OidField>): readonly RoleOid[] => {
   const others = role.allowed_other_sans.includes('*') ? [] : role.allowed_other_sans;
-  return [
-    ...role.policy_identifiers.map((text) => changedOidText('policy_identifiers', policyOf(text).oid)),
-    ...role.ext_key_usage_oids.map((oid) => changedOidText('ext_key_usage_oids', oid)),
-    ...others.map((text) => changedOidText('allowed_other_sans', allowedOtherName(text).oid)),
-  ].filter((text) => text !== undefined);
+  const oids: readonly RoleOid[] = [
+    ...role.policy_identifiers.map((text): RoleOid => ({ field: 'policy_identifiers', oid: policyOidOf(text) })),
+    ...role.ext_key_usage_oids.map((oid): RoleOid => ({ field: 'ext_key_usage_oids', oid })),
+    ...others.map((text): RoleOid => ({ field: 'allowed_other_sans', oid: text.split(';', 1).join() })),
+  ];
+  return oids.filter(({ oid }) => isChangedOid(oid));
 });
 
 /** Whether callers may name times. @throws RequestError */
@@ -206,8 +211,9 @@ export function checkedRole(role: Role, signsWithRsa: boolean): Role {
   if (validations.includes('disabled') && validations.length > 1)
     throw badRequest('cn_validations value incorrect: `disabled` cannot be combined with other values');
   if (!role.allowed_other_sans.includes('*')) role.allowed_other_sans.forEach(allowedOtherName);
-  checkUsageSyntax(role.ext_key_usage_oids);
+  checkUsageIds(role.ext_key_usage_oids);
   role.policy_identifiers.forEach(policyOf);
+  for (const invalid of invalidOidsOf(role)) rejectChangedOid(invalid.field, invalid.oid);
   return {
     ...role,
     issuer_ref: role.issuer_ref || 'default',

@@ -5,7 +5,7 @@ import type { Pki } from '../pki.ts';
 import { partsOf } from '../names/subject.ts';
 import { subjectWarnings } from '../names/subject-warnings.ts';
 import { noticeWarnings, policiesInJson } from './policy-identifiers.ts';
-import { ANY_ROLE, changedOidsOf, checkedRole, roleFields, roles } from './role.ts';
+import { ANY_ROLE, checkedRole, roleFields, roles } from './role.ts';
 import type { Role } from './role.ts';
 import { checkUsageNames } from './usages.ts';
 
@@ -40,18 +40,9 @@ async function save(
   };
   const role = checkedRole({ ...sent, ...bounds, policy_identifiers: policies }, signsWithRsa);
   checkUsageNames(role);
-  await rejectNewChangedOids(view, name, role);
   roles.put(view, name, role);
   const warnings = warningsOf(sent, role, issuer !== undefined);
   return { data: { ...role }, ...(warnings.length === 0 ? {} : { warnings }) };
-}
-
-/** A stored role keeps its invalid OIDs, so that they block no other change of it. @throws RequestError */
-async function rejectNewChangedOids(view: RequestContext['view'], name: string, role: Role): Promise<void> {
-  if (changedOidsOf(role).length === 0) return;
-  const stored = changedOidsOf({ ...ANY_ROLE, ...(await roles.get(view, name)) });
-  const added = changedOidsOf(role).filter((text) => !stored.includes(text));
-  if (added.length > 0) throw badRequest(added.join('; '));
 }
 
 function warningsOf(sent: Role, role: Role, hasIssuer: boolean): readonly string[] {
@@ -62,7 +53,6 @@ function warningsOf(sent: Role, role: Role, hasIssuer: boolean): readonly string
   return [
     ...(sent.generate_lease ? [leases] : []),
     ...(hasIssuer ? [] : [`issuer_ref: issuer ${JSON.stringify(role.issuer_ref)} does not exist yet`]),
-    ...changedOidsOf(role),
     ...subjectWarnings(partsOf(role)),
     ...noticeWarnings(role.policy_identifiers),
   ];

@@ -7,6 +7,7 @@ import { matchesAny, matchesGlob } from '@coffer/glob';
 import { AllowedDomains, isAllowedCommonName, isAllowedName } from './allowed-names.ts';
 import { authorizeCsr, sanParameters } from './csr-parameters.ts';
 import { asciiHost, hasControls, isDnsName, isUri } from './name-forms.ts';
+import { rejectChangedRoleOid } from './object-ids.ts';
 import { allowedOtherName, otherName } from './other-name.ts';
 import { subjectWarnings } from './subject-warnings.ts';
 import type { Role } from '../issuing/role.ts';
@@ -179,10 +180,10 @@ function checkUris(allowed: readonly string[], uris: readonly string[], by: stri
 }
 
 async function checkOthers(role: Role, others: OtherNames['others']): Promise<void> {
-  if (role.allowed_other_sans.includes('*')) return;
-  const allowedByOid = Map.groupBy(role.allowed_other_sans.map(allowedOtherName), ({ oid }) =>
-    der.canonicalObjectId(oid),
-  );
+  if (others.length === 0 || role.allowed_other_sans.includes('*')) return;
+  const allowedNames = role.allowed_other_sans.map(allowedOtherName);
+  for (const { oid } of allowedNames) rejectChangedRoleOid('allowed_other_sans', oid);
+  const allowedByOid = Map.groupBy(allowedNames, ({ oid }) => der.canonicalObjectId(oid));
   await mapSharing(others, ({ oid, text }) => {
     const allowed = allowedByOid.get(der.canonicalObjectId(oid));
     if (!allowed) throw badRequest(`other SAN OID ${oid} not allowed by this role`);
