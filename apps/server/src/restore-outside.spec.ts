@@ -71,6 +71,27 @@ it('keeps newer transit keys and versions, also in a later restore, and rolls th
   expect(await leftovers()).toEqual([]);
 });
 
+it('keeps the signing keys of OIDC and SPIFFE, and the wrapping key of Transit', async () => {
+  await server.write('sys/namespaces/signer');
+  await server.write('signer/sys/mounts/spiffe', { type: 'spiffe' });
+  await server.write('signer/spiffe/config', { trust_domain: 'example.org', jwt_signing_algorithm: 'ES256' });
+  await server.write('signer/identity/oidc/key/app', { algorithm: 'ES256', allowed_client_ids: 'saved' });
+  await server.write('signer/identity/oidc/role/app', { key: 'app' });
+  const snapshot = await save();
+  await server.write('signer/identity/oidc/key/app/rotate', { verification_ttl: 0 });
+  await server.write('signer/identity/oidc/key/app', { allowed_client_ids: 'later' });
+  await server.write('signer/spiffe/config', { trust_domain: 'example.org', jwt_signing_algorithm: 'ES384' });
+  const published = async () => [
+    await json({ path: 'signer/identity/oidc/.well-known/keys' }),
+    await json({ path: 'signer/spiffe/.well-known/keys' }),
+    (await json({ path: 'transit/wrapping_key' })).data,
+  ];
+  const present = await published();
+  expect((await restore(snapshot)).kept).toEqual({ 'signing-key': 2 });
+  expect(await published()).toEqual(present);
+  expect((await json({ path: 'signer/identity/oidc/key/app' })).data.allowed_client_ids).toEqual(['saved']);
+});
+
 it('keeps a key under another name if the snapshot has another key of its name', async () => {
   await server.write('transit/keys/twice');
   await server.write('transit/keys/twice/config', { deletion_allowed: true });

@@ -298,7 +298,7 @@ it('is complete only if all was repeated, and leaves a deleted engine whole', as
   const second = await save();
   await server.write('sys/policies/acl/reader', { policy: 'path "a" { capabilities = ["deny"] }' });
   await remove('sys/mounts/pki');
-  expect(await reportOf(second)).toMatchObject({ complete: false });
+  expect(await forcedReportOf(second)).toMatchObject({ complete: false });
   expect(await statusOf('pki/roles/web')).toBe(200);
 });
 
@@ -403,6 +403,42 @@ it('keeps an issuer revoked', async () => {
     expect(await reportOf(snapshot)).toMatchObject({ complete: true, repeated: { 'revoked issuer': 1 } });
     await expect(server.write('ca/issue/web', { common_name: 'web' })).rejects.toThrow();
   }
+});
+
+describe('a CA that was deleted after the snapshot', () => {
+  async function addCa(mount: string): Promise<string> {
+    await server.write(`${mount}/root/generate/internal`, { common_name: 'root', key_type: 'ec', ttl: '24h' });
+    await server.write(`${mount}/roles/web`, { allow_any_name: true, key_type: 'ec', ttl: '1h' });
+    return (await server.write(`${mount}/issue/web`, { common_name: 'web' })).data.serial_number;
+  }
+
+  it('comes back with its revocations if its mount has stayed', async () => {
+    await server.write('sys/mounts/stays', { type: 'pki' });
+    const serial = await addCa('stays');
+    const snapshot = await save();
+    await server.write('stays/revoke', { serial_number: serial });
+    await server.write('stays/issuer/default/revoke');
+    await remove('stays/root');
+    expect(await reportOf(snapshot)).toMatchObject({ complete: true, repeated: { 'revoked issuer': 1 } });
+    expect((await server.must({ path: `stays/cert/${serial}` })).data.revocation_time).toBeGreaterThan(0);
+    expect((await server.must({ path: 'stays/issuer/default' })).data.revoked).toBe(true);
+  });
+
+  it('needs force if its namespace has taken its revocations with it', async () => {
+    for (const name of ['with-ca', 'without-ca']) await server.write(`sys/namespaces/${name}`);
+    await server.write('with-ca/sys/mounts/pki', { type: 'pki' });
+    await addCa('with-ca/pki');
+    const snapshot = await save();
+    async function removeNamespace(name: string): Promise<void> {
+      await remove(`sys/namespaces/${name}`);
+      await eventually('the namespace is gone', async () => (await statusOf(`sys/namespaces/${name}`)) === 404);
+    }
+    await removeNamespace('without-ca');
+    expect(await reportOf(snapshot)).toMatchObject({ complete: true });
+    await removeNamespace('with-ca');
+    expect(await forcedReportOf(snapshot)).toMatchObject({ complete: false });
+    expect(await statusOf('with-ca/pki/roles/web')).toBe(200);
+  });
 });
 
 it('rotates the derivation key again', async () => {

@@ -1983,6 +1983,33 @@ restore-loses-writes-after-exact-rollback:
     file: apps/server/src/restore-outside.spec.ts
     name: keeps what was written after an exact rollback
 
+deleted-ca-returns-without-force:
+  kind: restore
+  file: libs/plugins/secrets/pki/src/record-kinds.ts
+  find: "hasLostRevocations: surviving.keyId !== ''"
+  replace: 'hasLostRevocations: false'
+  test:
+    file: apps/server/src/restore-revocations.spec.ts
+    name: needs force if its namespace has taken its revocations with it
+
+deleted-issuer-returns-unrevoked:
+  kind: restore
+  file: libs/plugins/secrets/pki/src/record-kinds.ts
+  find: await isRevokedAfterRemoval(record.replaced, surviving)
+  replace: 'false'
+  test:
+    file: apps/server/src/restore-revocations.spec.ts
+    name: comes back with its revocations if its mount has stayed
+
+restore-rolls-signing-keys-back:
+  kind: restore
+  file: libs/formats/signed-claims/src/signing-keys.ts
+  find: current.publicKey.kid === saved.current.publicKey.kid
+  replace: 'true'
+  test:
+    file: apps/server/src/restore-outside.spec.ts
+    name: keeps the signing keys of OIDC and SPIFFE
+
 restore-forgets-a-newer-lease:
   kind: fix
   file: libs/core/leases/src/kept-leases.ts

@@ -12,6 +12,7 @@ import type { LostObject, LostRecord } from '@coffer/sdk';
 import { keepEntityRemoval, keepGroupRemoval } from './group/kept-removals.ts';
 import { GROUP_RECORDS, groupKey } from './group/records.ts';
 import type { StoredGroup } from './group/records.ts';
+import { keepNamedKey } from './oidc/kept-key.ts';
 import { BLOCKED_LOGINS, entityKey } from './records.ts';
 import type { StoredEntity } from './records.ts';
 
@@ -112,6 +113,7 @@ export const identityRecordKinds: PartRecordKinds = {
     bounded: { noun: 'issuer profile' },
   },
   'sys/identity/oidc/': { exportedAt: ['identity/oidc/'] },
+  'sys/identity/oidc/key/': { keep: keepNamedKey, exportedAt: ['identity/oidc/key/'] },
   'sys/identity/oidc/grant/': { ...ROLLED_BACK, bounded: { noun: 'authorization code' } },
   'sys/identity/scim/': { exportedAt: ['identity/scim/client/'] },
   'sys/identity/entity/': {

@@ -58,6 +58,14 @@ export function rotated<K extends SigningKeys>(
   };
 }
 
+/** For a restore: the settings of a snapshot's key, with the pairs that are in use now. */
+export function withPairsOf<K extends SigningKeys>(saved: K, present: SigningKeys, nowMs: number): K {
+  const { algorithm, current, next, former } = present;
+  if (current.publicKey.kid === saved.current.publicKey.kid) return saved;
+  const nextRotationMs = Math.min(present.nextRotationMs, nowMs + saved.rotationPeriodSeconds * 1000);
+  return { ...saved, algorithm, current, next, former, nextRotationMs };
+}
+
 /** A rotation that is more than a period away was scheduled before the clock was set back. */
 export const isRotationDue = ({ nextRotationMs, rotationPeriodSeconds }: SigningKeys, nowMs: number): boolean =>
   nextRotationMs <= nowMs || nextRotationMs > nowMs + rotationPeriodSeconds * 1000;

@@ -18,8 +18,6 @@ export interface Found {
   readonly place: Record<'namespace' | 'mount', string>;
   readonly key: string;
   readonly difference: Difference;
-  /** The restored state may reject the request that repeats it. */
-  readonly mayFail?: boolean;
 }
 
 const batchTokensOf = (entityId: string): LostObject => ({

@@ -1,4 +1,5 @@
 /* A disabled entity blocks only the logins of its aliases, so a restore gives it those that it has got since. */
+import type { MountEntry } from '@coffer/core-api';
 import { mountRecordKey } from '@coffer/core-mounts';
 import {
   BLOCKED_LOGINS,
@@ -27,7 +28,27 @@ type Alias = BlockedLogins['aliases'][number];
 /** Stands for a record that neither state has. */
 const ABSENT: Difference = { isInReplaced: false, surviving: undefined, isFromBeforeFork: false };
 
-const disabledAlias = ({ name, mountAccessor }: Alias, entityId: string): LostObject => {
+/** Returns the mount of an alias if the snapshot lacks it. */
+async function newerMountOf(
+  present: PresentState,
+  states: ComparedStates,
+  { mountAccessor }: Alias,
+): Promise<MountEntry | undefined> {
+  const mount = present.mounts.values().find(({ accessor }) => accessor === mountAccessor);
+  return mount && !(await states.views('').surviving.getJson(mountRecordKey(mount))) ? mount : undefined;
+}
+
+/** It cannot be repeated if the snapshot lacks the alias's auth method, or gives the entity another alias there. */
+async function disabledAlias(
+  present: PresentState,
+  states: ComparedStates,
+  entityId: string,
+  alias: Alias,
+): Promise<LostObject> {
+  const { name, mountAccessor } = alias;
+  const { aliases = [] } = (await entityOfToken(states.views('').surviving, entityId)) ?? {};
+  const hasOtherAlias = aliases.some((other) => other.mountAccessor === mountAccessor && other.name !== name);
+  const isRejected = hasOtherAlias || (await newerMountOf(present, states, alias)) !== undefined;
   const body = { name, mount_accessor: mountAccessor, canonical_id: entityId };
   return {
     type: 'entity-alias',
@@ -36,9 +57,9 @@ const disabledAlias = ({ name, mountAccessor }: Alias, entityId: string): LostOb
     impact: 'access',
     details: body,
     remedy: 'Its logins are accepted again. Give it to a disabled entity, or delete its user.',
-    repeat: { method: 'POST', path: 'entity-alias', body },
+    repeat: isRejected ? undefined : { method: 'POST', path: 'entity-alias', body },
   };
-};
+}
 
 async function holdersOf(
   state: ComparedView,
@@ -59,25 +80,11 @@ async function isUnblocked(
   alias: Alias,
 ): Promise<boolean> {
   const { replaced, surviving } = states.views('');
-  const mount = present.mounts.values().find(({ accessor }) => accessor === alias.mountAccessor);
-  if (mount && !(await surviving.getJson(mountRecordKey(mount)))) return describer.hasPredecessor(mount);
+  const newerMount = await newerMountOf(present, states, alias);
+  if (newerMount) return describer.hasPredecessor(newerMount);
   for (const holder of await holdersOf(surviving, namespaceId, alias))
     if (holder.disabled || (await wasDisabled(replaced, holder.id))) return false;
   return true;
-}
-
-/** Whether the snapshot lacks the alias's auth method, or gives the entity another alias there. */
-async function mayRejectAlias(
-  present: PresentState,
-  states: ComparedStates,
-  entityId: string,
-  { name, mountAccessor }: Alias,
-): Promise<boolean> {
-  const { surviving } = states.views('');
-  const mount = present.mounts.values().find(({ accessor }) => accessor === mountAccessor);
-  if (mount && !(await surviving.getJson(mountRecordKey(mount)))) return true;
-  const { aliases = [] } = (await entityOfToken(surviving, entityId)) ?? {};
-  return aliases.some((other) => other.mountAccessor === mountAccessor && other.name !== name);
 }
 
 /** Finds the aliases that lead to a disabled entity now, but not in the snapshot. Repeat them after the entities. */
@@ -97,8 +104,8 @@ export async function* aliasesOfDisabledEntities(
       // A request is sent only while its record is unchanged, and the entity's record changes when it is disabled.
       const key = entityAliases.idKey(namespaceId, alias.id);
       const difference = states.differences.get(key) ?? ofEntity;
-      const mayFail = await mayRejectAlias(present, states, id, alias);
-      yield { object: disabledAlias(alias, id), place: await describer.locate(recordKey), key, difference, mayFail };
+      const object = await disabledAlias(present, states, id, alias);
+      yield { object, place: await describer.locate(recordKey), key, difference };
     }
   }
 }
@@ -149,8 +156,7 @@ export async function* aliasesOfDeletedEntities(
       isMissing = false;
       const key = entityAliases.idKey(namespaceId, alias.id);
       const difference = states.differences.get(key) ?? ABSENT;
-      const mayFail = await mayRejectAlias(present, states, id, alias);
-      yield { object: disabledAlias(alias, id), place, key, difference, mayFail };
+      yield { object: await disabledAlias(present, states, id, alias), place, key, difference };
     }
   }
 }

@@ -42,7 +42,7 @@ const NO_FAILOVER = { id: '', snapshotPath: '', nodeId: '', promotedMs: 0, share
 const CLOCK_IN_DOUBT =
   'after a clock jump or an outage, credentials may only appear expired (correct the clock, or run "coffer operator ' +
   'clock confirm")';
-const NO_TRACE = 'certificates revoked in a mount or namespace before its deletion left no record';
+const NO_TRACE = 'the certificates that a CA has revoked left no record when its mount or namespace was deleted';
 const TOO_MANY_DELETIONS = 'more disabled entities were deleted since the snapshot than Coffer remembers';
 const UNREADABLE = 'some records could not be read';
 const LIMIT_REACHED = 'the comparison reached its time limit';
@@ -63,8 +63,8 @@ export interface RestorePlan {
   readonly summary: UndoneSummary;
   /** Why the caller's token is not kept, or may lack rights. */
   callerWarning?: string | undefined;
-  /** Not every login that a disabled entity blocks is known to stay blocked. */
-  mayUnblockLogins?: boolean;
+  /** Why withdrawals of access were lost without a trace, so that the plan cannot even name them. */
+  untracedCause?: string;
 }
 
 class Planner {
@@ -74,6 +74,8 @@ class Planner {
   readonly #hasFormerDerivationKey: boolean;
   /** The objects whose secrets only the replaced state has. */
   readonly #lostSecrets: Found[] = [];
+  /** An engine that issues credentials without leases has been disabled since. */
+  #hasDisabledIssuer = false;
   /** What expires up to this time has ended anyway. */
   readonly #expiredUntilMs: number;
 
@@ -103,7 +105,15 @@ class Planner {
     else if (this.#expiredUntilMs < nowMs) summary.addUnknown(CLOCK_IN_DOUBT);
     const isBulkLate = repeatRevocations ? beginPhase(deps) : isLate;
     await this.#report(bulk, isBulkLate);
-    if (isBulkTruncated || isBulkLate()) summary.notePartialRollback();
+    if (!isBulkTruncated && !isBulkLate()) return;
+    summary.notePartialRollback();
+    // The CAs of a disabled mount count as bulk records, so they may not have been compared.
+    if (this.#hasDisabledIssuer) this.#noteUntraced(NO_TRACE);
+  }
+
+  #noteUntraced(cause: string): void {
+    this.#plan.untracedCause = cause;
+    this.#plan.summary.addUnknown(cause);
   }
 
   /** Whether the plan can do without a record, since it neither ends a credential nor holds one. */
@@ -198,7 +208,10 @@ class Planner {
 
   async #addFinding({ object, place, key, difference }: Found): Promise<void> {
     const { summary, revocations } = this.#plan;
-    if (await this.#hidesRevocations(object)) summary.addUnknown(NO_TRACE);
+    const isDisabledIssuer = await this.#isDisabledIssuer(object);
+    this.#hasDisabledIssuer ||= isDisabledIssuer;
+    // A mount that is still being emptied may have lost its revocations before its CAs.
+    if (object.hasLostRevocations || (isDisabledIssuer && difference.isInReplaced)) this.#noteUntraced(NO_TRACE);
     // This snapshot has the record that an earlier restore rolled back.
     if (!difference.isInReplaced) this.#leftovers.remove(key, object.name);
     if (!hasPlan(this.#comparison.restore) || !isRevocation(object)) return summary.add(object, place);
@@ -208,26 +221,17 @@ class Planner {
     revocations.push({ ...object, ...place, ...NO_FAILOVER, repeat, contents: [], key, digest });
   }
 
-  /** Whether an object has taken the records of revocations with it. */
-  async #hidesRevocations({ type, change, details }: LostObject): Promise<boolean> {
-    const { deps, isBulkTruncated } = this.#comparison;
-    if (change === 'deleted') return type === 'namespace' || type === 'issuer';
-    // The issuers of a disabled mount count as bulk records, so they may not have been compared.
-    if (type !== 'mount' || change !== 'disabled' || !isBulkTruncated) return false;
-    return declaresCredentials(await deps.plugins.engine('secret', String(details?.type)));
+  async #isDisabledIssuer({ type, change, details }: LostObject): Promise<boolean> {
+    if (type !== 'mount' || change !== 'disabled') return false;
+    return declaresCredentials(await this.#comparison.deps.plugins.engine('secret', String(details?.type)));
   }
 
   /** Adds the access that comes back with an entity's record, though no record of its own differs. */
   async #reportAccessOfEntities(): Promise<void> {
     const { present, states, describer } = this.#comparison;
     for (const find of [accessOfDeletedEntities, aliasesOfDisabledEntities, aliasesOfDeletedEntities])
-      for await (const found of find(present, states, describer)) {
-        await this.#addFinding(found);
-        if (found.mayFail) this.#plan.mayUnblockLogins = true;
-      }
-    if (!(await hasLostBlockedLogins(present, states))) return;
-    this.#plan.mayUnblockLogins = true;
-    this.#plan.summary.addUnknown(TOO_MANY_DELETIONS);
+      for await (const found of find(present, states, describer)) await this.#addFinding(found);
+    if (await hasLostBlockedLogins(present, states)) this.#noteUntraced(TOO_MANY_DELETIONS);
   }
 }
 

@@ -6,14 +6,10 @@ import type { Restore } from './restore-comparison.ts';
 export const ADD_FORCE =
   'To accept that, add -force (API: sys/storage/raft/snapshot-force), and withdraw that access again afterwards';
 
-/**
- * Deleted CAs and namespaces do not count: like any deleted object, they come back as they were saved.
- *
- * @returns why access may come back; undefined if none does, or if the caller has asked for that
- */
+/** @returns why access may come back; undefined if none does, or if the caller has asked for that */
 export function whyAccessMayReturn({ snapshot, doubt }: Restore, plan: RestorePlan): string | undefined {
   if (snapshot.isForced || !snapshot.repeatRevocations) return undefined;
-  const { summary, revocations, mayUnblockLogins } = plan;
+  const { summary, revocations, untracedCause } = plan;
   const unrepeatable = revocations.filter((object) => !isRepeatable(object));
   const kinds = new Set([
     ...Object.keys(summary.counts),
@@ -23,5 +19,5 @@ export function whyAccessMayReturn({ snapshot, doubt }: Restore, plan: RestorePl
   if (doubt !== undefined && (kinds.size > 0 || summary.hasUnknown))
     return `revoked credentials and removed members may come back${named}, since ${doubt}`;
   if (kinds.size > 0) return `some withdrawals of access cannot be repeated${named}`;
-  return mayUnblockLogins ? 'the users of disabled entities may log in again' : undefined;
+  return untracedCause && `withdrawn access may come back: ${untracedCause}`;
 }

@@ -59,6 +59,8 @@ export interface LostObject {
   readonly leftoverRemedy?: string | undefined;
   /** Its lost key or password exists only in Coffer, which cannot replace it. Only an exact rollback may lose it. */
   readonly isOnlyCopy?: boolean;
+  /** It went with its mount, and so did the record of what it had revoked. A restore brings it back only by force. */
+  readonly hasLostRevocations?: boolean;
   /** Storage prefixes that `repeat` deletes too: it is not offered once the new primary has written there. */
   readonly contents?: readonly string[];
   /**

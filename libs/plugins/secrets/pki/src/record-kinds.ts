@@ -13,6 +13,7 @@ import type { CredentialFinder, DifferingRecord, LostObject, LostRecord, RecordK
 import { pemOf } from '@coffer/x509';
 import { accounts, keepAccount } from './acme/accounts.ts';
 import type { StoredCertificate } from './inventory/certificate-store.ts';
+import { isRevokedAfterRemoval, removedIssuers } from './issuers/authority.ts';
 import type { Issuer } from './issuers/issuers.ts';
 import { fromSerialKey } from './pki.ts';
 
@@ -47,7 +48,12 @@ async function lostIssuer(record: LostRecord): Promise<LostObject> {
   const details = { issuer_name: (surviving ?? replaced)?.name };
   // An issuer is only a certificate. Its key has a record of its own.
   const object = { ...lostKeyRecord('issuer')(record), details, isOnlyCopy: false };
-  if (!replaced?.revokedMs || surviving?.revokedMs !== 0) return object;
+  if (!surviving) return object;
+  // A removal of the issuer alone leaves a note, and all revocations.
+  const isMountGone = !replaced && !(await record.replaced.getJson(removedIssuers.key(record.name)));
+  if (isMountGone) return { ...object, hasLostRevocations: surviving.keyId !== '' };
+  const isRevoked = replaced ? replaced.revokedMs > 0 : await isRevokedAfterRemoval(record.replaced, surviving);
+  if (!isRevoked || surviving.revokedMs > 0) return object;
   const remedy = 'Revoke it again. That invalidates what it has issued on the new primary, too.';
   const repeatAfterRestore = { method: 'POST', path: `issuer/${record.name}/revoke` } as const;
   return { ...object, ...REVOKED, remedy, repeatAfterRestore };

@@ -3,6 +3,7 @@ import type { EngineType, MountContext, RecordKinds } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
 import { bundlePath, discoveryPath, keysPath } from './bundle.path.ts';
 import { configPath } from './config.path.ts';
+import { keepKeys } from './kept-keys.ts';
 import { mintPath } from './mint.path.ts';
 import { roles } from './records.ts';
 import { rolePath, rolesPath } from './roles.path.ts';
@@ -18,7 +19,7 @@ export class SpiffeEngine implements EngineType<MountContext> {
   };
   readonly roles = [{ records: roles, folder: 'role/', usedBy: /\/mintjwt$/ }];
   readonly records: RecordKinds = {
-    config: CONFIGURATION,
+    config: { ...CONFIGURATION, keep: keepKeys },
     'role/': {
       describe: lostAccessRecord('role', 'role/'),
       credentials: ({ name }) => ({ text: `JWTs of the role ${name}` }),

@@ -1,4 +1,4 @@
-import { CONFIGURATION, ROLLED_BACK, lostAccessRecord, lostVersions, settingsAt } from '@coffer/sdk';
+import { CONFIGURATION, keepPresent, lostAccessRecord, lostVersions, settingsAt } from '@coffer/sdk';
 import type { LostObject, LostRecord, RecordKinds } from '@coffer/sdk';
 import { displacedName, keepKey } from './keys/kept-key.ts';
 import { keys } from './keys/key.ts';
@@ -59,5 +59,5 @@ export const records: RecordKinds = {
     isKeyMaterial: true,
     exportedAt: ['keys/'],
   },
-  'wrapping-key': ROLLED_BACK,
+  'wrapping-key': { keep: keepPresent, exportedAt: [] },
 };

@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 import { onceForEach } from '@coffer/kernel';
 import { collection } from '@coffer/sdk';
-import type { ReadableView, StorageView } from '@coffer/sdk';
+import type { ComparedView, ReadableView, StorageView } from '@coffer/sdk';
 import { namesIn, normalizedName } from '@coffer/x509';
 import { certificates, revocations } from '../inventory/certificate-store.ts';
 import { allIssuers, certificateOf, issuers } from './issuers.ts';
@@ -40,6 +40,16 @@ const nameOf = ({ certificate }: Issuer): string => hash('sha256', certificate, 
 /** @returns when the same certificate was revoked as an issuer that is gone, in wall-clock milliseconds */
 export const formerRevocationMs = async (view: ReadableView, issuer: Issuer): Promise<number | undefined> =>
   (await removedRevoked.get(view, nameOf(issuer)))?.revokedMs;
+
+/** Whether the certificate of a removed issuer is revoked: before that removal, or after a new import. */
+export async function isRevokedAfterRemoval(state: ComparedView, removed: Issuer): Promise<boolean> {
+  if (await state.getJson(removedRevoked.key(nameOf(removed)))) return true;
+  for (const id of await state.list(issuers.prefix)) {
+    const other = await state.getJson<Issuer>(issuers.key(id));
+    if (other?.certificate === removed.certificate && other.revokedMs > 0) return true;
+  }
+  return false;
+}
 
 export async function removeIssuer(view: StorageView, id: string): Promise<void> {
   const issuer = await issuers.get(view, id);
