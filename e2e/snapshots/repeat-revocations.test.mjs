@@ -121,7 +121,8 @@ it('names what it does not repeat, and leaves a deleted engine and namespace who
   await post('auth/people/users/bob', { password: 'new-password', token_ttl: '1h' });
   for (const path of ['sys/mounts/pki', 'sys/namespaces/team']) await site.must('DELETE', path);
   await eventually('it is deleted', async () => (await statusOf('GET', 'sys/namespaces/team')) === 404);
-  const { code, stdout, stderr } = await restore(file);
+  assert.equal((await restore(file)).code, 2);
+  const { code, stdout, stderr } = await restore('-force', file);
   assert.equal(code, 3, stderr);
   assert.match(stdout, /Kept: 1 password\nRepeated: 1 revoked batch-tokens\nNot repeated: none/);
   assert.match(stderr.replace(/\s+/g, ' '), /Rolled back: .*1 changed user \(auth\/people\/ bob\)/);
@@ -206,10 +207,10 @@ it('repeats revocations while the clock is in doubt, and says what a deleted eng
   await own.must('POST', 'auth/token/revoke-batch', { issued_after: '2020-01-01T00:00:00Z' });
   await own.must('DELETE', 'sys/mounts/pki');
   errorMs = 86_400_000;
-  const { code, stderr } = await own.cluster.cli(own.nodes[0], [...RESTORE, file]);
+  const { code, stderr } = await own.cluster.cli(own.nodes[0], [...RESTORE, '-force', file]);
   errorMs = 0;
   assert.equal(code, 3);
-  for (const cause of [/revoked in a mount/, /clock confirm/]) assert.match(stderr.replace(/\s+/g, ' '), cause);
+  for (const cause of [/a CA has revoked/, /clock confirm/]) assert.match(stderr.replace(/\s+/g, ' '), cause);
   for (const revoked of [token, batch.client_token])
     assert.equal((await own.request('GET', 'auth/token/lookup-self', undefined, { token: revoked })).status, 403);
 });

@@ -409,7 +409,7 @@ describe('a CA that was deleted after the snapshot', () => {
   async function addCa(mount: string): Promise<string> {
     await server.write(`${mount}/root/generate/internal`, { common_name: 'root', key_type: 'ec', ttl: '24h' });
     await server.write(`${mount}/roles/web`, { allow_any_name: true, key_type: 'ec', ttl: '1h' });
-    return (await server.write(`${mount}/issue/web`, { common_name: 'web' })).data.serial_number;
+    return String((await server.write(`${mount}/issue/web`, { common_name: 'web' })).data.serial_number);
   }
 
   it('comes back with its revocations if its mount has stayed', async () => {
