@@ -5,6 +5,7 @@ import { endOfFolder, nameIn, startOfListing } from '../node/listing.ts';
 import { storedCount } from '../node/stored-count.ts';
 import { Refused } from '../refused.ts';
 import type { Dated, Feed, Group, GroupLimits, Head, RemoteStore } from '../remote-store.ts';
+import { byteaArray } from './bytea-array.ts';
 import type { Connections } from './connections.ts';
 import { columnsOf } from './key-columns.ts';
 import { channelOf, quoted, tableNames } from './names.ts';
@@ -171,7 +172,7 @@ export class PostgresqlStore implements RemoteStore {
   }
 
   async commit({ id, epoch, after, batches, changes }: Group): Promise<boolean> {
-    const puts: Buffer[][] = [[], [], [], []];
+    const puts: Uint8Array[][] = [[], [], [], []];
     const gone: Buffer[][] = [[], []];
     for (const [key, value] of changes) {
       const { head, tail, tailHash } = columnsOf(key);
@@ -182,13 +183,13 @@ export class PostgresqlStore implements RemoteStore {
         puts[0]?.push(head);
         puts[1]?.push(tailHash);
         puts[2]?.push(tail);
-        puts[3]?.push(Buffer.from(value.buffer, value.byteOffset, value.byteLength));
+        puts[3]?.push(value);
       }
     }
     const { rows } = await this.#express.query({
       name: `commit ${this.#table}`,
       text: this.#sql.commit,
-      values: [epoch, after, batches.length, id, encodeKeys(batches), ...puts, ...gone],
+      values: [epoch, after, batches.length, id, encodeKeys(batches), ...puts.map(byteaArray), ...gone.map(byteaArray)],
       ...WRITE,
     });
     return (rows[0] as WriteRow).done;
