@@ -151,9 +151,8 @@ for (const kind of [POSTGRESQL, MARIADB])
       const reason = /does not support (SSL|secure)/;
       database.assertRefused(await database.write(), 400, reason);
       assert.equal((await database.request('GET', 'config')).status, 404);
-      assert.equal((await database.write({ verify_connection: false })).status, 204);
-      database.assertRefused(await database.request('GET', 'creds'), 500, reason);
-      database.assertRefused(await database.request('POST', 'rotate-root'), 500, reason);
+      database.assertRefused(await database.write({ verify_connection: false }), 400, /states no TLS mode/);
+      assert.equal((await database.request('GET', 'config')).status, 404);
       await database.assertWorks(await database.write({ query: kind.plaintext }));
       assert.match(database.relay.sent(), /steward/);
       await database.assertWorks(await database.write({ address: `127.0.0.1:${database.server.port}` }));

@@ -140,7 +140,7 @@ describe('the web UI with partial access', () => {
 
   it('saves no example as a grant', async () => {
     const { page } = await signedIn('admin', 'path "*" { capabilities = ["create", "read", "update", "list"] }');
-    const connection = { plugin_name: 'mongodb-database-plugin', connection_url: 'mongodb://db.example' };
+    const connection = { plugin_name: 'mongodb-database-plugin', connection_url: 'mongodb://db.example/?tls=true' };
     await ask('POST', 'database/config/documents', { ...connection, verify_connection: false });
     await page.goto(`${url}/ui/configure/database/?kind=roles%2F`);
     await page.getByLabel('Name', { exact: true }).fill('app');

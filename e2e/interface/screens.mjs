@@ -123,7 +123,7 @@ export async function fillScreens(ask, folder) {
   await ask('POST', 'ssh/roles/ops', { key_type: 'ca', allow_user_certificates: true, default_user: 'ann' });
   await ask('POST', 'database/config/shop', {
     plugin_name: 'postgresql-database-plugin',
-    connection_url: 'postgresql://{{username}}:{{password}}@db.example/shop',
+    connection_url: 'postgresql://{{username}}:{{password}}@db.example/shop?sslmode=verify-full',
     username: 'coffer',
     password: 'x',
     allowed_roles: '*',

@@ -58,6 +58,7 @@ async function startDev(flags: ServerFlags, runtime: ServerRuntime, print: Print
     ...(flags.devData === undefined ? {} : { kept: await keptIn(flags.devData) }),
     seeds: configured.seeds,
     kmsLibraries: configured.kmsLibraries,
+    hostsWithoutTls: configured.hostsWithoutTls,
     ...(tls ? { tls } : {}),
   };
   const settings = devSettings(options);
@@ -81,16 +82,21 @@ async function keptIn(folder: string): Promise<NonNullable<DevOptions['kept']>> 
   return { folder, storage: devStorage(folder) };
 }
 
-/** A development server reads only `initialize`, `kms_library` and `plugin_directory`. @throws ConfigError */
+/**
+ * A development server reads only `initialize`, `kms_library`, `plugin_directory` and `database_hosts_without_tls`.
+ *
+ * @throws ConfigError
+ */
 async function devConfigOf(
   paths: readonly string[],
-): Promise<Pick<DevOptions, 'seeds' | 'pluginDirectory' | 'kmsLibraries'>> {
+): Promise<Pick<DevOptions, 'seeds' | 'pluginDirectory' | 'kmsLibraries' | 'hostsWithoutTls'>> {
   if (paths.length === 0) return { seeds: [] };
-  const { loadKmsLibraries, loadPluginDirectory, loadSeeds } = await import('@coffer/config');
+  const { loadHostsWithoutTls, loadKmsLibraries, loadPluginDirectory, loadSeeds } = await import('@coffer/config');
   return {
     seeds: loadSeeds(paths),
     pluginDirectory: loadPluginDirectory(paths),
     kmsLibraries: loadKmsLibraries(paths),
+    hostsWithoutTls: loadHostsWithoutTls(paths),
   };
 }
 

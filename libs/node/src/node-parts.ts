@@ -71,6 +71,8 @@ export interface NodeParts {
   readonly reservedFolders?: readonly ReservedFolder[] | undefined;
   /** Mounts of namespaces may act as this node, at the places that its environment names; left out: no. */
   readonly namespacesUseNodeIdentity?: boolean;
+  /** The entries of `database_hosts_without_tls`. */
+  readonly hostsWithoutTls?: readonly string[] | undefined;
   /** The time from the expiry of an irrevocable lease until it is removed; undefined: never. */
   readonly irrevocableLeaseSecondsMax?: number | undefined;
   /** Those that differ from the defaults. */

@@ -58,6 +58,8 @@ export interface ServiceDeps {
   readonly reservedFolders?: readonly ReservedFolder[] | undefined;
   /** See `PartSettings.namespacesUseNodeIdentity`; left out: no. */
   readonly namespacesUseNodeIdentity?: boolean;
+  /** The entries of `database_hosts_without_tls`. */
+  readonly hostsWithoutTls?: readonly string[] | undefined;
   /** The time from the expiry of an irrevocable lease until it is removed; undefined: never. */
   readonly irrevocableLeaseSecondsMax?: number | undefined;
   /** Those that differ from the defaults. */
@@ -102,6 +104,7 @@ export function makeServices(deps: ServiceDeps): NodeServices {
       systemTtl: deps.systemTtl,
       auditLogFolders: deps.auditLogFolders,
       reservedFolders: deps.reservedFolders,
+      hostsWithoutTls: deps.hostsWithoutTls,
       namespacesUseNodeIdentity: deps.namespacesUseNodeIdentity ?? false,
       irrevocableLeaseSecondsMax: deps.irrevocableLeaseSecondsMax,
       sizeLimits,

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { hostsWithoutTlsFrom } from '@coffer/config';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import { writeAnew } from '../process/private-files.ts';
 import { joinAddress } from '../settings/advertised-addresses.ts';
@@ -29,6 +30,8 @@ export interface DevOptions {
   /** `-dev-plugin-dir`, or `plugin_directory` of a configuration file. */
   readonly pluginDirectory?: string | undefined;
   readonly kmsLibraries?: ServerConfig['kmsLibraries'];
+  /** The entries of `database_hosts_without_tls`. */
+  readonly hostsWithoutTls?: readonly string[] | undefined;
   /** Whether all plugins in it are registered at the start. */
   readonly registersPlugins?: boolean;
   readonly rootTokenId: string;
@@ -88,6 +91,7 @@ export function devSettings(options: DevOptions): ServerSettings {
     compatibility: compatibilityFrom(process.env),
     ...auditPlaces({ storage: kept?.storage ?? { kind: 'inmem' }, pluginDirectory }),
     kmsLibraries: options.kmsLibraries,
+    hostsWithoutTls: hostsWithoutTlsFrom(process.env) ?? options.hostsWithoutTls,
     externalPlugins: pluginSettings(pluginDirectory === undefined ? {} : { pluginDirectory }, false),
     userLockout: lockoutSettings(undefined, process.env),
     ui: true,

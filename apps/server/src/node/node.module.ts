@@ -103,6 +103,7 @@ function makeNode(
     reservedFolders: settings.reservedFolders,
     sizeLimits: settings.sizeLimits,
     irrevocableLeaseSecondsMax: settings.irrevocableLeaseSecondsMax,
+    hostsWithoutTls: settings.hostsWithoutTls,
     namespacesUseNodeIdentity: settings.namespacesUseNodeIdentity ?? false,
     userLockout: settings.userLockout ?? {},
     sanitizedConfig: settings.sanitized,

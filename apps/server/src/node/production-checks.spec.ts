@@ -145,7 +145,7 @@ checkTest('root-rotation', async (fails) => {
   const ldap = { url: 'ldap://ldap.invalid', binddn: 'cn=a', bindpass: 'b' };
   const database = {
     plugin_name: 'postgresql-database-plugin',
-    connection_url: 'postgresql://{{username}}:{{password}}@db.invalid/a',
+    connection_url: 'postgresql://{{username}}:{{password}}@db.invalid/a?sslmode=verify-full',
     username: 'a',
     password: 'b',
     verify_connection: false,
@@ -162,7 +162,7 @@ checkTest('database-tls', async (fails) => {
   const url = '{{username}}:{{password}}@tcp(db.invalid)/';
   const connection = { plugin_name: 'mysql-database-plugin', connection_url: url, verify_connection: false };
   await write('team/sys/mounts/sql', { type: 'database' });
-  await write('team/sql/config/new', connection);
+  await write('team/sql/config/new', { ...connection, connection_url: `${url}?tls=true` });
   await write('team/sql/import/config/old', connection);
   await fails('team/sql/config/old');
   await write('team/sql/config/old', { connection_url: `${url}?tls=true` });

@@ -1,5 +1,6 @@
 import {
   ConfigError,
+  hostsWithoutTlsFrom,
   ignoredProtectionOf,
   loadServerConfig,
   redundancyZoneError,
@@ -95,6 +96,7 @@ export function loadSettings(flags: LoadFlags, env: Environment = process.env): 
     compatibility: effectiveCompatibility(config, env),
     holdsFormat: switchOf(env, 'HOLD_DATA_FORMAT') ?? config.holdsFormat,
     ...auditPlaces({ ...config, storage, configPaths: flags.configPaths }),
+    hostsWithoutTls: hostsWithoutTlsFrom(env) ?? config.hostsWithoutTls,
     namespacesUseNodeIdentity: config.namespacesUseNodeIdentity ?? false,
     externalPlugins: pluginSettings(config, switchOf(env, 'ENABLE_FILE_PERMISSIONS_CHECK') ?? false),
     kmsLibraries: config.kmsLibraries,

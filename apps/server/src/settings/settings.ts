@@ -95,6 +95,8 @@ export interface ServerSettings {
   readonly reservedFolders?: readonly ReservedFolder[] | undefined;
   /** Mounts of namespaces may act as this node, at the places that its environment names; left out: no. */
   readonly namespacesUseNodeIdentity?: boolean;
+  /** The entries of `database_hosts_without_tls`. */
+  readonly hostsWithoutTls?: readonly string[] | undefined;
   /** See `ServerConfig`. */
   readonly kmsLibraries?: ServerConfig['kmsLibraries'];
   readonly externalPlugins?: PluginSettings;

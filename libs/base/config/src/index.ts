@@ -8,6 +8,7 @@ export { filesOf, parseFile } from './server-config/config-files.ts';
 export * from './server-config/initialize-config.ts';
 export * from './server-config/load-migrate-config.ts';
 export * from './server-config/load-server-config.ts';
+export { hostsWithoutTlsFrom } from './server-config/hosts-without-tls.ts';
 export { ignoredProtectionOf, refuseIgnoredProtections, remedyForUnknown } from './server-config/protections.ts';
 export { redundancyZoneError, upgradeVersionError } from './server-config/read-autopilot.ts';
 export { isSourced } from './server-config/read-initialize.ts';

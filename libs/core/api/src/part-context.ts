@@ -28,6 +28,8 @@ export interface PartSettings {
   readonly reservedFolders?: readonly ReservedFolder[] | undefined;
   /** Mounts of namespaces may act as the node, at the places that its environment names. */
   readonly namespacesUseNodeIdentity: boolean;
+  /** The entries of `database_hosts_without_tls`. */
+  readonly hostsWithoutTls?: readonly string[] | undefined;
   /** The time from the expiry of an irrevocable lease until it is removed; undefined: never. */
   readonly irrevocableLeaseSecondsMax?: number | undefined;
   readonly sizeLimits: SizeLimits;

@@ -126,6 +126,7 @@ function systemView(
         : undefined,
     takeoverRefusal: () => takeoverError(sources, 'change existing accounts or credentials'),
     replicated: async () => effects?.confirm(),
+    hostsWithoutTls: () => settings.hostsWithoutTls ?? [],
     tenant: () => tenantOf(entry().namespace),
     openedAddresses: async () => {
       if (entry().namespace.id === ROOT_NAMESPACE.id) return ALL_ADDRESSES;

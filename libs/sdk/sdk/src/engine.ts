@@ -80,6 +80,8 @@ export interface SystemView {
   readonly replicated?: () => Promise<void>;
   /** The top-level namespace of the mount, '' for the root: shared limits count its mounts together. */
   readonly tenant?: () => string;
+  /** The entries of this node's `database_hosts_without_tls`. Absent in external plugins. */
+  readonly hostsWithoutTls?: () => readonly string[];
   /** Blocks within which the mount may allow private addresses: all, in the root namespace. See `openedOf`. */
   readonly openedAddresses: () => MaybePromise<readonly string[]>;
   /**

@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ConfigError, plainValue, parseHcl } from '@coffer/hcl';
+import { hostsWithoutTlsFrom } from './hosts-without-tls.ts';
 import { loadServerConfig, parseServerConfig } from './load-server-config.ts';
 import type { ServerConfig } from './server-config.ts';
 
@@ -101,6 +102,21 @@ describe('the top of a file', () => {
     expect(config).toMatchObject({ ui: true, cacheDisabled: true });
     expect(config).toMatchObject({ defaultLeaseTtlSeconds: 2_592_000, maxLeaseTtlSeconds: 3600 });
   });
+
+  it('reads the database hosts that need no TLS', () => {
+    const hosts = ['db', '*.svc.cluster.local', '10.0.0.0/8', '192.0.2.1', 'fd00::/8', '*'];
+    expect(top(`database_hosts_without_tls = ${JSON.stringify(hosts)}`)).toMatchObject({ hostsWithoutTls: hosts });
+    expect(hostsWithoutTlsFrom({ COFFER_DATABASE_HOSTS_WITHOUT_TLS: 'db, 10.0.0.0/8' })).toEqual(['db', '10.0.0.0/8']);
+  });
+
+  it.each(['db:3306', 'mysql://db', '10.0.0', '10.0.0.0/33', 'db*', '*.1', ''])(
+    'rejects the database host "%s"',
+    (host) => {
+      expect(() => top(`database_hosts_without_tls = ["${host}"]`)).toThrow(
+        'database_hosts_without_tls: expected a host',
+      );
+    },
+  );
 
   it('lets namespaces act as the node only where it says so', () => {
     const name = 'namespaces_use_node_identity';

@@ -1,5 +1,6 @@
 import { isAbsolute, parse, resolve } from 'node:path';
 import { ConfigError, parseHclOrJson } from '@coffer/hcl';
+import { readHostsWithoutTls } from './hosts-without-tls.ts';
 import { filesOf, parseFile } from './config-files.ts';
 import type { ParsedFile } from './config-files.ts';
 import { TOP_NOT_IN_EFFECT } from './known-members.ts';
@@ -55,6 +56,14 @@ export const loadPluginDirectory = (paths: readonly string[]): string | undefine
     .flatMap(filesOf)
     .map(parseFile)
     .map(({ name, body }) => new BlockReader(name, body).text('plugin_directory'))
+    .findLast(Boolean);
+
+/** `database_hosts_without_tls` alone, for a development server. @throws ConfigError */
+export const loadHostsWithoutTls = (paths: readonly string[]): readonly string[] | undefined =>
+  paths
+    .flatMap(filesOf)
+    .map(parseFile)
+    .map(({ name, body }) => readHostsWithoutTls(new BlockReader(name, body)))
     .findLast(Boolean);
 
 /** The `kms_library` blocks alone, for a development server. @throws ConfigError */
@@ -180,6 +189,7 @@ function readTop(reader: BlockReader): Partial<TopLevel> {
     ...optional('pluginDirectory', reader.text('plugin_directory')),
     ...optional('pluginTmpdir', reader.text('plugin_tmpdir')),
     ...optional('auditLogFolders', readLogFolders(reader)),
+    ...optional('hostsWithoutTls', readHostsWithoutTls(reader)),
     ...optional('namespacesUseNodeIdentity', reader.bool('namespaces_use_node_identity')),
   };
 }

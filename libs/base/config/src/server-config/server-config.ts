@@ -323,6 +323,8 @@ export interface ServerConfig {
   readonly pluginFileUid?: number;
   /** `plugin_file_permissions`. */
   readonly pluginFileMode?: number;
+  /** `database_hosts_without_tls`: valid host names, `*.DOMAIN`, addresses, CIDR blocks or `*`. */
+  readonly hostsWithoutTls?: readonly string[];
   /** `namespaces_use_node_identity`. */
   readonly namespacesUseNodeIdentity?: boolean;
   /** `enable_unauthenticated_access`: what every listener serves without a token. */

@@ -53,6 +53,11 @@ const TOP: Settings = {
     'list',
     "Directories allowed for audit files; `[]` allows none. Unset: any but the server's own.",
   ],
+  database_hosts_without_tls: [
+    'list',
+    'Database hosts that need no TLS: names, `*.DOMAIN`, addresses, CIDR blocks or `*`. ' +
+      '`COFFER_DATABASE_HOSTS_WITHOUT_TLS` overrides it.',
+  ],
   namespaces_use_node_identity: [
     'bool',
     "Lets mounts in namespaces use the node's own cloud and Kubernetes credentials.",

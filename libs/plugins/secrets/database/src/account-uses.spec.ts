@@ -13,7 +13,7 @@ const CONNECTION = {
 describe('the user of a connection', () => {
   let engine: OpenEngine;
   beforeEach(async () => {
-    engine = await openEngine(new DatabaseEngine());
+    engine = await openEngine(new DatabaseEngine(), { system: { hostsWithoutTls: () => ['db'] } });
   });
   afterEach(() => engine.close());
 

@@ -278,9 +278,14 @@ const remedyOfTls: Readonly<Partial<Record<keyof ConnectionDetails, string>>> = 
   tls_server_name: 'connect by the name that the certificate has',
 };
 
-/** No driver accepts less than TLS 1.2. */
-const holdsAnyway = ({ details }: Connection, name: string): boolean =>
-  name === 'tls_min_version' && details.tls_min_version !== 'tls13';
+/** Whether a field that the driver does not read asks for nothing more than the connection has. */
+function holdsAnyway({ details }: Connection, name: string, value: unknown): boolean {
+  const parameters = (details.connection_url ?? '').split(/[?&;\s]/);
+  // No driver accepts less than TLS 1.2.
+  if (name === 'tls_min_version') return value !== 'tls13';
+  if (name !== 'tls' && name !== 'sslmode') return false;
+  return value === 'disable' || parameters.includes(`${name}=${String(value)}`);
+}
 
 /** Before the driver connects, which would send the password without the protection. @throws RequestError */
 function rejectIgnoredProtections(connection: Connection, fields: Fields, sent: JsonObject): void {
@@ -290,10 +295,11 @@ function rejectIgnoredProtections(connection: Connection, fields: Fields, sent: 
     return /^((default|max)_)?ttl$/.test(name) ? "set default_ttl and max_ttl in the mount's roles/NAME" : undefined;
   };
   const unused = (['tls', 'tls_min_version', 'tls_server_name'] as const).filter(
-    (name) => Boolean(fields[name]) && unusedFields.includes(name) && !holdsAnyway(connection, name),
+    (name) => Boolean(fields[name]) && unusedFields.includes(name) && !holdsAnyway(connection, name, fields[name]),
   );
+  const unknown = unknownProtections('request body', sent, connectionFields, remedyOf);
   const faults = [
-    ...unknownProtections('request body', sent, connectionFields, remedyOf),
+    ...unknown.filter(({ field: name }) => !holdsAnyway(connection, name, sent[name])),
     ...unused.map((name) =>
       parameterFault(name, `${name} is not supported by ${pluginName}`, remedyOfTls[name] ?? tlsRemedy),
     ),
@@ -324,8 +330,9 @@ export async function writeConnection(
   const { data, signal } = context.request;
   const external = await externalOf(database, fields, before);
   const written = connectionOf(fields, data, before, external);
-  const wanted = withTlsDefault({ before, after: written, isImported: isOffline });
-  if (!external && !isOffline) rejectIgnoredProtections(wanted, fields, data);
+  if (!external && !isOffline) rejectIgnoredProtections(written, fields, data);
+  const hostsWithoutTls = database.mount.system.hostsWithoutTls?.() ?? [];
+  const wanted = withTlsDefault({ before, after: written, isImported: isOffline, hostsWithoutTls, warn: context.warn });
   if (before && !before.external) keepUrlPasswordHere(before, wanted, fields.connection_url);
   const guard = await credentialGuard(context);
   if (before && external) keepSecretsHere(before, wanted, data, guard);

@@ -57,6 +57,11 @@ export interface Connection {
    * it keep the unverified default of Vault's driver.
    */
   readonly verifiesTlsByDefault?: boolean;
+  /**
+   * Instead of `verifiesTlsByDefault`: the server's `database_hosts_without_tls` at the last write, which covered all
+   * hosts in `details`. It is stored, so that all nodes connect alike, and leases can be revoked after it has changed.
+   */
+  readonly hostsWithoutTls?: readonly string[];
   readonly details: ConnectionDetails;
   /** Is being set, or was when a node died: either password may be right. */
   readonly nextPassword?: string | undefined;
@@ -113,7 +118,7 @@ export function driverTypeOf({ pluginName }: Pick<Connection, 'pluginName'>): Dr
 
 /** @throws RequestError for values that cannot be used */
 export function settingsOf(connection: Connection): ConnectionSettings {
-  const { details, nextPassword, verifiesTlsByDefault } = connection;
+  const { details, nextPassword, verifiesTlsByDefault, hostsWithoutTls } = connection;
   const { username = '', password = '' } = details;
   const connectionUrl = driverTypeOf(connection).urlOf({ ...details, verifiesTlsByDefault });
   if (/\{\{(username|password)\}\}/.test(`${username} ${password}`))
@@ -140,6 +145,7 @@ export function settingsOf(connection: Connection): ConnectionSettings {
     tlsServerName: details.tls_server_name ?? '',
     skipsTlsVerification: details.tls_skip_verify || (details.insecure_tls ?? false),
     verifiesTlsByDefault,
+    hostsWithoutTls,
     timeoutSeconds: secondsIn(details, 'connect_timeout'),
     needsTls13: details.tls_min_version === 'tls13',
     writeConcern: details.write_concern ?? '',

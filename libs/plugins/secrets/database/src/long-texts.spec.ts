@@ -15,7 +15,7 @@ describe('texts without end', () => {
     ['roles/app', { revocation_statements: 'x'.repeat(70_000) }, 'revocation_statements: expected at most 65536'],
     ['static-roles/app', { rotation_statements: 'x'.repeat(70_000) }, 'rotation_statements: expected at most 65536'],
   ])('are refused by %s: %#', async (path, fields, text) => {
-    const engine = await openEngine(new DatabaseEngine());
+    const engine = await openEngine(new DatabaseEngine(), { system: { hostsWithoutTls: () => ['db'] } });
     await engine.update('config/shop', { ...connection, tls_ca: 'x'.repeat(200_000) });
     const needed = { db_name: 'shop', username: 'app', rotation_period: '1h', skip_import_rotation: true };
     await expect(engine.update(path, { ...(path === 'config/shop' ? {} : needed), ...fields })).rejects.toMatchObject({

@@ -7,7 +7,7 @@ const URL = 'postgresql://{{username}}:{{password}}@db:5432/shop?sslmode=verify-
 describe('the stored password of a connection', () => {
   let engine: OpenEngine;
   beforeEach(async () => {
-    engine = await openEngine(new DatabaseEngine());
+    engine = await openEngine(new DatabaseEngine(), { system: { hostsWithoutTls: () => ['*'] } });
     const user = { username: 'keeper', password: 'keeper-pw', verify_connection: false };
     await engine.update('config/shop', { plugin_name: 'postgresql-database-plugin', connection_url: URL, ...user });
   });
@@ -92,7 +92,7 @@ describe.each([
     engine.update('config/db', { plugin_name: `${to}-database-plugin`, verify_connection: false, ...fields });
   const read = async () => (await engine.read('config/db'))?.data?.connection_details as object;
   beforeEach(async () => {
-    engine = await openEngine(new DatabaseEngine());
+    engine = await openEngine(new DatabaseEngine(), { system: { hostsWithoutTls: () => ['db'] } });
     await write(type, { connection_url: url });
   });
   afterEach(() => engine.close());

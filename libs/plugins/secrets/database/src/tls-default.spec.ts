@@ -1,7 +1,7 @@
 import { rootCertificates } from 'node:tls';
 import { openEngine } from '@coffer/testing';
 import type { OpenEngine } from '@coffer/testing';
-import { connectionNamed, driverTypeOf, settingsOf } from './connection.ts';
+import { connectionNamed, connections, driverTypeOf, settingsOf } from './connection.ts';
 import { DatabaseEngine } from './database.engine.ts';
 import type { Database } from './database.ts';
 import type { ConnectionSettings } from './driver/database-driver.ts';
@@ -43,8 +43,10 @@ const URLS: Readonly<Record<string, (place: string) => object>> = {
 };
 
 let engine: OpenEngine;
+let hostsWithoutTls: readonly string[];
 beforeEach(async () => {
-  engine = await openEngine(new DatabaseEngine());
+  hostsWithoutTls = [];
+  engine = await openEngine(new DatabaseEngine(), { system: { hostsWithoutTls: () => hostsWithoutTls } });
 });
 afterEach(() => engine.close());
 
@@ -59,16 +61,20 @@ const fieldsOf = (type: string, place: string): Readonly<Record<string, unknown>
 const stored = () => engine.withType((_, own) => connectionNamed((own as Database).mount.view, 'db'));
 const listed = () => unverifiedConnections.inspect(engine.mount.view, engine.clock.nowMs());
 
+/** Stores a connection as after a write whose test has passed, or as 0.7.0 stored one without a test. */
+async function storeVerified(fields: Readonly<Record<string, unknown>>, verifies = true): Promise<void> {
+  await engine.update('import/config/db', fields);
+  const connection = { ...(await stored()), verifies, verifiesTlsByDefault: true };
+  await engine.mount.transact((view) => connections.put(view, 'db', connection));
+}
+
 async function modeOf(type: string): Promise<string | undefined> {
   return MODES[type]?.(settingsOf(await stored()));
 }
 
 it.each([
-  ['postgresql', 'db.test?sslmode=', {}, 'verify-full'],
   ['postgresql', 'db.test?ssl=true', {}, 'verify-full'],
   ['postgresql', 'db.test?sslrootcert=/ca.pem', {}, 'verify-full'],
-  ['postgresql', 'localhost?hostaddr=192.0.2.1', {}, 'verify-full'],
-  ['postgresql', '127.0.0.1,db.test,[::1]', {}, 'prefer,verify-full,prefer'],
   ['postgresql', '/a?host=/run/postgresql', {}, 'prefer'],
   ['postgresql', 'db.test?sslmode=require', {}, 'require'],
   ['postgresql', 'db.test?sslmode=disable', {}, 'disable'],
@@ -80,7 +86,6 @@ it.each([
   ['mssql', 'db.test?TrustServerCertificate=true', {}, 'unverified'],
   ['mssql', 'db.test', { tls_skip_verify: true }, 'unverified'],
   ['mssql', 'db.test?encrypt=disable', {}, 'off'],
-  ['mongodb', 'localhost,db.test', {}, 'off,verified'],
   ['mongodb', 'db.test?tls=false', {}, 'off'],
   ['mongodb', 'db.test?tlsInsecure=true', {}, 'unverified'],
   ['redis', '127.0.0.1', {}, 'redis:'],
@@ -94,6 +99,17 @@ it.each([
   expect([await modeOf(type), await listed(), engine.warnings]).toEqual([mode, [], []]);
 });
 
+it.each([
+  ['postgresql', 'db.test?sslmode=', 'verify-full'],
+  ['postgresql', 'localhost?hostaddr=192.0.2.1', 'verify-full'],
+  ['postgresql', '127.0.0.1,db.test,[::1]', 'prefer,verify-full,prefer'],
+  ['mongodb', 'localhost,db.test', 'off,verified'],
+])('a %s connection to %s lacks a mode for another host', async (type, place, mode) => {
+  await expect(engine.update('config/db', fieldsOf(type, place))).rejects.toThrow('states no TLS mode');
+  await storeVerified(fieldsOf(type, place));
+  expect(await modeOf(type)).toBe(mode);
+});
+
 describe.each([
   ['postgresql', 'prefer', 'verify-full', 'db.test?sslmode=disable', {}],
   ['mysql', 'false', 'true', 'db.test?tls=false', {}],
@@ -105,7 +121,22 @@ describe.each([
   const unstated = fieldsOf(type, 'db.test');
   const weak = { ...fieldsOf(type, weakPlace), ...weakFields };
 
+  it('is rejected without a test, unless the server lists its host', async () => {
+    const write = () => engine.update('config/db', unstated);
+    await expect(write()).rejects.toThrow("list db.test in the server's setting database_hosts_without_tls");
+    await expect(stored()).rejects.toThrow('failed to find');
+    hostsWithoutTls = ['db.test'];
+    await write();
+    await write();
+    const finding = { path: 'config/db', message: expect.stringContaining('database_hosts_without_tls') as string };
+    expect([await modeOf(type), await listed()]).toEqual([former, [finding]]);
+    hostsWithoutTls = [];
+    await expect(write()).rejects.toThrow('states no TLS mode');
+    expect(await modeOf(type)).toBe(former);
+  });
+
   it('verifies another host, also when it is written again', async () => {
+    await storeVerified(unstated);
     for (const fields of [unstated, unstated, { allowed_roles: 'a' }]) {
       await engine.update('config/db', fields);
       expect([await modeOf(type), await listed()]).toEqual([verified, []]);
@@ -113,7 +144,7 @@ describe.each([
   });
 
   it('counts a weaker mode as a new way for the stored password', async () => {
-    await engine.update('config/db', unstated);
+    await storeVerified(unstated);
     const before = await stored();
     await engine.update('config/db', weak);
     expect(driverTypeOf(before).leadsElsewhere(settingsOf(before), settingsOf(await stored()))).toBe(true);
@@ -125,8 +156,7 @@ describe.each([
       await engine.update('config/db', fields);
       expect([await modeOf(type), await listed()]).toMatchObject([former, [{ path: 'config/db' }]]);
     }
-    await engine.update('config/db', fieldsOf(type, 'other.test'));
-    expect([await modeOf(type), await listed()]).toEqual([verified, []]);
+    await expect(engine.update('config/db', fieldsOf(type, 'other.test'))).rejects.toThrow('states no TLS mode');
   });
 
   it('is no longer listed once it states one', async () => {
@@ -136,10 +166,58 @@ describe.each([
   });
 });
 
-it('verifies an imported connection whose stated mode is removed', async () => {
+it('needs a mode for an imported connection whose stated mode is removed', async () => {
   await engine.update('import/config/db', fieldsOf('postgresql', 'db.test?sslmode=require'));
-  await engine.update('config/db', fieldsOf('postgresql', 'db.test'));
-  expect(await modeOf('postgresql')).toBe('verify-full');
+  await expect(engine.update('config/db', fieldsOf('postgresql', 'db.test'))).rejects.toThrow('states no TLS mode');
+});
+
+describe('database_hosts_without_tls', () => {
+  beforeEach(() => {
+    hostsWithoutTls = ['DB', '*.svc.test', '10.0.0.0/8', 'fd00::/8'];
+  });
+
+  it.each(['db', 'Db.', 'a.b.svc.test', '10.1.2.3', '[fd00::1]', 'db,localhost,10.0.0.1'])(
+    'covers %s',
+    async (place) => {
+      await engine.update('config/db', fieldsOf('postgresql', place));
+      expect(await modeOf('postgresql')).not.toContain('verify');
+    },
+  );
+
+  it.each(['db.test', 'svc.test', 'xsvc.test', '11.0.0.1', '10.0.0.1.test', 'db,other', 'db?hostaddr=192.0.2.1'])(
+    'does not cover %s',
+    async (place) => {
+      await expect(engine.update('config/db', fieldsOf('postgresql', place))).rejects.toThrow('states no TLS mode');
+    },
+  );
+
+  it.each([
+    ['postgresql', 'db?sslmode=verify-full', {}, 'verify-full'],
+    ['postgresql', 'db?sslrootcert=/ca.pem', {}, 'verify-full'],
+    ['redis', 'db', { ca_cert: CA }, 'rediss:'],
+  ])('leaves TLS to a %s connection to %s that asks for it', async (type, place, more, mode) => {
+    await engine.update('config/db', { ...fieldsOf(type, place), ...more });
+    expect([await modeOf(type), await listed()]).toEqual([mode, []]);
+  });
+
+  it('takes TLS from no stored connection', async () => {
+    await storeVerified(fieldsOf('mysql', 'db'));
+    for (let round = 0; round < 2; round++) await engine.update('config/db', fieldsOf('mysql', 'db'));
+    expect(await modeOf('mysql')).toBe('true');
+  });
+
+  it('covers only the listed members of a replica set', async () => {
+    await engine.update('config/db', fieldsOf('mongodb', 'db'));
+    const settings = settingsOf(await stored());
+    const modeAt = (host: string) => tlsAt(deploymentOf(settings), settings, { host, port: 27_017 });
+    expect([modeAt('10.0.0.2'), modeAt('primary.test')]).toEqual(['off', 'verified']);
+  });
+});
+
+it('only warns when an untested connection of 0.7.0 is written again', async () => {
+  await storeVerified(fieldsOf('mysql', 'db.test'), false);
+  await engine.update('config/db', { allowed_roles: 'a' });
+  expect([await modeOf('mysql'), engine.warnings]).toEqual(['true', [expect.stringContaining('states no TLS mode')]]);
 });
 
 it('verifies a member of a replica set that only a local seed names', async () => {

@@ -11,7 +11,7 @@ const ADDRESSES: Record<string, object> = {
 };
 
 async function warningsOf(type: string, fields: object) {
-  const engine = await openEngine(new DatabaseEngine());
+  const engine = await openEngine(new DatabaseEngine(), { system: { hostsWithoutTls: () => ['db'] } });
   const connection = { plugin_name: `${type}-database-plugin`, verify_connection: false, ...ADDRESSES[type] };
   const response = await engine.update('config/db', { ...connection, ...fields });
   await engine.close();
@@ -30,6 +30,7 @@ describe('connection fields of another database type', () => {
 
   it.each([
     ['mysql', 'port', 3307],
+    ['mysql', 'tls_min_version', 'tls12'],
     ['mysql', 'password_authentication', 'scram-sha-256'],
     ['redis', 'connection_url', 'redis://other'],
     ['redis', 'connect_timeout', '5s'],

@@ -4,7 +4,7 @@ import { DatabaseEngine } from './database.engine.ts';
 
 let engine: OpenEngine;
 beforeEach(async () => {
-  engine = await openEngine(new DatabaseEngine());
+  engine = await openEngine(new DatabaseEngine(), { system: { hostsWithoutTls: () => ['db'] } });
 });
 afterEach(() => engine.close());
 

@@ -1,5 +1,6 @@
 import { needsVerifiedTls } from '@coffer/kernel';
 import type { PluginUser, PluginUserChange } from '@coffer/sdk';
+import { isListedHost } from './listed-host.ts';
 import type { ServerSessions } from './server-sessions.ts';
 
 /** What a driver needs to know of a connection. As it is stored; each driver reads what it knows. */
@@ -29,6 +30,8 @@ export interface ConnectionSettings {
   readonly skipsTlsVerification: boolean;
   /** See `Connection.verifiesTlsByDefault`. Drivers ask `verifiesByDefault`. */
   readonly verifiesTlsByDefault?: boolean | undefined;
+  /** See `Connection.hostsWithoutTls`. It matters where a server names further hosts, as a replica set does. */
+  readonly hostsWithoutTls?: readonly string[] | undefined;
   /** `connect_timeout`; 0: the driver's default. */
   readonly timeoutSeconds?: number;
   /** InfluxDB and SQL Server read it. */
@@ -51,8 +54,16 @@ export interface ConnectionSettings {
 }
 
 /** Whether a connection that states no TLS mode uses verified TLS with this host. */
-export const verifiesByDefault = (settings: Pick<ConnectionSettings, 'verifiesTlsByDefault'>, host: string): boolean =>
-  settings.verifiesTlsByDefault === true && needsVerifiedTls(host);
+export function verifiesByDefault(
+  {
+    verifiesTlsByDefault = false,
+    hostsWithoutTls,
+  }: Pick<ConnectionSettings, 'verifiesTlsByDefault' | 'hostsWithoutTls'>,
+  host: string,
+): boolean {
+  if (!needsVerifiedTls(host)) return false;
+  return hostsWithoutTls ? !isListedHost(host, hostsWithoutTls) : verifiesTlsByDefault;
+}
 
 /** @throws DatabaseFailure `settings` where a way that leads to a Unix socket is not to */
 export function refuseSocket({ refusesSockets = false }: Pick<ConnectionSettings, 'refusesSockets'>): void {

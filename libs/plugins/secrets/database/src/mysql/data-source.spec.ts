@@ -49,7 +49,6 @@ describe('connection strings of MySQL', () => {
     ['a:b@tcp({{username}}.a.test)/', 'must not set the host or port'],
     ['a:b@tcp({{password}})/', 'may be used only as the password'],
     ['a:b@tcp(x)/?tls=maybe', 'tls: expected'],
-    ['a:b@tcp(x)/?allowAllFiles=true', 'could read local files'],
     ['a:b@tcp(x)/?x;y=1', 'invalid parameter name'],
     ['a:b@tcp(x)/?wait_timeout=1;DROP USER root', 'wait_timeout: expected a word, a number or a quoted string'],
     ["a:b@tcp(x)/?sql_mode=(SELECT 'a')", 'sql_mode: expected a word, a number or a quoted string'],

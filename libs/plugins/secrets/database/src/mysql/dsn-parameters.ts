@@ -30,12 +30,12 @@ const FALSE = /^(0|false)$/i;
 type Rule = readonly [names: RegExp, reason: string, harmless?: RegExp];
 
 const REJECTED: readonly Rule[] = [
-  [/^allowAllFiles$/, 'the server could read local files', FALSE],
   [/^allowNativePasswords$/, 'mysql_native_password cannot be turned off', TRUE],
   [/^serverPubKey$/, "the server's key cannot be pinned: use tls_ca"],
 ];
 
 const WITHOUT_EFFECT: readonly Rule[] = [
+  [/^allowAllFiles$/, 'the server may never read local files', FALSE],
   [/^allowOldPasswords$/, 'passwords of MySQL before 4.1 are not supported', FALSE],
   [/^charset$/, 'sessions use utf8mb4', /^utf8mb4(,|$)/],
   [/^collation$/, 'set collation_connection instead'],

@@ -206,10 +206,8 @@ describe('the database engine with MySQL', () => {
   it.each([
     'allowNativePasswords=false',
     'serverPubKey=mine',
-    'allowAllFiles=true',
     'allowCleartextPasswords=true',
     'allowCleartextPasswords=true&tls=preferred',
-    'allowAllFiles=maybe',
     'timeout=-1s',
   ])('rejects %s', async (parameter) => {
     await expect(connect(at(parameter))).rejects.toThrow(`connection_url: ${parameter.replace(/=.*/, '')}: `);
