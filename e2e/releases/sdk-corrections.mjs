@@ -1,6 +1,10 @@
 /** What this build has removed from the SDK of 0.7.0, for `SURFACE_CORRECTIONS`. */
 export const SDK_CORRECTIONS = [
   {
+    reason: 'The error is a ParameterError, a RequestError that also lists its faults.',
+    changes: ['export sdk ignoredProtectionError: ():RequestError removed or retyped'],
+  },
+  {
     reason: 'The members that concern logins moved to AuthMethodType. The changelog has the step.',
     changes: [
       'export plugin Plugin: .type:EngineType<E> removed or retyped',

@@ -1,6 +1,10 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { TestServer } from './test-server.fixture.ts';
 import type { Reply } from './test-server.fixture.ts';
 
+process.env.COFFER_DATABASE_HOSTS_WITHOUT_TLS = 'listed.invalid';
 const server = await TestServer.start();
 afterAll(() => server.stop());
 for (const type of ['kv-v1', 'kv-v2', 'transit', 'pki', 'ssh', 'ldap', 'consul', 'database', 'aws', 'gcp'])
@@ -197,6 +201,7 @@ describe('the error for an ignored limit', () => {
     [USER, { password: 'p', disabled: true }, 'set disabled in identity/entity/id/ID'],
     [USER, { password: 'p', lockout_threshold: 3 }, 'set user_lockout_config in sys/auth/userpass/tune'],
     ['POST database/config/db', { ...POSTGRESQL, sslmode: 'verify-full' }, 'in connection_url'],
+    ['POST pki/config/urls', { issuing_certificates: 'ca.test:8200/v1/pki/ca' }, 'the scheme is missing'],
     ['POST transit/keys/app', { max_uses: 3 }, 'remove it'],
   ])('of %s with %j says: %s', async (line, body, remedy) => {
     expect(await errorsOf(line, body)).toEqual([expect.stringContaining(remedy)]);
@@ -218,7 +223,7 @@ describe('the error for an ignored limit', () => {
     ]);
   });
 
-  // The public scripts in which Vault drops these limits. The engines' own specs have their other rejections.
+  // Public scripts send these, and Vault drops the limit.
   it.each<[string, unknown, string]>([
     ['POST auth/token/roles/new', { ttl: '1h' }, 'did you mean token_ttl?'],
     ['POST auth/token/roles/new', { max_ttl: '1h' }, 'did you mean token_max_ttl?'],
@@ -227,6 +232,40 @@ describe('the error for an ignored limit', () => {
     ['POST auth/userpass/users/carl', { pasword: 'carl' }, 'did you mean password?'],
   ])('still stops %s with %j', async (line, body, error) => {
     expect(await errorsOf(line, body)).toEqual([expect.stringContaining(error)]);
+  });
+});
+
+describe('a public script that is unsafe on Vault', () => {
+  it('cannot admit every user of GitHub Actions', async () => {
+    await server.write('sys/auth/actions', { type: 'jwt' });
+    const bound_issuer = 'https://token.actions.githubusercontent.com';
+    await server.write('auth/actions/config', { jwt_validation_pubkeys: certificate, bound_issuer });
+    const role = { role_type: 'jwt', user_claim: 'sub', bound_audiences: 'a', bound_issuer };
+    expect(await errorsOf('POST auth/actions/role/a', role)).toEqual([expect.stringContaining('would admit anyone')]);
+  });
+
+  it("cannot make a static role of the connection's own user", async () => {
+    const connection_url = 'postgres://{{username}}:{{password}}@127.0.0.1:1/a';
+    const login = { username: 'own', password: 'p', verify_connection: false, allowed_roles: '*' };
+    await server.write('database/config/own', { ...POSTGRESQL, connection_url, ...login });
+    const role = { db_name: 'own', username: 'own', rotation_period: '1h', skip_import_rotation: true };
+    expect(await errorsOf('POST database/static-roles/own', role)).toEqual([expect.stringContaining('connection')]);
+  });
+
+  it('keeps no token of a recreated AppRole, and is told so', async () => {
+    const role = { role_id: 'reset', bind_secret_id: false, token_bound_cidrs: '127.0.0.0/8' };
+    await server.write('auth/approle/role/reset', role);
+    const { client_token: token } = (await server.write('auth/approle/login', { role_id: 'reset' })).auth;
+    expect(warningsOf(await expectSuccess('DELETE auth/approle/role/reset'))).toContain('ends tokens');
+    await server.write('auth/approle/role/reset', role);
+    expect((await send('GET auth/token/lookup-self', undefined, token)).status).toBe(403);
+  });
+
+  it('needs a TLS mode for a database, unless the server lists its host', async () => {
+    const to = (host: string) => ({ ...POSTGRESQL, connection_url: `postgres://${host}/a`, verify_connection: false });
+    const errors = await errorsOf('POST database/config/remote', to('other.invalid'));
+    expect(errors).toEqual([expect.stringContaining('database_hosts_without_tls')]);
+    await expectSuccess('POST database/config/remote', to('listed.invalid'));
   });
 });
 
@@ -302,6 +341,83 @@ describe('a write to an object that would ignore what it asks for', () => {
     ['POST auth/okta/users/copy', { username: 'copy' }],
     ['POST auth/okta/users/Ann@example.com', { username: 'Ann@example.com' }],
   ])('does not include %s with %j', (line, body) => expectSuccess(line, body));
+});
+
+describe('harmless input of public scripts', () => {
+  const authorizations: (string | undefined)[] = [];
+  const outside = createServer(({ headers }, response) => {
+    authorizations.push(headers.authorization);
+    response.end('{"AccessorID":"a","SecretID":"s"}');
+  });
+  const address = (): string => `127.0.0.1:${String((outside.address() as AddressInfo).port)}`;
+  beforeAll(() => once(outside.listen(0, '127.0.0.1'), 'listening'));
+  afterAll(() => outside.close().closeAllConnections());
+
+  it('gives tokens a path suffix with slashes, by which they are revoked', async () => {
+    await server.write('auth/token/roles/node', { path_suffix: 'eu/worker/', allowed_policies: 'default' });
+    const { client_token: token } = (await server.write('auth/token/create/node')).auth;
+    expect((await server.write('auth/token/lookup', { token })).data.path).toBe('auth/token/create/node/eu/worker');
+    await server.write('sys/leases/revoke-prefix/auth/token/create/node/eu/worker');
+    expect((await send('GET auth/token/lookup-self', undefined, token)).status).toBe(403);
+  });
+
+  it('compares only the sent fields with an existing transit key', async () => {
+    await server.write('transit/keys/jwt', { type: 'ed25519' });
+    expect((await server.write('transit/keys/jwt')).data.type).toBe('ed25519');
+    expect(await errorsOf('POST transit/keys/jwt', { type: 'aes256-gcm96' })).toEqual([
+      expect.stringContaining('type'),
+    ]);
+    expect(await errorsOf('POST transit/keys/jwt', { exportable: true })).toEqual([
+      expect.stringContaining('exportable'),
+    ]);
+  });
+
+  it("finds a namespace's token that ends with a newline", async () => {
+    const { client_token: token, accessor } = (await server.write('team/auth/token/create', { policies: 'a' })).auth;
+    expect((await server.write('auth/token/lookup', { token: `${token}\n` })).data.accessor).toBe(accessor);
+  });
+
+  it('leaves the newline of a password', async () => {
+    await server.write('auth/userpass/users/lines', { password: 'p\n' });
+    const login = async (password: string) => (await send('POST auth/userpass/login/lines', { password })).status;
+    expect([await login('p'), await login('p\n')]).toEqual([400, 200]);
+  });
+
+  it('lets no newline past a denied value', async () => {
+    const policy = 'path "auth/approle/*" { capabilities = ["update"] denied_parameters = { role_id = ["x"] } }';
+    await server.write('sys/policies/acl/ids', { policy });
+    await server.write('auth/approle/role/ids', { token_ttl: '1h' });
+    const { client_token: token } = (await server.write('auth/token/create', { policies: 'ids' })).auth;
+    const write = async (id: string) =>
+      (await send('POST auth/approle/role/ids/role-id', { role_id: id }, token)).status;
+    expect([await write('x\n'), await write('y\n')]).toEqual([403, 204]);
+    expect((await read('auth/approle/role/ids/role-id')).role_id).toBe('y');
+  });
+
+  it('sends a reviewer token without its newline', async () => {
+    const kubernetes_host = `http://${address()}`;
+    await server.write('auth/kubernetes/config', {
+      kubernetes_host,
+      token_reviewer_jwt: 'a.b.c\n',
+      disable_local_ca_jwt: true,
+    });
+    await send('POST auth/kubernetes/check');
+    expect(authorizations).toContain('Bearer a.b.c');
+  });
+
+  it('shortens a lease to the ttl of its read, and never extends it', async () => {
+    await server.write('consul/config/access', { address: address(), token: 't' });
+    await server.write('consul/roles/brief', { consul_policies: 'a', ttl: '1h' });
+    const leaseOf = async (ttl: string): Promise<unknown> => {
+      const reply = await expectSuccess(`GET consul/creds/brief?ttl=${ttl}`);
+      return [(JSON.parse(reply.text) as { readonly lease_duration: number }).lease_duration, warningsOf(reply)];
+    };
+    expect([await leaseOf('5m'), await leaseOf('1h'), await leaseOf('2h')]).toEqual([
+      [300, ''],
+      [3600, ''],
+      [3600, expect.stringContaining('can only shorten')],
+    ]);
+  });
 });
 
 describe('other ignored input', () => {

@@ -2,7 +2,7 @@ import { readdir, stat, utimes } from 'node:fs/promises';
 import { join } from 'node:path';
 
 /** Files of LevelDB that hold data. */
-const DATA_FILE = /\.(?:log|ldb)$/;
+const DATA_FILE = /^\d+\.(?:log|ldb)$/;
 
 /**
  * When a server last wrote to a storage folder, as the times of its files have it.

@@ -38,6 +38,7 @@ const fields = {
   written: field.string('Has no case, and is shown as sent.', { spelling: 'folded', asWritten: true }),
   file: field.string('Is a JSON object.', { jsonText: true }),
   compared: field.string('Is never read as a key.', { onlyCompared: true }),
+  api_token: field.string('Is named like a token.'),
   few: field.strings('Has few items.', { itemsMax: 2 }),
   until: field.time('May be empty.', { clearable: true }),
   since: field.time('May not be empty.'),
@@ -152,6 +153,10 @@ const PROBES: Readonly<Record<keyof FieldOptions<unknown>, () => Promise<void>>>
   async protection() {
     const statusOf = async (query: string) => (await node.ask('POST', `probe/fields?${query}`, {})).status;
     expect([await statusOf('fence=x'), await statusOf('plain=x')]).toEqual([400, 200]);
+  },
+  async oneLine() {
+    const sent = { api_token: 'a\r\n', secret: 'b\n' };
+    expect((await node.ask('POST', 'probe/fields', sent)).body.data).toMatchObject({ api_token: 'a', secret: 'b\n' });
   },
   async knownOptions() {
     expect((await node.ask('POST', 'probe/fields', { max_age: 5 })).body.errors).toEqual([

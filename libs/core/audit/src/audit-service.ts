@@ -280,7 +280,7 @@ export class AuditService implements AuditBroker, AuditLogs {
     options: Readonly<Record<string, string>>,
   ): Promise<readonly string[]> {
     const clean = asFolder(path);
-    const warnings = await checkOptions(options, (await this.#deps.plugins.auditDevice(type))?.options);
+    const warnings = new Set(await checkOptions(options, (await this.#deps.plugins.auditDevice(type))?.options));
     const salt = Buffer.from(this.#deps.random.bytes(32)).toString('base64');
     const record: AuditDeviceRecord = {
       path: clean,
@@ -297,7 +297,7 @@ export class AuditService implements AuditBroker, AuditLogs {
         throw badRequest('path already in use');
       const fallback = isFallback(record) && this.list().find(isFallback);
       if (fallback) throw badRequest(`option "fallback": ${fallback.path} is already the fallback device`);
-      const device = await this.#deviceOf(record, 'new');
+      const device = await this.#deviceOf(record, 'new', (text) => void warnings.add(text));
       try {
         await device.open();
         await this.#deps.transactor.run(async (tx) => {
@@ -311,7 +311,7 @@ export class AuditService implements AuditBroker, AuditLogs {
       }
       this.#devices.set(clean, device);
     });
-    return record.routed ? [...warnings, ...this.warnings] : warnings;
+    return [...warnings, ...(record.routed ? this.warnings : [])];
   }
 
   async disable(path: string): Promise<void> {
@@ -455,7 +455,11 @@ export class AuditService implements AuditBroker, AuditLogs {
     return new Map([...alone, ...wanted]);
   }
 
-  async #deviceOf(record: AuditDeviceRecord, standing: AuditDeviceContext['standing']): Promise<OpenDevice> {
+  async #deviceOf(
+    record: AuditDeviceRecord,
+    standing: AuditDeviceContext['standing'],
+    warn?: AuditDeviceContext['warn'],
+  ): Promise<OpenDevice> {
     const { version, clock, log, meter, random } = this.#deps;
     return new OpenDevice({
       record,
@@ -467,7 +471,7 @@ export class AuditService implements AuditBroker, AuditLogs {
       random,
       chainKey: () => this.#chainKeys.at(-1) as ChainKey,
       chainBegan: () => void this.#registration.update(),
-      open: () => this.#openType(record, standing),
+      open: () => this.#openType(record, standing, warn),
       failed: () => {
         if (!this.works) log.error('all audit devices are failing: this node rejects requests that must be audited');
         this.#retryLater();
@@ -478,11 +482,12 @@ export class AuditService implements AuditBroker, AuditLogs {
   async #openType(
     { type: name, options }: AuditDeviceRecord,
     standing: AuditDeviceContext['standing'],
+    warn: AuditDeviceContext['warn'],
   ): Promise<AuditDevice> {
     const { plugins, clock, log, logFolders, reservedFolders } = this.#deps;
     const type = await plugins.auditDevice(name);
     if (!type) throw badRequest(`unknown backend type: "${name}"`);
-    return type.open(options, { clock, log: log.named(name), logFolders, reservedFolders, standing });
+    return type.open(options, { clock, log: log.named(name), logFolders, reservedFolders, standing, warn });
   }
 
   /** While a device does not work: another try, after ever longer waits. */

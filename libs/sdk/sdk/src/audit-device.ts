@@ -14,13 +14,15 @@ export interface AuditDeviceContext {
   readonly log: Log;
   /** Absolute folders. A file that a request names must lie below one of them (`audit_log_folders`). */
   readonly logFolders: readonly string[];
-  /** The server's own directories: no such file may lie in one, whatever `logFolders` says. */
+  /** The server's own directories: they restrict such files further, whatever `logFolders` says. */
   readonly reservedFolders?: readonly ReservedFolder[] | undefined;
   /**
    * `new`: a request enables the device now. `kept`: it was judged when it was enabled. `older`: it was enabled before
    * there were rules of where files may lie. The last two go on where they break today's rules, with a warning.
    */
   readonly standing: 'new' | 'kept' | 'older';
+  /** Adds a warning to the response of the request that enables the device. */
+  readonly warn?: ((text: string) => void) | undefined;
 }
 
 /** A directory of the server's own. */

@@ -48,6 +48,7 @@ export * from './fields/coerce.ts';
 export { DEFAULT_PORTS, canonicalHostName, canonicalUrl } from './fields/host-names.ts';
 export { isLeftOut, unknownParameters } from './fields/unused-input.ts';
 export * from './fields/unknown-members.ts';
+export { withoutFinalNewline } from './fields/one-line-fields.ts';
 export * from './fields/parameter-error.ts';
 export * from './fields/requested-ttl.ts';
 export { protectionOf } from './fields/protections.ts';

@@ -2,7 +2,7 @@ import { namespaceIdOf } from '@coffer/core-records';
 import { isWithin } from '@coffer/core-router';
 import type { TokenEntry } from '@coffer/core-api';
 import { Secret } from '@coffer/kernel';
-import { ROOT_NAMESPACE } from '@coffer/sdk';
+import { ROOT_NAMESPACE, withoutFinalNewline } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import type { Transaction } from '@coffer/storage';
 import type { CoreServices } from '../node-status.ts';
@@ -16,7 +16,8 @@ export function namedId({ path, route, request }: LocatedRun): string | undefine
   return text(request.data[ID_FIELDS[path.namespaceOf]]) ?? Object.values(route.captures)[0];
 }
 
-const text = (value: unknown): string | undefined => (typeof value === 'string' && value !== '' ? value : undefined);
+const text = (value: unknown): string | undefined =>
+  typeof value === 'string' && value !== '' ? withoutFinalNewline(value) : undefined;
 
 /**
  * As in Vault, a token or lease may be named in any namespace above its own: its id tells where it is, and there the

@@ -1,5 +1,5 @@
 import { Secret } from '@coffer/kernel';
-import { ROOT_NAMESPACE, RequestError, badRequest } from '@coffer/sdk';
+import { ROOT_NAMESPACE, RequestError, badRequest, withoutFinalNewline } from '@coffer/sdk';
 import type { ReplicationGate } from '../node-status.ts';
 import type { CallerRun, UnsealedRun } from '../run.ts';
 import { isRead } from '../runs-where.ts';
@@ -39,7 +39,8 @@ export function restrictSecondary(run: UnsealedRun, { node }: StageContext): voi
     throw badRequest('a DR secondary cannot wrap responses');
   run.onSecondary = gate;
   const { dr_operation_token: token, ...data } = request.data;
-  if (typeof token === 'string' && token !== '') run.request = { ...request, data, token: new Secret(token) };
+  if (typeof token === 'string' && token !== '')
+    run.request = { ...request, data, token: new Secret(withoutFinalNewline(token)) };
 }
 
 /**

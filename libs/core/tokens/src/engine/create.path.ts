@@ -259,7 +259,9 @@ async function newToken(deps: TokenEngineDeps, asked: TokenRequest): Promise<New
   const boundCidrs = commonCidrs(role?.parameters.boundCidrs ?? [], parent.boundCidrs);
   if (!boundCidrs)
     throw badRequest("the role's token_bound_cidrs do not overlap the CIDRs that the calling token is bound to");
-  const suffix = role && role.pathSuffix !== '' ? `/${role.pathSuffix}` : '';
+  // No request could name a path with an empty or a dot segment, to revoke it.
+  const segments = (role?.pathSuffix ?? '').split('/').filter((segment) => segment !== '' && segment !== '.');
+  const suffix = segments.map((segment) => `/${segment}`).join('');
   return {
     namespace,
     ...(orphan ? { creator: parent.saltedId } : { parent }),

@@ -84,12 +84,15 @@ const NEW_ROLE: TokenRole = {
   legacyExplicitMaxTtlSeconds: 0,
 };
 
-const PATH_SUFFIX = /^\w[\w-.]+\w$/;
+/** As in Vault, a part of the suffix must match, so that it may have slashes. */
+const PATH_SUFFIX = /\w(\w|[.-]+)\w/;
 
 function apply(sent: RoleFields, before: TokenRole): TokenRole {
   const pathSuffix = sent.path_suffix ?? before.pathSuffix;
-  if (pathSuffix !== '' && (!PATH_SUFFIX.test(pathSuffix) || pathSuffix.includes('..'))) {
-    throw badRequest('given role path suffix contains invalid characters; must match \\w[\\w-.]+\\w');
+  if (pathSuffix !== '' && (!PATH_SUFFIX.test(pathSuffix) || /\.\.|\p{Cc}/u.test(pathSuffix))) {
+    throw badRequest(
+      'given role path suffix contains invalid characters; a part must match \\w[\\w-.]+\\w, without ".."',
+    );
   }
   const legacy = {
     ...sent,

@@ -6,7 +6,7 @@ import { FileDevice, parseFileOptions } from './file-device.ts';
 @AuditDevice()
 export class FileAudit implements AuditDeviceType {
   /**
-   * `file_path` (or `path`): a log file outside the server's own directories, "stdout", "stderr" or "discard". `mode`:
+   * `file_path` (or `path`): a log file where `placeOf` allows it, "stdout", "stderr" or "discard". `mode`:
    * permissions, in octal. `rotate_bytes`, `rotate_duration`: when the file is moved aside.
    */
   readonly options = ['file_path', 'path', 'mode', 'rotate_bytes', 'rotate_duration'];

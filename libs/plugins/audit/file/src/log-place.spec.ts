@@ -124,10 +124,10 @@ describe("the server's own directories", () => {
   });
 
   it.each([
-    ['data-link/audit.log', 'data'],
+    ['data-link/restore/audit.log', 'data'],
     ['other/new/audit.log', 'data'],
-    ['logs/app/detour/audit.log', 'data'],
-    ['logs/app/../../other/audit.log', 'data'],
+    ['logs/app/detour/raft/audit.log', 'data'],
+    ['logs/app/../../other/raft/audit.log', 'data'],
     ['plugins/audit.log', 'plugin'],
     ['logs/audit.log', 'configuration'],
   ])('take no %s, with or without audit_log_folders', async (name, purpose) => {
@@ -135,13 +135,23 @@ describe("the server's own directories", () => {
       await expect(placeOf(at(name), anywhere('new', folders))).rejects.toThrow(`server's ${purpose} directory`);
   });
 
+  it.each(['other/vault_audit.log', 'other/logs/audit.log'])('leave %s, and warn of the shared disk', async (name) => {
+    const told: string[] = [];
+    await expect(placeOf(at(name), { ...anywhere('new'), warn: (text) => told.push(text) })).resolves.toBe(at(name));
+    expect(told).toEqual([expect.stringContaining('fills the disk')]);
+  });
+
+  it.each(['000003.log', 'version.json', 'LOG'])("leave no name of the database's files: %s", async (name) => {
+    await expect(placeOf(at(`other/${name}`), anywhere('new'))).rejects.toThrow('expected a file name');
+  });
+
   it('keep a device that was enabled there before, with a warning', async () => {
-    await expect(placeOf(at('other/audit.log'), anywhere('kept'))).resolves.toBe(at('other/audit.log'));
+    await expect(placeOf(at('other/new/audit.log'), anywhere('kept'))).resolves.toBe(at('other/new/audit.log'));
     expect(warnings).toHaveLength(1);
   });
 
   it('take no device whose directory has become a link into them', async () => {
-    await expect(placeOf(at('logs/app/detour/audit.log'), anywhere('kept'))).rejects.toThrow('data directory');
+    await expect(placeOf(at('logs/app/detour/raft/audit.log'), anywhere('kept'))).rejects.toThrow('data directory');
   });
 });
 

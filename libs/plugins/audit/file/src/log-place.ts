@@ -18,6 +18,11 @@ const LOG_NAME =
   /^(?!\d+\.log\b)[a-z\d][\w.@+:-]*\.(?:log|jsonl|(?:json|txt)(?<=(?:audit|vault|coffer).*))(?:[.-]\d[\d.:T_-]*)?$/i;
 /** Folders of settings, and those whose files are all read and run: `.ssh`, `profile.d`, `cron.d`. */
 const SETTINGS_FOLDER = /^\.|\.d$/i;
+/** The server empties directories of its own in the data directory. None of them has such a name. */
+const LOG_FOLDER = /audit|logs?$/i;
+const SHARED_DISK =
+  "the audit file is in the server's data directory: if it fills the disk, the node stops storing data. " +
+  'Rotate and remove old files, or use another disk';
 
 /**
  * Where the lines of a device go: a path without links, whose folder may be missing. Who may enable a device names a
@@ -26,7 +31,7 @@ const SETTINGS_FOLDER = /^\.|\.d$/i;
  * @throws RequestError where the file must not lie; NodeJS.ErrnoException where that cannot be found out
  */
 export async function placeOf(path: string, context: AuditDeviceContext): Promise<string> {
-  const { logFolders, reservedFolders = [], standing, log } = context;
+  const { logFolders, reservedFolders = [], standing, log, warn } = context;
   const asked = resolve(path);
   const folders = [...new Set(await Promise.all(logFolders.map(withoutLinks)))];
   const reserved = await Promise.all(
@@ -40,7 +45,10 @@ export async function placeOf(path: string, context: AuditDeviceContext): Promis
     throw badRequest(`file_path "${path}" is a symbolic link: use the path of its target`);
   const real = isLink ? await realpath(place) : place;
   const offence = offenceOf(real, folders, reserved);
-  if (offence === undefined) return real;
+  if (offence === undefined) {
+    if (reserved.some((folder) => folder.purpose === 'data' && namesBelow(folder.path, real))) warn?.(SHARED_DISK);
+    return real;
+  }
   // A device that was judged good leads elsewhere now: somebody changed a folder on the way into a link.
   const wasGood = offenceOf(asked, logFolders, [...reservedFolders, ...reserved]) === undefined;
   if (standing === 'kept' && wasGood) refuse(path, offence);
@@ -64,13 +72,22 @@ async function leadsOn(place: string): Promise<boolean> {
   }
 }
 
+/** `LOG_NAME` excludes the names of the database's files, so the data directory itself is free. */
+function isReserved(place: string, { path, purpose, isShallow }: ReservedFolder): boolean {
+  const [first = '', ...below] = namesBelow(path, place) ?? [];
+  if (purpose === 'data') return below.length > 0 && !LOG_FOLDER.test(first);
+  return first !== '' && (!isShallow || below.length === 0);
+}
+
 /** What is wrong with the place of a file, for the operator; undefined: nothing. */
 function offenceOf(place: string, folders: readonly string[], reserved: readonly ReservedFolder[]): string | undefined {
   if (folders.length === 0) return 'audit_log_folders in the server configuration lists no directory';
   const inside = folders.flatMap((folder) => [namesBelow(folder, place) ?? []]).filter(({ length }) => length > 0);
   if (inside.length === 0)
     return `expected a file under ${folders.join(' or ')}; set audit_log_folders in the server configuration to allow other directories`;
-  const own = reserved.find(({ path, isShallow }) => (isShallow ? dirname(place) === path : namesBelow(path, place)));
+  const own = reserved.find((folder) => isReserved(place, folder));
+  if (own?.purpose === 'data')
+    return "expected a file directly in the server's data directory, in its subdirectory audit or logs, or outside it";
   if (own) return `expected a file outside the server's ${own.purpose} directory`;
   const isFine = inside.some((names) => !names.slice(0, -1).some((name) => SETTINGS_FOLDER.test(name)));
   if (!isFine) return 'expected no directory in the path that begins with a dot or ends with ".d"';

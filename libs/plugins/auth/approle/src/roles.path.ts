@@ -174,7 +174,7 @@ export const rolePath = definePath('role/:role_name', {
     },
   },
   delete: {
-    summary: 'Delete a role with its secret IDs',
+    summary: 'Delete a role with its secret IDs, and end its tokens',
     response: returns.empty,
     handler: async (engine: AppRole, fields, { view }): Promise<undefined> => {
       try {

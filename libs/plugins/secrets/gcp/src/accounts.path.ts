@@ -7,6 +7,9 @@ import { KINDS, accounts, nounOf, requireAccount } from './account.ts';
 import type { Account, Kind } from './account.ts';
 import type { Gcp } from './gcp.ts';
 
+/** The scope that limits nothing. */
+const ALL_APIS = 'https://www.googleapis.com/auth/cloud-platform';
+
 const { project, service_account_email, secret_type, bindings, ttl, ...common } = accountFields;
 const FIELDS = {
   roleset: { ...common, project, secret_type, bindings },
@@ -60,8 +63,11 @@ const accountPath = (kind: Kind): PathDeclaration<Gcp> =>
       handler: async (gcp: Gcp, sent: AccountValues, context) => {
         const before = await accounts(kind).get(context.view, sent.name);
         const wanted = applyAccountFields(kind, sent, before);
-        if (sent.token_scopes?.length && wanted.scopes.length === 0)
-          throw badRequest('token_scopes limits only access tokens: remove it, or set secret_type to access_token');
+        if (sent.token_scopes?.length && wanted.scopes.length === 0) {
+          if (!sent.token_scopes.includes(ALL_APIS))
+            throw badRequest('token_scopes limits only access tokens: set secret_type to access_token, or remove it');
+          context.warn('token_scopes has no effect: a key has all permissions of its service account');
+        }
         return writeAccount(gcp, context, { kind, name: sent.name, before }, wanted);
       },
     },

@@ -240,6 +240,11 @@ describe('keys', () => {
   it('renews no key after the bindings or the account have changed', async () => {
     await expect(engine.update('roleset/r', { ...ROLESET, ...KEYS })).rejects.toThrow('token_scopes limits only');
     await engine.update('roleset/r', { ...ROLESET, ...KEYS, token_scopes: [] });
+    await engine.update('roleset/r', {
+      ...ROLESET,
+      ...KEYS,
+      token_scopes: 'https://www.googleapis.com/auth/cloud-platform',
+    });
     const keys = [await newKey(), await engine.read('key/r')];
     await google.bindApp('a', VIEWER);
     await engine.update('roleset/r/rotate');

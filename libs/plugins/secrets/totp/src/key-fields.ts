@@ -64,7 +64,7 @@ export function urlOf({ url }: SentKey): OtpauthKey | undefined {
 
 /** A secret that was brought along. Services show it in groups. @throws RequestError `bad-request` */
 export function secretOf(text: string | undefined): string {
-  const key = (text ?? '').replaceAll(' ', '');
+  const key = (text ?? '').replace(/[ \r\n]/g, '');
   if (key === '') throw badRequest('the key value is required');
   if (!decodeBase32(key)?.length)
     throw badRequest('invalid key value: expected base32 (letters, and digits from 2 to 7)');

@@ -17,6 +17,7 @@ import {
 } from '@coffer/kernel';
 import { parseNestedJson } from '../paths/nested-json.ts';
 import { foldName, spell } from '../paths/spelling.ts';
+import { withoutFinalNewline } from './one-line-fields.ts';
 import { ParameterError, parameterFault } from './parameter-error.ts';
 import type { ParameterFault } from './parameter-error.ts';
 import { isLeftOut, unusedInput } from './unused-input.ts';
@@ -171,8 +172,10 @@ function typedValue(name: string, declared: Field<unknown>, sent: unknown): unkn
   switch (declared.kind) {
     // As it was sent: a password may look like a number that JavaScript cannot hold.
     case 'string':
-    case 'name':
-      return asText(name, sentText(sent));
+    case 'name': {
+      const text = asText(name, sentText(sent));
+      return declared.oneLine ? withoutFinalNewline(text) : text;
+    }
     case 'lower-case-string':
       return asLowerCase(name, declared, asText(name, sentText(sent)));
     case 'int':

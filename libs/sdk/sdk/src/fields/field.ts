@@ -141,6 +141,11 @@ export interface FieldOptions<D> {
   readonly jsonText?: boolean;
   /** The handler only compares or hashes the text, and reads no key from it. So the check of PEM does not apply. */
   readonly onlyCompared?: boolean;
+  /**
+   * Of a string: the handler and policies get it without the newline that a file ends with. `definePath` sets it for
+   * names of tokens, keys and IDs. Never declare it for a password, whose newline may be meant.
+   */
+  readonly oneLine?: boolean;
   /** How many texts a list may have; 10,000 if left out. */
   readonly itemsMax?: number;
   /** Of a time: an empty text stands for 0, which is no time. Otherwise it is rejected. */

@@ -62,8 +62,13 @@ export function unknownProtections(
 }
 
 /** Rejects what `unknownProtections` finds. @throws ParameterError */
-export function rejectUnknownProtections(...options: Parameters<typeof unknownProtections>): void {
-  const faults = unknownProtections(...options);
+export function rejectUnknownProtections(
+  where: string,
+  sent: JsonObject,
+  known: Iterable<string> | Fields,
+  remedyElsewhere?: (name: string) => string | undefined,
+): void {
+  const faults = unknownProtections(where, sent, known, remedyElsewhere);
   if (faults.length > 0) throw protectionError(faults);
 }
 

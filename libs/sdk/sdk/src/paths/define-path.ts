@@ -1,5 +1,6 @@
 import { assert } from '@coffer/kernel';
 import type { Fields } from '../fields/field.ts';
+import { withOneLineFields } from '../fields/one-line-fields.ts';
 import type { DeclaredOperation, OperationDeclaration, PathDeclaration, PathSpec, TypedOperation } from './path.ts';
 import type { Operation } from '../request.ts';
 import type { AnyData } from '../responses/returns.ts';
@@ -63,6 +64,7 @@ export function definePath<E, const F extends Fields>(pattern: string, spec: Pat
   return Object.freeze({
     ...Object.fromEntries(members),
     pattern,
+    fields: withOneLineFields(pattern, spec.fields),
     operations: Object.freeze(operations),
   }) as PathDeclaration<E>;
 }

@@ -60,13 +60,14 @@ const WRAP_TTL_IN_HEADER: ParameterFault = {
  *
  * @param captures the parameters of the path
  * @param isPlugin with `arbitraryFields`, it may take undeclared parameters in any operation, not only in writes
+ * @param mount without it, no remedy names another path
  */
 export function ignoredProtectionError(
   path: PathDeclaration,
   captures: Readonly<Record<string, string>>,
   { operation, data, ignored }: Pick<Request, 'operation' | 'data' | 'ignored'>,
   isPlugin: boolean,
-  mount: RoutedMount,
+  mount: RoutedMount = { prefix: '', paths: [path] },
 ): ParameterError | undefined {
   if (!ignored && isBlank(data)) return undefined;
   const declared = path.operations[operation === 'create' ? 'update' : operation];

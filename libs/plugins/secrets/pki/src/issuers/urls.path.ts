@@ -1,6 +1,6 @@
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { Pki } from '../pki.ts';
-import { NO_URLS, checkUrls, clusterConfig, isUrl, unfilledTemplates, urlsConfig } from './urls.ts';
+import { NO_URLS, checkUrls, clusterConfig, isUrl, unfilledTemplates, urlFault, urlsConfig } from './urls.ts';
 import { clusterResponse, urlsResponse } from '../responses.ts';
 
 /** Also of issuers, which may have their own. */
@@ -59,7 +59,8 @@ export const clusterPath = definePath('config/cluster', {
       const before = (await clusterConfig.get(view)) ?? { path: '', aia_path: '' };
       const after = { path: sent.path ?? before.path, aia_path: sent.aia_path ?? before.aia_path };
       for (const [name, text] of Object.entries(after))
-        if (text !== '' && !isUrl(text)) throw badRequest(`invalid, non-URL ${name} given to cluster: ${text}`);
+        if (text !== '' && !isUrl(text))
+          throw badRequest(`invalid, non-URL ${name} given to cluster: ${text}: ${urlFault(text)}`);
       clusterConfig.put(view, after);
       return { data: after };
     },

@@ -36,16 +36,26 @@ export const URL_LISTS = [
 export const isUrl = (text: string): boolean =>
   /^[a-z]+:\/\/[^\s/]/i.test(text) && parseUrl(text) !== undefined && !/[^ -~]|[{}]| $/.test(text);
 
-/** @throws RequestError for what is no address */
+/** What is wrong with a text that is no URL, and how to correct it. */
+export function urlFault(text: string): string {
+  if (/[{}]/.test(text)) return 'it has a template that is unknown, or not enabled';
+  if (!/^[a-z]+:\/\//i.test(text)) return 'the scheme is missing: begin it with http:// or https://';
+  return /[^ -~]| $/.test(text) ? 'it has a character that must be percent-encoded' : 'expected a valid host and port';
+}
+
+/** @throws RequestError that names each text that is no address */
 export function checkUrls(urls: Urls): void {
+  const problems: string[] = [];
   for (const name of URL_LISTS)
     for (const url of urls[name]) {
       const filled = urls.enable_templating
         ? url.replace(/\{\{(cluster_path|cluster_aia_path|issuer_id)\}\}/g, 'http://a')
         : url;
-      if (!isUrl(filled.replace(/(.)http:\/\/a/g, '$1a')))
-        throw badRequest(`invalid URL found in Authority Information Access (AIA) parameter ${name}: ${url}`);
+      const text = filled.replace(/(.)http:\/\/a/g, '$1a');
+      const problem = `invalid URL found in Authority Information Access (AIA) parameter ${name}: ${url}`;
+      if (!isUrl(text)) problems.push(`${problem}: ${urlFault(text)}`);
     }
+  if (problems.length > 0) throw badRequest(problems.join('; '));
 }
 
 /** As they were written: templates are not filled. */

@@ -1,4 +1,13 @@
-import { badRequest, definePath, field, listPath, managedKeyFields, rejectManagedKey, returns } from '@coffer/sdk';
+import {
+  badRequest,
+  definePath,
+  field,
+  isBlank,
+  listPath,
+  managedKeyFields,
+  rejectManagedKey,
+  returns,
+} from '@coffer/sdk';
 import type { ManagedKeySelector } from '@coffer/sdk';
 import { decodeBase64 } from '@coffer/byte-tools';
 import { rotation } from './auto-rotation.ts';
@@ -19,6 +28,17 @@ export const parameterSetField = field.string(
 
 const NO_HYBRID = { noEffect: 'hybrid keys are not supported' };
 
+/** The settings of a key, by the fields that send them. */
+const SETTING_NAMES: Readonly<Record<string, keyof KeyWish>> = {
+  parameter_set: 'parameterSet',
+  key_size: 'hmacKeyBytes',
+  derived: 'isDerived',
+  convergent_encryption: 'isConvergent',
+  exportable: 'isExportable',
+  allow_plaintext_backup: 'allowsPlaintextBackup',
+  auto_rotate_period: 'autoRotateSeconds',
+};
+
 export const keysPath = listPath('keys', keys, 'Lists the keys.', 'The keys');
 
 /**
@@ -32,11 +52,16 @@ function checkSameKey(name: string, key: Key, wish: KeyWish, selector: ManagedKe
     throw badRequest(
       `key ${name} already exists with another type than ${wish.type}: choose another name, or send type=${key.type}`,
     );
-  if (Object.entries(wish).some(([setting, value]) => Boolean(value) && value !== key[setting as keyof KeyWish]))
+  const differing = Object.entries(SETTING_NAMES)
+    .filter(([, setting]) => Boolean(wish[setting]) && wish[setting] !== key[setting])
+    .map(([sentName]) => sentName);
+  if (differing.length > 0)
     throw badRequest(
-      `key ${name} already exists with other settings: choose another name, or write keys/${name}/config`,
+      `key ${name} already exists with other settings (${differing.join(', ')}): ` +
+        `choose another name, or write keys/${name}/config`,
     );
-  if (key.type === MANAGED_KEY && !usesManagedKey(key, selector))
+  const namesManagedKey = Boolean(selector.managed_key_name) || Boolean(selector.managed_key_id);
+  if (key.type === MANAGED_KEY && namesManagedKey && !usesManagedKey(key, selector))
     throw badRequest(
       `key ${name} already exists, and does not use the managed key in managed_key_name or managed_key_id: choose another name, or send that field to keys/${name}/rotate`,
     );
@@ -81,11 +106,15 @@ export const keyPath = definePath('keys/:name', {
     summary: 'Create a key; an existing key is left unchanged',
     effect: 'ordinary',
     response: keyResponse,
-    handler: async ({ mount }: Transit, sent, { view, offLoop, nowMs, warn }) => {
+    handler: async ({ mount }: Transit, sent, { view, offLoop, nowMs, warn, request }) => {
       const { name } = sent;
+      const before = await keys.get(view, name);
+      // Only what the request sends is compared with an existing key.
+      const type = before && isBlank(request.data.type) ? before.type : sent.type;
+      const parameterSet = sent.parameter_set ?? (type === before?.type ? before.parameterSet : undefined);
       const wish = {
-        type: sent.type,
-        ...(sent.parameter_set === undefined ? {} : { parameterSet: sent.parameter_set }),
+        type,
+        ...(parameterSet === undefined ? {} : { parameterSet }),
         hmacKeyBytes: sent.key_size,
         isDerived: sent.derived,
         isConvergent: sent.convergent_encryption,
@@ -99,7 +128,6 @@ export const keyPath = definePath('keys/:name', {
         checkWish(wish);
         await rejectManagedKey(mount.system, sent, MANAGED_TYPE, warn);
       }
-      const before = await keys.get(view, name);
       if (before) {
         checkSameKey(name, before, wish, sent);
         return { data: await describeKey(name, before) };
