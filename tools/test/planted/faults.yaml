@@ -1605,6 +1605,42 @@ ignored-limit-always-excused:
     file: apps/server/src/access/ignored-protections.spec.ts
     name: 'is not a stricter one: POST auth/ci/role/b with {"role_type":"jwt","user_claim":"sub","bound_subject":"a","bound_issuer":"https://127.0.0.1:1"}'
 
+one-listed-host-exempts-all:
+  kind: access
+  file: libs/plugins/secrets/database/src/tls-default.ts
+  find: 'hosts.every((host) => isListedHost'
+  replace: 'hosts.some((host) => isListedHost'
+  test:
+    file: libs/plugins/secrets/database/src/tls-default.spec.ts
+    name: 'does not cover db,other'
+
+listed-host-loses-stored-tls:
+  kind: access
+  file: libs/plugins/secrets/database/src/tls-default.ts
+  find: 'isListed && !staysVerified'
+  replace: 'isListed'
+  test:
+    file: libs/plugins/secrets/database/src/tls-default.spec.ts
+    name: 'takes TLS from no stored connection'
+
+unlisted-member-without-tls:
+  kind: access
+  file: libs/plugins/secrets/database/src/driver/database-driver.ts
+  find: '!isListedHost(host, hostsWithoutTls)'
+  replace: 'false'
+  test:
+    file: libs/plugins/secrets/database/src/tls-default.spec.ts
+    name: 'covers only the listed members of a replica set'
+
+newline-passes-denied-value:
+  kind: access
+  file: libs/sdk/sdk/src/fields/coerce.ts
+  find: 'declared.oneLine ? withoutFinalNewline'
+  replace: 'name && declared.oneLine ? withoutFinalNewline'
+  test:
+    file: apps/server/src/access/ignored-protections.spec.ts
+    name: 'lets no newline past a denied value'
+
 folded-copy-of-path-rejected:
   kind: fix
   file: libs/sdk/sdk/src/paths/ignored-protections.ts
