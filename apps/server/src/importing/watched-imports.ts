@@ -10,7 +10,7 @@ import type {
 } from '@coffer/core-system';
 import { isWindows, wipe } from '@coffer/kernel';
 import type { Clock, Secret } from '@coffer/kernel';
-import { RequestError, badRequest } from '@coffer/sdk';
+import { RequestError, badRequest, invalidField } from '@coffer/sdk';
 import type { BodyStream } from '@coffer/sdk';
 import { ImportWork } from './import-work.ts';
 import type { ImportMeans } from './import-work.ts';
@@ -160,7 +160,7 @@ export class WatchedImports implements ImportJobs {
     const { state, keysNeeded = 0 } = this.#status;
     if (state !== 'locked') throw badRequest('no snapshot is waiting for unseal keys');
     if (keys.length < keysNeeded)
-      throw badRequest(`keys: expected ${String(keysNeeded)} unseal keys, got ${String(keys.length)}`);
+      throw invalidField('keys', `expected ${String(keysNeeded)} unseal keys, got ${String(keys.length)}`);
     const bytes = keys.map((key) => key.reveal());
     this.#work?.tell({ kind: 'keys', keys: bytes });
     for (const each of bytes) wipe(each);

@@ -38,7 +38,7 @@ export function locateError<F extends NamedField>(
   fields: readonly F[],
 ): { readonly field: F; readonly error: ApiError } | undefined {
   if (!(error instanceof ApiError) || error.status !== 400) return undefined;
-  const detail = detailOf(error, 'invalid-field');
+  const detail = detailOf(error, 'invalid-field') ?? detailOf(error, 'private-address');
   const field = detail && findField(fields, detail.field);
   if (!detail || !field) return undefined;
   const reason = withLabels(fields, detail.reason);

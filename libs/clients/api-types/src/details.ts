@@ -24,7 +24,7 @@ export type ErrorDetail =
       readonly wait_seconds?: number;
     }
   | { readonly type: 'not-mounted'; readonly namespace: string; readonly path: string }
-  | { readonly type: 'private-address'; readonly host: string }
+  | { readonly type: 'private-address'; readonly host: string; readonly field: string; readonly reason: string }
   | { readonly type: 'policy-syntax'; readonly line: number; readonly column: number; readonly reason: string };
 
 /** Why a second factor was not accepted. After a cause that begins with `login-`, the user has to log in again. */

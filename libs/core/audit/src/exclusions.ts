@@ -1,7 +1,7 @@
 import { namesOfPointer, parseCondition } from '@coffer/conditions';
 import type { Condition, ConditionTerms } from '@coffer/conditions';
 import { isRawJson } from '@coffer/kernel';
-import { badRequest } from '@coffer/sdk';
+import { badRequest, invalidField } from '@coffer/sdk';
 import { conditionPatterns } from './condition-patterns.ts';
 import { ENTRY_MEMBERS, VAULTS_MEMBERS } from './entry-members.ts';
 
@@ -55,7 +55,7 @@ export async function checkExclusions(text: string | undefined): Promise<void> {
     return selector;
   };
   for (const names of rulesOf(text).flatMap((rule) => ruleOf(rule, { ...terms, select }).pointers)) {
-    if (names.at(-1) === '') throw badRequest(`exclude: "/${names.join('/')}" ends with a slash: expected a name`);
+    if (names.at(-1) === '') throw invalidField('exclude', `"/${names.join('/')}" ends with a slash: expected a name`);
     const [part = '', member = ''] = names;
     if (!VAULTS_MEMBERS.has(ENTRY_MEMBERS.has(part) ? member : part)) refuseUnwritten(names);
   }
@@ -64,10 +64,14 @@ export async function checkExclusions(text: string | undefined): Promise<void> {
 function refuseUnwritten([part = '', member]: readonly string[]): void {
   const members = ENTRY_MEMBERS.get(part);
   if (!members)
-    throw badRequest(`exclude: unknown audit entry field "${part}": expected ${[...ENTRY_MEMBERS.keys()].join(', ')}`);
+    throw invalidField(
+      'exclude',
+      `unknown audit entry field "${part}": expected ${[...ENTRY_MEMBERS.keys()].join(', ')}`,
+    );
   if (member === undefined || members.includes(member)) return;
-  throw badRequest(
-    `exclude: unknown audit entry field "${part}/${member}": expected ${members.join(', ') || `"${part}" alone`}`,
+  throw invalidField(
+    'exclude',
+    `unknown audit entry field "${part}/${member}": expected ${members.join(', ') || `"${part}" alone`}`,
   );
 }
 
@@ -96,7 +100,7 @@ function ruleOf(rule: unknown, terms: ConditionTerms<object>): Rule {
   if (!Array.isArray(fields) || fields.length === 0 || typeof condition !== 'string') throw badRequest(EXPECTED);
   // With a condition that is misspelt, the fields would be missing in all entries.
   const [other] = Object.keys(others);
-  if (other !== undefined) throw badRequest(`exclude: unknown key "${other}": expected condition or fields`);
+  if (other !== undefined) throw invalidField('exclude', `unknown key "${other}": expected condition or fields`);
   return { applies: parseCondition(condition, terms), pointers: fields.map(pointerOf).flatMap(withClientName) };
 }
 
@@ -111,7 +115,7 @@ function pointerOf(field: unknown): readonly string[] {
   const names = namesOfPointer(field);
   // Each entry must say who did what.
   if (names.length < 2 && ENTRY_MEMBERS.has(names[0] ?? ''))
-    throw badRequest(`exclude: "${field}" is mandatory and cannot be excluded`);
+    throw invalidField('exclude', `"${field}" is mandatory and cannot be excluded`);
   return names;
 }
 

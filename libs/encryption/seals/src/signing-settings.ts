@@ -1,5 +1,5 @@
 import { isPlainAddress, withDefaultScheme } from '@coffer/cloud-client/plain-address';
-import { badRequest } from '@coffer/sdk';
+import { badRequest, invalidField } from '@coffer/sdk';
 import type { KeyAlgorithm, ManagedKeySettings, NodeIdentity } from '@coffer/sdk';
 
 /** @throws RequestError */
@@ -12,7 +12,7 @@ export function required(settings: ManagedKeySettings, name: string): string {
 /** A required field that becomes part of a URL. @throws RequestError */
 export function identifier(settings: ManagedKeySettings, name: string, form = /^\w[\w.:-]*$/): string {
   const text = required(settings, name);
-  if (!form.test(text)) throw badRequest(`${name}: ${JSON.stringify(text)} is not valid: expected ${form.source}`);
+  if (!form.test(text)) throw invalidField(name, `${JSON.stringify(text)} is not valid: expected ${form.source}`);
   return text;
 }
 
@@ -20,11 +20,11 @@ export function identifier(settings: ManagedKeySettings, name: string, form = /^
 export function algorithmOf(type: KeyAlgorithm['type'], { key_bits: bits, curve }: ManagedKeySettings): KeyAlgorithm {
   if (type === 'rsa') {
     if (bits === undefined) return { type, bits };
-    if (!['2048', '3072', '4096'].includes(bits)) throw badRequest('key_bits: expected 2048, 3072 or 4096');
+    if (!['2048', '3072', '4096'].includes(bits)) throw invalidField('key_bits', 'expected 2048, 3072 or 4096');
     return { type, bits: Number(bits) };
   }
   const size = /^(?:P-?)?(256|384|521)$/i.exec(curve ?? bits ?? '')?.[1];
-  if (curve !== undefined && size === undefined) throw badRequest('curve: expected P256, P384 or P521');
+  if (curve !== undefined && size === undefined) throw invalidField('curve', 'expected P256, P384 or P521');
   return { type, bits: size === undefined ? undefined : Number(size) };
 }
 
@@ -32,7 +32,7 @@ export function algorithmOf(type: KeyAlgorithm['type'], { key_bits: bits, curve 
 export function endpointOf({ endpoint }: ManagedKeySettings, standard: string): string {
   const origin = withDefaultScheme(endpoint ?? standard).replace(/\/$/, '');
   if (!/^https?:\/\/[^/\s?#@]+$/.test(origin) || isPlainAddress(origin))
-    throw badRequest(`endpoint: expected an https address, such as "${standard}"`);
+    throw invalidField('endpoint', `expected an https address, such as "${standard}"`);
   return origin;
 }
 

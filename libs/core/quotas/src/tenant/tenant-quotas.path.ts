@@ -29,7 +29,7 @@ function updated(before: TenantQuota, fields: FieldValues<typeof limitFields>): 
   for (const resource of TENANT_RESOURCES) {
     const limit = fields[`max_${resource}`] ?? before[resource];
     if (!Number.isSafeInteger(limit) || limit < UNLIMITED)
-      throw badRequest(`max_${resource}: expected 0 or more, or -1 for no limit`);
+      throw invalidField(`max_${resource}`, 'expected 0 or more, or -1 for no limit');
     quota[resource] = limit;
   }
   return quota;

@@ -1,5 +1,5 @@
 import { awsEndpoint } from '@coffer/aws-client';
-import { badRequest } from '@coffer/sdk';
+import { badRequest, invalidField } from '@coffer/sdk';
 import type { ConfiguredKey, ManagedKeySettings, NodeIdentity } from '@coffer/sdk';
 import { algorithmOf, identifier, requireNodeIdentity, required } from '../signing-settings.ts';
 import { KmsSigningKey } from './kms-signing-key.ts';
@@ -11,7 +11,7 @@ const QUALIFIED = /^(?:arn:|alias\/|mrk-[\da-f]{32}$|[\da-f]{8}-[\da-f-]{27}$)/;
 export function awsSigner(settings: ManagedKeySettings, nodeIdentity: NodeIdentity): ConfiguredKey {
   const name = required(settings, 'kms_key');
   const keyType = required(settings, 'key_type').toUpperCase();
-  if (!['RSA', 'ECDSA', 'EC'].includes(keyType)) throw badRequest('key_type: expected RSA or ECDSA');
+  if (!['RSA', 'ECDSA', 'EC'].includes(keyType)) throw invalidField('key_type', 'expected RSA or ECDSA');
   const algorithm = algorithmOf(keyType === 'RSA' ? 'rsa' : 'ec', settings);
   const { access_key: accessKey = '', secret_key: secretKey = '' } = settings;
   if ((accessKey === '') !== (secretKey === '')) throw badRequest('access_key and secret_key must be set together');

@@ -5,7 +5,7 @@ import { azureAccess } from '@coffer/cloud-client/azure-access';
 import { AZURE_CLOUD_NAMES, findAzureCloud } from '@coffer/cloud-client/azure-clouds';
 import { ecdsaToDer } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
-import { badRequest } from '@coffer/sdk';
+import { invalidField } from '@coffer/sdk';
 import type { ConfiguredKey, ManagedKeySettings, NodeIdentity, ProviderPublicKey, SigningService } from '@coffer/sdk';
 import { awaitNewKey } from '../propagation.ts';
 import { withRemedies } from '../remedies.ts';
@@ -26,9 +26,9 @@ const SIGNING_REMEDIES: Remedies = new Map([
 /** A key of Azure Key Vault or of a managed HSM. @throws RequestError */
 export function azureSigner(settings: ManagedKeySettings, nodeIdentity: NodeIdentity): ConfiguredKey {
   const keyType = required(settings, 'key_type').toUpperCase();
-  if (!/^(?:RSA|EC)(?:-HSM)?$/.test(keyType)) throw badRequest('key_type: expected RSA, RSA-HSM, EC or EC-HSM');
+  if (!/^(?:RSA|EC)(?:-HSM)?$/.test(keyType)) throw invalidField('key_type', 'expected RSA, RSA-HSM, EC or EC-HSM');
   const cloud = findAzureCloud(settings.environment ?? '');
-  if (!cloud) throw badRequest(`environment: expected one of ${AZURE_CLOUD_NAMES}`);
+  if (!cloud) throw invalidField('environment', `expected one of ${AZURE_CLOUD_NAMES}`);
   const domain = settings.resource ? identifier(settings, 'resource', /^[\w-]+(\.[\w-]+)+$/) : cloud.keyVaultDomain;
   const origin = endpointOf(settings, `https://${identifier(settings, 'vault_name', NAME)}.${domain}`);
   const url = `${origin}/keys/${identifier(settings, 'key_name', NAME)}`;

@@ -4,7 +4,7 @@ import type { CloudAccess } from '@coffer/cloud-client';
 import { googleAccess, parseCredentials } from '@coffer/cloud-client/google';
 import { crc32c } from '@coffer/kernel';
 import type { Clock } from '@coffer/kernel';
-import { KeyConfigurationError, badRequest } from '@coffer/sdk';
+import { KeyConfigurationError, invalidField } from '@coffer/sdk';
 import type { ConfiguredKey, ManagedKeySettings, NodeIdentity, SigningHash, SigningService } from '@coffer/sdk';
 import { awaitNewKey } from '../propagation.ts';
 import { endpointOf, identifier, requireNodeIdentity, required } from '../signing-settings.ts';
@@ -32,7 +32,7 @@ interface KeyVersion {
 /** A version of an asymmetric key of Google Cloud KMS. Its algorithm fixes padding and hash. @throws RequestError */
 export function googleSigner(settings: ManagedKeySettings, nodeIdentity: NodeIdentity): ConfiguredKey {
   const algorithm = required(settings, 'algorithm').toLowerCase();
-  if (!ALGORITHMS.includes(algorithm)) throw badRequest(`algorithm: expected one of ${ALGORITHMS.join(', ')}`);
+  if (!ALGORITHMS.includes(algorithm)) throw invalidField('algorithm', `expected one of ${ALGORITHMS.join(', ')}`);
   const [, bits, hash] = /(\d+)_(sha\d+)$/.exec(algorithm) ?? [];
   const type = algorithm.startsWith('ec') ? 'ec' : 'rsa';
   const part = (name: string): string => identifier(settings, name);
@@ -53,7 +53,7 @@ export function googleSigner(settings: ManagedKeySettings, nodeIdentity: NodeIde
 }
 
 function accessOf({ credentials, endpoint }: ManagedKeySettings, nodeIdentity: NodeIdentity): CloudAccess {
-  const invalid = (reason: string): Error => badRequest(`credentials: ${reason}`);
+  const invalid = (reason: string): Error => invalidField('credentials', reason);
   const file = credentials === undefined ? undefined : parseCredentials(credentials, invalid);
   // Other types name files, programs and URLs, which the server would read for the caller.
   if (file && file.type !== 'service_account') throw invalid('expected the JSON key of a service account');

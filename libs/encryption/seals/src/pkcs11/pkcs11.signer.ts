@@ -1,5 +1,5 @@
 import { ecdsaToDer } from '@coffer/kernel';
-import { badRequest } from '@coffer/sdk';
+import { badRequest, invalidField } from '@coffer/sdk';
 import type { ConfiguredKey, ManagedKeySettings, SigningService } from '@coffer/sdk';
 import { algorithmOf, required } from '../signing-settings.ts';
 import type { KmsLibraries, SigningKeyChoice, TokenAccess } from './messages.ts';
@@ -36,13 +36,13 @@ export function readSigningKey(settings: ManagedKeySettings, libraries: KmsLibra
   const access = accessOf(settings, libraries);
   const mechanism = numberIn(settings.mechanism ?? '');
   if (mechanism !== CKM_RSA_PKCS && mechanism !== CKM_RSA_PKCS_PSS && mechanism !== CKM_ECDSA)
-    throw badRequest('mechanism: expected 0x0001 (CKM_RSA_PKCS), 0x000D (CKM_RSA_PKCS_PSS) or 0x1041 (CKM_ECDSA)');
+    throw invalidField('mechanism', 'expected 0x0001 (CKM_RSA_PKCS), 0x000D (CKM_RSA_PKCS_PSS) or 0x1041 (CKM_ECDSA)');
   const algorithm = algorithmOf(mechanism === CKM_ECDSA ? 'ec' : 'rsa', settings);
   const { key_label: label = '', key_id: idText, max_parallel: parallel = '1' } = settings;
   const id = idText === undefined ? '' : hexIn(idText);
-  if (id === undefined) throw badRequest('key_id: expected bytes in hex, such as "0x01a2"');
+  if (id === undefined) throw invalidField('key_id', 'expected bytes in hex, such as "0x01a2"');
   if (id + label === '') throw badRequest('key_label or key_id is required');
-  if (!(Number(parallel) >= 1)) throw badRequest('max_parallel: expected a positive number');
+  if (!(Number(parallel) >= 1)) throw invalidField('max_parallel', 'expected a positive number');
   const scheme = mechanism === CKM_RSA_PKCS_PSS ? { padding: 'pss' as const } : {};
   return { access, key: { label, id, type: algorithm.type }, algorithm, scheme, parallel: Number(parallel) };
 }
@@ -51,10 +51,10 @@ function accessOf(settings: ManagedKeySettings, libraries: KmsLibraries): TokenA
   const name = required(settings, 'library').toLowerCase();
   const block = Object.hasOwn(libraries, name) ? libraries[name] : undefined;
   if (block === undefined)
-    throw badRequest(`library: the configuration of this node has no kms_library "pkcs11" block named "${name}"`);
+    throw invalidField('library', `the configuration of this node has no kms_library "pkcs11" block named "${name}"`);
   const { slot: slotText, token_label: tokenLabel } = settings;
   const slot = slotText === undefined ? undefined : numberIn(slotText);
-  if (slotText !== undefined && slot === undefined) throw badRequest('slot: expected an unsigned 64-bit number');
+  if (slotText !== undefined && slot === undefined) throw invalidField('slot', 'expected an unsigned 64-bit number');
   if (slot === undefined && tokenLabel === undefined) throw badRequest('slot or token_label is required');
   const isReadWrite = settings.force_rw_session === 'true';
   const allowsFinalTry = settings.allow_final_pin_attempt === 'true';

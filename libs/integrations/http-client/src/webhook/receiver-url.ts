@@ -13,15 +13,15 @@ import { RequestError, badRequest, isOpenAddress } from '@coffer/sdk';
 export function checkReceiverUrl(url: string, allowed: readonly string[], allowedBy: string): void {
   const parsed = parseUrl(url);
   if (!parsed || !['https:', 'http:'].includes(parsed.protocol))
-    throw badRequest('url must start with https:// or http://');
-  if (parsed.username !== '' || parsed.password !== '') throw badRequest('url cannot contain a username or password');
+    throw badRequest('url must start with https:// or http://', 'url');
+  if (parsed.username !== '' || parsed.password !== '')
+    throw badRequest('url cannot contain a username or password', 'url');
 
   const host = parsed.hostname.replace(/^\[|\]$/g, '');
   const addresses = /(^|\.)localhost\.?$/.test(host) ? ['127.0.0.1', '::1'] : [host];
-  if (addresses.every((address) => isIP(address) !== 0 && !isOpenAddress(address, allowed)))
-    throw new RequestError(
-      'bad-request',
-      `url: ${host} is a private address: expected a public one, or one within ${allowedBy}`,
-      { detail: { type: 'private-address', host } },
-    );
+  const isPrivate = addresses.every((address) => isIP(address) !== 0 && !isOpenAddress(address, allowed));
+  if (!isPrivate) return;
+  const reason = `${host} is a private address: expected a public one, or one within ${allowedBy}`;
+  const detail = { type: 'private-address', host, field: 'url', reason } as const;
+  throw new RequestError('bad-request', `url: ${reason}`, { detail });
 }

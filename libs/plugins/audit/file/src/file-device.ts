@@ -4,7 +4,7 @@ import { lstat, open, realpath, statfs } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { dirname, isAbsolute } from 'node:path';
 import { sandboxHint } from '@coffer/kernel';
-import { RequestError, badRequest } from '@coffer/sdk';
+import { RequestError, badRequest, invalidField } from '@coffer/sdk';
 import type { AuditDevice, AuditDeviceContext } from '@coffer/sdk';
 import { Rotation, moveAside, withRotated } from '@coffer/log-rotation';
 import type { RotationRules } from '@coffer/log-rotation';
@@ -125,7 +125,7 @@ async function openAt(place: string, mode: number): Promise<FileHandle> {
     if (await liesAt(file, place)) return file;
     await file.close();
   }
-  throw badRequest(`file_path: "${place}" changed while it was being opened`);
+  throw invalidField('file_path', `"${place}" changed while it was being opened`);
 }
 
 async function liesAt(file: FileHandle, place: string): Promise<boolean> {

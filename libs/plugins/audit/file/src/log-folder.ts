@@ -1,6 +1,6 @@
 import { mkdir, realpath } from 'node:fs/promises';
 import { basename, dirname, join, resolve, sep } from 'node:path';
-import { badRequest } from '@coffer/sdk';
+import { invalidField } from '@coffer/sdk';
 
 /** A folder of which some may not be there yet. */
 interface FoundFolder {
@@ -51,17 +51,18 @@ export async function makeFolder(folder: string, logFolders: readonly string[]):
   if (missing.length === 0) return;
   const allowed = await Promise.all(logFolders.map(withoutLinks));
   if (!allowed.some((above) => above === there || namesBelow(above, there)))
-    throw badRequest(
-      `file_path: the directory "${folder}" does not exist: create it. The server creates directories only under audit_log_folders`,
+    throw invalidField(
+      'file_path',
+      `the directory "${folder}" does not exist: create it. The server creates directories only under audit_log_folders`,
     );
   if (!missing.every((name) => PLAIN_NAME.test(name)))
-    throw badRequest('file_path: the name of a new directory may contain only letters, digits and . _ - + @ :');
+    throw invalidField('file_path', 'the name of a new directory may contain only letters, digits and . _ - + @ :');
   let made = there;
   for (const name of missing) {
     made = join(made, name);
     await makeOne(made);
     // Also where a folder above became one meanwhile.
-    if ((await find(made)).there !== made) throw badRequest(`file_path: "${made}" is a symbolic link`);
+    if ((await find(made)).there !== made) throw invalidField('file_path', `"${made}" is a symbolic link`);
   }
 }
 

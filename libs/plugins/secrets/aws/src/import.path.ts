@@ -26,7 +26,7 @@ export const importStaticRolePath = definePath('import/static-roles/:name', {
     handler: async (aws: Aws, sent, { view, nowMs }): Promise<undefined> => {
       const { name, username, rotation_period: periodSeconds, access_key: accessKey, secret_key: secretKey } = sent;
       for (const required of ['username', 'access_key', 'secret_key'] as const)
-        if (sent[required] === '') throw badRequest(`${required}: must not be empty`);
+        if (sent[required] === '') throw invalidField(required, 'must not be empty');
       checkPeriod(periodSeconds);
       if (await staticRoles.has(view, name)) throw badRequest(`the static role "${name}" already exists`);
       if ((await storedKeys(aws)).includes(accessKey))

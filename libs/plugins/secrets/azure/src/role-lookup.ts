@@ -66,9 +66,7 @@ async function lookUpGroup({ graph }: Tenant, { group_name: name, object_id: id 
 /** An ID takes precedence, so an edited name beside the former ID would keep the former access. @throws RequestError */
 function checkName(nameField: string, idField: string, sent: string, found: string): void {
   if (sent === '' || sent.toLowerCase() === found.toLowerCase()) return;
-  throw badRequest(
-    `${nameField}: '${sent}' contradicts ${idField}, which is that of '${found}'. Send only one of them`,
-  );
+  throw invalidField(nameField, `'${sent}' contradicts ${idField}, which is that of '${found}'. Send only one of them`);
 }
 
 /** A stored name goes out of date when it is changed in Azure, which is no contradiction. */

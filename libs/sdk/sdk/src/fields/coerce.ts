@@ -1,4 +1,4 @@
-import { RequestError, badRequest, invalidField } from '../errors.ts';
+import { RequestError, invalidField } from '../errors.ts';
 import { isNameSpelling } from './field.ts';
 import type { Field, Fields, Spelling } from './field.ts';
 import type { Detail } from '../details.ts';
@@ -123,12 +123,11 @@ function refuseDearKeys(name: string, value: unknown): void {
   const [lengthMax, what] = isOnlyCrls ? [CRL_LENGTH_MAX, 'CRLs'] : [PEM_LENGTH_MAX, 'keys and certificates'];
   if (pem.length > lengthMax) throw invalidField(name, `expected at most ${String(lengthMax)} characters of ${what}`);
   if (pemBringsOwnCurve(pem))
-    throw badRequest(
-      `${name}: keys with explicit curve parameters are not supported: use a named curve, such as P-256`,
-    );
+    throw invalidField(name, 'keys with explicit curve parameters are not supported: use a named curve, such as P-256');
   if (pemHoldsDearSecret(pem))
-    throw badRequest(
-      `${name}: expected PEM that holds only a private key: RSA, EC on a named curve, or a newer type such as Ed25519`,
+    throw invalidField(
+      name,
+      'expected PEM that holds only a private key: RSA, EC on a named curve, or a newer type such as Ed25519',
     );
 }
 

@@ -85,7 +85,7 @@ export function readKey(pem: string, name: string, sentIn = 'pem_bundle'): Key {
   const { secret, half, kind } = readPair(pem, sentIn);
   // OpenSSL checks by the public half what it signs.
   refuseDearKey(sentIn, half);
-  if (!isSoundKey(secret)) throw badRequest(`${sentIn}: invalid private key: its parameters are inconsistent`);
+  if (!isSoundKey(secret)) throw invalidField(sentIn, 'invalid private key: its parameters are inconsistent');
   return {
     name,
     ...kind,
@@ -100,7 +100,7 @@ function readPair(pem: string, sentIn: string) {
     return { secret, half: createPublicKey(secret), kind: kindOf(secret) };
   } catch {
     // OpenSSL names its own functions alone.
-    throw badRequest(`${sentIn}: expected an unencrypted private key`);
+    throw invalidField(sentIn, 'expected an unencrypted private key');
   }
 }
 

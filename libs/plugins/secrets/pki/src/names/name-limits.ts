@@ -1,4 +1,4 @@
-import { badRequest, field } from '@coffer/sdk';
+import { field, invalidField } from '@coffer/sdk';
 import type { FieldValues } from '@coffer/sdk';
 import { addressBytes, extensions } from '@coffer/x509';
 import { isHostName } from './name-forms.ts';
@@ -22,7 +22,7 @@ function rangeOf(text: string, sentIn: string): Uint8Array {
   const [, host = '', bits] = /^([^/%]+)\/(\d{1,3})$/.exec(text) ?? [];
   const address = addressBytes(host);
   if (!address || Number(bits) > address.length * 8)
-    throw badRequest(`${sentIn}: expected CIDR blocks such as 10.0.0.0/8, got ${text}`);
+    throw invalidField(sentIn, `expected CIDR blocks such as 10.0.0.0/8, got ${text}`);
   const mask = address.map((_, at) => 0xff00 >> Math.min(8, Math.max(0, Number(bits) - at * 8)));
   return Buffer.concat([address.map((byte, at) => byte & (mask[at] ?? 0)), mask]);
 }
@@ -58,7 +58,7 @@ type Kind = 'permitted' | 'excluded';
 function checked(sent: FieldValues<typeof nameLimitFields>, kind: Kind, what: keyof typeof FORMS): readonly string[] {
   const texts = sent[`${kind}_${what}`];
   const odd = texts.find((text) => !FORMS[what].fits(text, kind));
-  if (odd !== undefined) throw badRequest(`${kind}_${what}: expected ASCII ${FORMS[what].words}, got ${odd}`);
+  if (odd !== undefined) throw invalidField(`${kind}_${what}`, `expected ASCII ${FORMS[what].words}, got ${odd}`);
   return texts;
 }
 
