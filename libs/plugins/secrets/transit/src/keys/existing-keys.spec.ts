@@ -16,10 +16,11 @@ it.each([
   await expect(engine.update('keys/plain', settings)).rejects.toThrow('key plain already exists with');
 });
 
-it('takes a request without a type for one of the default type', async () => {
+it('compares only the fields that were sent', async () => {
   const engine = await openEngine(new TransitEngine());
   const signing = await engine.update('keys/signing', { type: 'ed25519' });
-  await expect(engine.update('keys/signing', {})).rejects.toThrow('send type=ed25519');
+  expect((await engine.update('keys/signing', {}))?.data).toEqual(signing?.data);
+  await expect(engine.update('keys/signing', { type: 'aes256-gcm96' })).rejects.toThrow('send type=ed25519');
   expect((await engine.update('keys/signing', { type: 'ed25519' }))?.data).toEqual(signing?.data);
   const exportable = await engine.update('keys/exportable', { exportable: true });
   expect((await engine.update('keys/exportable', {}))?.data).toEqual(exportable?.data);
