@@ -23,13 +23,24 @@ export interface AuditEntry {
   /** Those that the log has in plain text. */
   readonly parameters: Data;
   readonly hashedParameters: readonly string[];
+  /** All parameters, as the log has them. */
+  readonly data: Data;
+  /** The query string, which Vault does not hash. */
+  readonly query: Data;
+  /** Undefined in the logs of old releases. */
+  readonly mount: { readonly type: string; readonly prefix: string; readonly relative_path: string } | undefined;
+  /** The response has an error. */
+  readonly hasFailed: boolean;
+  /** The response has a new token without a use limit. */
+  readonly hasUnlimitedToken: boolean;
 }
 
 const dataOf = (value: unknown): Data => (isData(value) ? value : {});
 const textOf = (value: unknown): string => (typeof value === 'string' ? value : '');
 const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
 
-const isHashed = (value: unknown): boolean => JSON.stringify(value).includes('"hmac-sha256:');
+/** Whether the log has an HMAC in place of the value, or of a part of it. */
+export const isHashed = (value: unknown): boolean => JSON.stringify(value).includes('"hmac-sha256:');
 
 function outcomeOf(auth: Data, error: string, isResponse: boolean): AuditEntry['outcome'] {
   const { allowed } = dataOf(auth.policy_results);
@@ -47,6 +58,17 @@ function tokenNamespaceOf(auth: Data, ofRequest: string): string {
   return own ? textOf(own.namespace_path) : ofRequest;
 }
 
+function mountOf(request: Data, namespace: string): AuditEntry['mount'] {
+  const [type, point, path] = [textOf(request.mount_type), textOf(request.mount_point), textOf(request.path)];
+  const prefix = point.startsWith(namespace) ? point.slice(namespace.length) : point;
+  if (type === '' || prefix === '' || !`${path}/`.startsWith(prefix)) return undefined;
+  return { type, prefix, relative_path: path.slice(prefix.length) };
+}
+
+function queryOf(uri: string): Data {
+  return uri.includes('?') ? Object.fromEntries(new URLSearchParams(uri.slice(uri.indexOf('?')))) : {};
+}
+
 /** @returns an Error, which quotes nothing, for an object that is not an audit entry */
 export function parseEntry(entry: Data): AuditEntry | Error {
   const request = dataOf(entry.request);
@@ -60,6 +82,7 @@ export function parseEntry(entry: Data): AuditEntry | Error {
   const parameters = Object.entries(dataOf(request.data));
   const address = textOf(request.remote_address);
   const { wrap_ttl: wrapTtl } = request;
+  const response = dataOf(entry.response);
   return {
     id: textOf(request.id),
     isResponse,
@@ -77,5 +100,11 @@ export function parseEntry(entry: Data): AuditEntry | Error {
     wrapTtlSeconds: Number.isSafeInteger(wrapTtl) && Number(wrapTtl) > 0 ? Number(wrapTtl) : undefined,
     parameters: Object.fromEntries(parameters.filter(([, value]) => !isHashed(value))),
     hashedParameters: parameters.filter(([, value]) => isHashed(value)).map(([name]) => name),
+    data: dataOf(request.data),
+    query: queryOf(textOf(request.request_uri)),
+    mount: mountOf(request, namespace),
+    // An engine's own error is the only member of the response's data.
+    hasFailed: error !== '' || Object.keys(dataOf(response.data)).join() === 'error',
+    hasUnlimitedToken: isData(response.auth) && response.auth.num_uses === undefined,
   };
 }

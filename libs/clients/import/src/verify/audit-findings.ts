@@ -1,6 +1,9 @@
 import type { AuditEntry } from './audit-entry.ts';
 import { LISTED_MAX } from './comparison.ts';
 import type { Evaluation } from './evaluations.ts';
+import { addClient, withoutTokens } from './logged-names.ts';
+import { ParameterFindings } from './parameter-findings.ts';
+import type { ParameterEvaluation } from './parameter-findings.ts';
 import type { StepUpProblem } from './step-up-check.ts';
 
 /** Requests with the same path, operation and policies that Coffer would not handle as Vault did. */
@@ -12,16 +15,17 @@ export interface AuditFinding {
   readonly policies: readonly string[];
   readonly reason: string;
   count: number;
-  /** The first `CLIENTS_MAX`, by display name and address. */
+  /** See `addClient`. */
   readonly clients: string[];
 }
 
-/** What `evaluateAuditLog` found. It has no parameter of a request. */
+/** What `evaluateAuditLog` found. It has no value of a request, except an invalid one that an error names. */
 export interface AuditEvaluation {
   /** Numbers of requests. `skipped`: Vault evaluated no policy for them, or the import sent them. */
   readonly requests: Readonly<Record<'same' | 'different' | 'unknown' | 'skipped', number>>;
   /** The first `LISTED_MAX`; `requests` counts all. */
   readonly findings: readonly Readonly<AuditFinding>[];
+  readonly parameters: ParameterEvaluation;
   readonly step_up_mfa: readonly StepUpProblem[];
   /** The number of lines with other output, such as the server's log. */
   readonly other_lines: number;
@@ -32,22 +36,13 @@ export interface AuditEvaluation {
   };
 }
 
-const CLIENTS_MAX = 20;
 const DAMAGED_MAX = 100;
-const PATH_LENGTH_MAX = 1000;
 
 const NOT_SERVED = {
   'no-mount': 'Coffer has no mount at this path',
   'no-path': 'the mount has no such path in Coffer',
   'no-operation': 'the path does not support this operation in Coffer',
 } as const;
-
-/** Old clients put tokens into paths, which Vault logs as they are. */
-const withoutTokens = (path: string): string =>
-  path
-    .slice(0, PATH_LENGTH_MAX)
-    .replace(/(auth\/token\/(?:lookup|renew|revoke|revoke-orphan)\/).+/, '$1(redacted)')
-    .replaceAll(/\b(?:hv)?[sbr]\.[\w-]{24,}/g, '(redacted)');
 
 function findingOf(
   entry: AuditEntry,
@@ -73,9 +68,11 @@ export class AuditFindings {
   readonly #requests = { same: 0, different: 0, unknown: 0, skipped: 0 };
   readonly #findings = new Map<string, AuditFinding>();
   readonly #damaged = { count: 0, lines: [] as { readonly line: number; readonly reason: string }[] };
+  readonly #parameters = new ParameterFindings();
   #otherLines = 0;
 
   add(entry: AuditEntry, evaluation: Evaluation): void {
+    if (evaluation.parameters) this.#parameters.add(entry, evaluation.parameters);
     const [kind, reason = ''] = findingOf(entry, evaluation) ?? [];
     this.#requests[kind === undefined ? 'same' : kind === 'unknown' ? kind : 'different']++;
     if (kind === undefined) return;
@@ -87,8 +84,7 @@ export class AuditFindings {
     const finding = this.#findings.get(key) ?? { ...group, count: 0, clients: [] as string[] };
     this.#findings.set(key, finding);
     finding.count++;
-    const client = [entry.displayName, entry.address].filter(Boolean).join(' from ');
-    if (finding.clients.length < CLIENTS_MAX && !finding.clients.includes(client)) finding.clients.push(client);
+    addClient(finding.clients, entry);
   }
 
   skip(): void {
@@ -105,6 +101,7 @@ export class AuditFindings {
 
   result(): Omit<AuditEvaluation, 'step_up_mfa'> {
     const findings = [...this.#findings.values()].sort((a, b) => a.kind.localeCompare(b.kind) || b.count - a.count);
-    return { requests: this.#requests, findings, other_lines: this.#otherLines, damaged: this.#damaged };
+    const parameters = this.#parameters.result();
+    return { requests: this.#requests, findings, parameters, other_lines: this.#otherLines, damaged: this.#damaged };
   }
 }

@@ -38,7 +38,8 @@ async function* requestsOf(log: AsyncIterable<Uint8Array>, findings: AuditFindin
     if (entry.path === 'sys/audit/test' && entry.address === undefined) continue;
     const earlier = pending.get(entry.id);
     pending.delete(entry.id);
-    if (entry.isResponse) yield earlier ? { ...earlier, isUnsupported: entry.isUnsupported } : entry;
+    const { isUnsupported, hasFailed, hasUnlimitedToken } = entry;
+    if (entry.isResponse) yield earlier ? { ...earlier, isUnsupported, hasFailed, hasUnlimitedToken } : entry;
     else {
       if (earlier) yield earlier;
       pending.set(entry.id, entry);
@@ -53,8 +54,8 @@ async function* requestsOf(log: AsyncIterable<Uint8Array>, findings: AuditFindin
 }
 
 /**
- * Evaluates each request of Vault's audit log against Coffer's policies, identities and mounts. None is executed. The
- * memory that it takes does not grow with the log.
+ * Evaluates each request of Vault's audit log against Coffer's policies, identities, mounts and checks of parameters.
+ * None is executed. The memory that it takes does not grow with the log.
  *
  * @param log see `recordsOf` and `entriesIn` for its formats
  * @param progress gets the number of requests so far

@@ -1,6 +1,18 @@
 import { ConnectionError, parseExactJson } from '@coffer/api-client';
 import type { ApiClient } from '@coffer/api-client';
 import type { AuditEntry } from './audit-entry.ts';
+import { LoggedParameters } from './logged-parameters.ts';
+import type { Data } from './objects.ts';
+
+/** What Coffer's checks of parameters make of a request. */
+export interface ParameterVerdict {
+  /** The mount and the pattern of the path. */
+  readonly route: string;
+  readonly rejected: readonly string[];
+  readonly unknown: readonly string[];
+  /** The fields whose values were not checked. */
+  readonly hidden: readonly string[];
+}
 
 /** A result of `sys/import-evaluate`. */
 export interface Evaluation {
@@ -9,14 +21,18 @@ export interface Evaluation {
   readonly conditions?: readonly ('mfa' | 'approval')[];
   readonly reason: string;
   readonly route: 'served' | 'no-mount' | 'no-path' | 'no-operation';
+  /** Undefined if there was nothing to check. */
+  readonly parameters?: ParameterVerdict | undefined;
 }
+
+type Evaluated = readonly [AuditEntry, Evaluation];
 
 /** Most requests of a log are repeats. */
 const CACHED_MAX = 20_000;
 /** Below the server's limits for the paths of one call, and for the strings of a JSON body. */
 const CALL_CHARACTERS_MAX = 100_000;
 
-const requestOf = (entry: AuditEntry, withValues: boolean): string =>
+const requestOf = (entry: AuditEntry, withValues: boolean, check?: Data): string =>
   JSON.stringify({
     path: entry.path,
     operation: entry.operation,
@@ -28,9 +44,16 @@ const requestOf = (entry: AuditEntry, withValues: boolean): string =>
     wrap_ttl: entry.wrapTtlSeconds,
     parameters: withValues ? entry.parameters : {},
     hidden_parameters: [...entry.hashedParameters, ...(withValues ? [] : Object.keys(entry.parameters))],
+    check,
   });
 
 const TOO_LARGE: Evaluation = { decision: 'unknown', reason: 'the request is too large to evaluate', route: 'served' };
+const NOT_CHECKED: ParameterVerdict = {
+  route: '',
+  rejected: [],
+  unknown: ['the parameters were not checked: the request is too large, or the server is older than the CLI'],
+  hidden: [],
+};
 const PATH_LENGTH_MAX = 4000;
 /** Below the server's limit for the length of a JSON array. */
 const PARAMETERS_MAX = 5000;
@@ -39,25 +62,37 @@ const PARAMETERS_MAX = 5000;
 export class Evaluations {
   readonly #client: ApiClient;
   readonly #cache = new Map<string, Evaluation>();
+  readonly #parameters = new LoggedParameters();
 
   constructor(client: ApiClient) {
     this.#client = client;
   }
 
   /** @throws ApiError, ConnectionError */
-  async of(entries: readonly AuditEntry[]): Promise<readonly (readonly [AuditEntry, Evaluation])[]> {
+  async of(entries: readonly AuditEntry[]): Promise<readonly Evaluated[]> {
     if (this.#cache.size > CACHED_MAX) this.#cache.clear();
-    // Values may be secrets, and few policies look at them: they are sent only where the decision depends on them.
-    const first = await this.#evaluate(entries, false);
-    const open = first
-      .filter(([, { decision, conditions }]) => decision === 'unknown' && !conditions?.length)
-      .map(([entry]) => entry);
-    const second = new Map(await this.#evaluate(open, true));
-    return first.map(([entry, evaluation]) => [entry, second.get(entry) ?? evaluation]);
+    for (const entry of entries) this.#parameters.learn(entry);
+    // Values may be secrets, and few policies and checks look at them: they are sent only where one of these asks.
+    const checks = new Map(entries.map((entry) => [entry, this.#parameters.checkOf(entry)]));
+    const first = await this.#evaluate(entries.map((entry) => [entry, requestOf(entry, false, checks.get(entry))]));
+    const open = first.filter(([, { decision, conditions }]) => decision === 'unknown' && !conditions?.length);
+    const decided = new Map(await this.#evaluate(open.map(([entry]) => [entry, requestOf(entry, true)])));
+    const checked = new Map(await this.#evaluate(first.flatMap((evaluated) => this.#withCheckedValues(evaluated))));
+    return first.map(([entry, evaluation]) => {
+      const parameters = checks.get(entry) && ((checked.get(entry) ?? evaluation).parameters ?? NOT_CHECKED);
+      return [entry, { ...(decided.get(entry) ?? evaluation), parameters }];
+    });
   }
 
-  async #evaluate(entries: readonly AuditEntry[], withValues: boolean): Promise<(readonly [AuditEntry, Evaluation])[]> {
-    const requests = entries.map((entry) => [entry, requestOf(entry, withValues)] as const);
+  /** @returns the request again, if the log has values in plain text that the checks have missed */
+  #withCheckedValues([entry, { parameters }]: Evaluated): (readonly [AuditEntry, string])[] {
+    const isPlain = (name: string): boolean =>
+      Object.hasOwn(entry.parameters, name) || Object.hasOwn(entry.query, name);
+    const shown = parameters?.hidden.filter(isPlain) ?? [];
+    return shown.length === 0 ? [] : [[entry, requestOf(entry, false, this.#parameters.checkOf(entry, shown))]];
+  }
+
+  async #evaluate(requests: readonly (readonly [AuditEntry, string])[]): Promise<readonly Evaluated[]> {
     let call = new Set<string>();
     let length = 0;
     for (const [{ path, parameters, hashedParameters }, request] of requests) {

@@ -2,6 +2,7 @@ import { visibleLine } from '@coffer/kernel';
 import type { AuditEvaluation } from './audit-findings.ts';
 import { LISTED_MAX } from './comparison.ts';
 import type { Comparison } from './comparison.ts';
+import type { ParameterEvaluation } from './parameter-findings.ts';
 import type { StepUpProblem } from './step-up-check.ts';
 
 /** `incomplete`: no difference was found, but something could not be checked. */
@@ -35,6 +36,11 @@ const AUDIT_TITLES = {
   'not-served': 'Not served by Coffer',
   'batch-token': 'Clients with batch tokens',
   unknown: 'Could not be evaluated',
+} as const;
+
+const PARAMETER_TITLES = {
+  rejected: 'Served by Vault, rejected by Coffer',
+  unknown: 'May stop in Coffer: the log does not tell',
 } as const;
 
 /** None without rows. Names come from the servers and their clients. */
@@ -97,9 +103,30 @@ export function comparisonReport({
   return reportOf(sum('different'), sum('failed'), tables.flat(), stepUp);
 }
 
+function parameterTables({ requests, findings, unlisted, hashed_values: hashed }: ParameterEvaluation): ReportTable[] {
+  const counts = [requests.no_fault, requests.hashed, requests.rejected, requests.unknown];
+  const faults = (['rejected', 'unknown'] as const).flatMap((kind) => {
+    const rows = findings
+      .filter((finding) => finding.kind === kind)
+      .map(({ operation, path, count, clients, reason }) => [operation, path, count, clients.join(', '), reason]);
+    const columns = ['Operation', 'Path', 'Count', 'Clients', 'Reason and remedy'];
+    return table(PARAMETER_TITLES[kind], columns, rows, rows.length + unlisted[kind]);
+  });
+  return [
+    ...table('Parameters', ['No fault', 'Only names checked', 'Rejected', 'Unknown'], [counts]),
+    ...faults,
+    ...table(
+      'Values that were not checked, because the log hashes them',
+      ['Route', 'Count', 'Fields'],
+      hashed.map(({ route, count, fields }) => [route, count, fields.join(', ')]),
+    ),
+  ];
+}
+
 export function auditReport({
   requests,
   findings,
+  parameters,
   damaged,
   other_lines: otherLines,
   step_up_mfa: stepUp,
@@ -136,6 +163,7 @@ export function auditReport({
           ]),
       ),
     ),
+    parameterTables(parameters),
     table(
       'Damaged lines',
       ['Line', 'Reason'],
@@ -144,5 +172,6 @@ export function auditReport({
     ),
     table('Notes', ['Note'], notes),
   ];
-  return reportOf(different, unknown + damaged.count + Number(isEmpty), tables.flat(), stepUp);
+  const unchecked = unknown + parameters.requests.unknown + damaged.count + Number(isEmpty);
+  return reportOf(different + parameters.requests.rejected, unchecked, tables.flat(), stepUp);
 }

@@ -136,6 +136,9 @@ export function tunePath(
     update: {
       summary: 'Update the configuration',
       response: returns.empty,
+      checkLogged: (_fields, { data }): undefined => {
+        rejectProtectionsInOptions(Object(data.options) as Readonly<Record<string, string>>);
+      },
       handler: async (_: unknown, fields, context) => {
         const entry = known(context, fields.path);
         const sent = Object.keys(context.request.data).filter((name) => name in tuneFields);

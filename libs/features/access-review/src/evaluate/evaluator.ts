@@ -5,6 +5,7 @@ import type {
   Located,
   Mounts,
   NamespaceTree,
+  PartContext,
   Principal,
   Route,
   Router,
@@ -14,12 +15,17 @@ import type {
 import { isGrant, tokenLike } from '@coffer/core-authorizer';
 import { TRACE, capabilityOf } from '@coffer/core-policies/analysis';
 import type { TracedAccess, TracedDecision } from '@coffer/core-policies/analysis';
+import { ReadOnlyMountView } from '@coffer/core-records';
 import { isNowhere } from '@coffer/core-router';
 import { ROOT_NAMESPACE } from '@coffer/sdk';
 import type { JsonObject, Operation } from '@coffer/sdk';
 import { canonical, describeDecision, predict } from '../predict.ts';
+import { liveRoutes, loggedRoutes } from './logged-routes.ts';
+import type { LoggedMount } from './logged-routes.ts';
+import { checkParameters } from './parameter-check.ts';
+import type { ParameterVerdict } from './parameter-check.ts';
 
-export interface EvaluatorDeps {
+export interface EvaluatorDeps extends Pick<PartContext, 'barrier' | 'plugins'> {
   readonly authorizer: Pick<Authorizer, 'resolve' | 'storedPathsOf'>;
   readonly mfa: () => StepUpMfa;
   readonly router: Pick<Router, 'route' | 'byAccessor'>;
@@ -43,6 +49,15 @@ export interface RecordedRequest {
   readonly parameters: JsonObject;
   /** Parameters that were sent, but whose values are not known. */
   readonly hiddenParameters: readonly string[];
+  /** Asks for the checks of parameters. */
+  readonly check: ParameterCheck | undefined;
+}
+
+/** See `LoggedParameters`. */
+export interface ParameterCheck {
+  readonly data: JsonObject;
+  readonly query: JsonObject;
+  readonly mount: LoggedMount | undefined;
 }
 
 export interface Evaluation {
@@ -51,14 +66,18 @@ export interface Evaluation {
   readonly conditions?: readonly ('mfa' | 'approval')[];
   readonly reason: string;
   readonly route: 'served' | 'no-mount' | 'no-path' | 'no-operation';
+  /** If the request has asked for it. */
+  readonly parameters?: ParameterVerdict;
 }
 
-type Verdict = Omit<Evaluation, 'route'>;
+type Verdict = Omit<Evaluation, 'route' | 'parameters'>;
 type Target = Located & { readonly operation: RecordedRequest['operation'] };
 
 const HIDDEN = 'hidden';
 
-/** Routes and authorizes recorded requests as the pipeline would, without executing them. */
+const UNKNOWN_ROUTE = 'the parameters were not checked, because Coffer does not have this path or operation';
+
+/** Routes, authorizes and checks recorded requests as the pipeline would, without executing them. */
 export class Evaluator {
   readonly #deps: EvaluatorDeps;
 
@@ -73,7 +92,16 @@ export class Evaluator {
     const { path, operation } = canonical({ namespace, path: sent, operation: request.operation }, router);
     const route = router.route(namespace, path);
     const verdict = await this.#authorize(request, { namespace, path: route?.spelledPath ?? path, operation }, route);
-    return { ...verdict, route: routeStatus(route, operation) };
+    const parameters = request.check && (await this.#check(request.check, operation, route));
+    return { ...verdict, route: routeStatus(route, operation), ...(parameters && { parameters }) };
+  }
+
+  async #check(check: ParameterCheck, operation: Operation, route: Route | undefined): Promise<ParameterVerdict> {
+    const { data, query, mount } = check;
+    const routes = route ? liveRoutes(route) : mount ? await loggedRoutes(this.#deps, mount) : [];
+    const viewOf = (prefix: string): ReadOnlyMountView => new ReadOnlyMountView(this.#deps.barrier, prefix);
+    const verdict = await checkParameters({ operation, data, query }, routes, viewOf);
+    return verdict ?? { route: '', rejected: [], unknown: [UNKNOWN_ROUTE], hidden: [] };
   }
 
   async #authorize(request: RecordedRequest, access: Target, route: Route | undefined): Promise<Verdict> {

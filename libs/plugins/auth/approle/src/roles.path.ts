@@ -176,6 +176,8 @@ export const rolePath = definePath('role/:role_name', {
   delete: {
     summary: 'Delete a role with its secret IDs, and end its tokens',
     response: returns.empty,
+    checkLogged: () =>
+      "Coffer ends the role's tokens, which outlive it in Vault. If a script then creates it again, update it instead",
     handler: async (engine: AppRole, fields, { view }): Promise<undefined> => {
       try {
         const role = await roles.get(view, roleKey(fields.role_name));

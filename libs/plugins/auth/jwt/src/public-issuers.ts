@@ -56,8 +56,14 @@ const OF_EVERYBODY: ReadonlySet<string> = new Set(['iss', 'aud', 'azp', 'email_v
 /** Each login asks, and URLs are dear to parse. */
 const publicIssuersOf = onceForEach((config: Config) => PUBLIC_ISSUERS.filter(({ url }) => isFrom(config, url)));
 
+/** The names of the issuers whose roles must bind more than an audience. */
+export const PUBLIC_ISSUER_LABELS: readonly string[] = PUBLIC_ISSUERS.map(({ label }) => label);
+
+/** Whether anybody can get a token that is good at the mount. */
+export const hasPublicIssuer = (config: Config): boolean => publicIssuersOf(config).length > 0;
+
 /** @throws RequestError for a role that would let in anybody who has an account at the issuer */
-export function refuseStrangers(config: Config, role: Role): void {
+export function refuseStrangers(config: Config, role: Pick<Role, 'type' | 'boundSubject' | 'boundClaims'>): void {
   const [issuer] = publicIssuersOf(config);
   // `bound_subject` is one project's, or one person's.
   if (!issuer || role.boundSubject !== '') return;

@@ -69,7 +69,7 @@ export const roleFields = {
   ...tokenFields,
 };
 
-type RoleFields = FieldValues<typeof roleFields>;
+export type RoleFields = FieldValues<typeof roleFields>;
 
 /** The newer names win over the older ones. */
 function parametersOf(sent: RoleFields, before: TokenParameters | undefined): TokenParameters {
@@ -83,6 +83,20 @@ function wordOf<T extends string>(field: string, sent: string | undefined, words
   return word;
 }
 
+/** The type of a role as it was sent, and whom it admits. @throws RequestError */
+export function bindingsOf(
+  sent: RoleFields,
+  before: Role | undefined,
+): Pick<Role, 'type' | 'boundSubject' | 'boundClaims'> {
+  const type = wordOf('role_type', sent.role_type, ['oidc', 'jwt']);
+  const boundClaims = {
+    type: wordOf('bound_claims_type', sent.bound_claims_type, ['string', 'glob']),
+    values: sent.bound_claims ?? before?.boundClaims.values ?? null,
+  };
+  checkBoundClaims(boundClaims);
+  return { type, boundSubject: sent.bound_subject ?? before?.boundSubject ?? '', boundClaims };
+}
+
 /**
  * A role as it was sent, in place of the former one. What was not sent stays, but for the types and the mode: they have
  * their defaults then, as in Vault.
@@ -90,17 +104,12 @@ function wordOf<T extends string>(field: string, sent: string | undefined, words
  * @throws RequestError
  */
 export function roleOf(sent: RoleFields, before: Role | undefined, maxLeaseTtlSeconds: number): Role {
-  const type = wordOf('role_type', sent.role_type, ['oidc', 'jwt']);
+  const { type, boundSubject, boundClaims } = bindingsOf(sent, before);
   const parameters = parametersOf(sent, before?.parameters);
   if (parameters.periodSeconds > maxLeaseTtlSeconds)
     throw badRequest(
       `'period' of '${String(parameters.periodSeconds)}s' is greater than the backend's maximum lease TTL of '${String(maxLeaseTtlSeconds)}s'`,
     );
-  const boundClaims = {
-    type: wordOf('bound_claims_type', sent.bound_claims_type, ['string', 'glob']),
-    values: sent.bound_claims ?? before?.boundClaims.values ?? null,
-  };
-  checkBoundClaims(boundClaims);
   const missingGroups = wordOf('missing_groups', sent.missing_groups ?? before?.missingGroups, MISSING_GROUPS);
   const role: Role = {
     type,
@@ -108,7 +117,7 @@ export function roleOf(sent: RoleFields, before: Role | undefined, maxLeaseTtlSe
     notBeforeLeewaySeconds: sent.not_before_leeway ?? before?.notBeforeLeewaySeconds ?? 0,
     clockSkewLeewaySeconds: sent.clock_skew_leeway ?? before?.clockSkewLeewaySeconds ?? 0,
     boundAudiences: sent.bound_audiences ?? before?.boundAudiences ?? null,
-    boundSubject: sent.bound_subject ?? before?.boundSubject ?? '',
+    boundSubject,
     boundClaims,
     claimMappings: sent.claim_mappings ? checkedMappings(sent.claim_mappings) : (before?.claimMappings ?? null),
     providerTokens: sent.oauth2_metadata ? providerTokensOf(sent.oauth2_metadata) : (before?.providerTokens ?? null),

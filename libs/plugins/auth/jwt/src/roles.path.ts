@@ -1,6 +1,7 @@
 import { definePath, listPath, returns, warnOfMaxTtl } from '@coffer/sdk';
 import { configs } from './config.ts';
 import type { JwtMount } from './jwt-mount.ts';
+import { checkLoggedRole } from './logged-role.ts';
 import { refuseStrangers } from './public-issuers.ts';
 import { describeRole, roleFields, roleOf } from './role-fields.ts';
 import { roles } from './role.ts';
@@ -28,6 +29,7 @@ export const rolePath = definePath('role/:name', {
   update: {
     summary: 'Create or update a role',
     response: returns.empty,
+    checkLogged: checkLoggedRole,
     handler: async ({ mount }: JwtMount, sent, { view }) => {
       const role = roleOf(sent, await roles.get(view, sent.name), mount.system.maxLeaseTtlSeconds());
       const config = await configs.get(view);

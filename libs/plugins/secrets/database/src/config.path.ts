@@ -13,7 +13,7 @@ import {
   unknownParameters,
   unknownProtections,
 } from '@coffer/sdk';
-import type { DataOf, FieldValues, JsonObject, RequestContext, ResponseWith } from '@coffer/sdk';
+import type { DataOf, FieldValues, JsonObject, LoggedRequest, RequestContext, ResponseWith } from '@coffer/sdk';
 import { claimConnectionAccounts } from './account-uses.ts';
 import { connectionRemoval } from './connection-removal.ts';
 import { TLS_VERSIONS, connections, driverTypeOf, rootUserOf, settingsOf, unusedCredentialsOf } from './connection.ts';
@@ -31,7 +31,7 @@ import { canTerminate } from './sessions.ts';
 import { statementsField } from './statements-field.ts';
 import { keepPasswordHere, keepRolePasswordsHere, keepUrlPasswordHere } from './stored-password.ts';
 import { tell } from './tell.ts';
-import { withTlsDefault } from './tls-default.ts';
+import { TLS_RULE, tlsRequirement, withTlsDefault } from './tls-default.ts';
 import { warnOfStatements } from './unused-statements.ts';
 import { newUserName } from './user-name.ts';
 import { connectionResponse } from './responses.ts';
@@ -376,6 +376,32 @@ export async function writeConnection(
   return warnings.length > 0 ? { warnings } : undefined;
 }
 
+/** The fields that decide whether a connection needs TLS. */
+const DECIDES_TLS = /^(plugin_name|connection_url|host|ca_cert|pem_\w+)$|tls/;
+
+/** The checks of `writeConnection` that Vault lacks. See `OperationDeclaration.checkLogged`. */
+async function checkLoggedConnection(fields: Fields, request: LoggedRequest): Promise<string | undefined> {
+  const { data, hidden, view, system } = request;
+  const before = view && (await connections.get(view, fields.name));
+  if (before?.external) return undefined;
+  const missing = [...hidden].filter((name) => DECIDES_TLS.test(name));
+  const undecided = missing.length > 0 ? `${TLS_RULE}: the log hides ${missing.join(', ')}` : undefined;
+  const pluginName = fields.plugin_name ?? before?.pluginName;
+  if (pluginName === undefined) {
+    // An external plugin would take these parameters.
+    const faults = unknownProtections('with a built-in plugin', data, connectionFields);
+    return [...faults.map(({ message }) => message), undecided ?? 'Coffer does not have the connection'].join('; ');
+  }
+  if (!DRIVERS.some((driver) => driver.pluginName === pluginName)) return 'register the plugin: it is not built in';
+  // The URL needs a login, whose text decides nothing.
+  const login = ['username', 'password'].filter((name) => hidden.has(name)).map((name) => [name, name] as const);
+  const after = connectionOf({ ...fields, ...Object.fromEntries(login) }, data, before);
+  rejectIgnoredProtections(after, fields, data);
+  if (undecided !== undefined) return undecided;
+  const hostsWithoutTls = system.hostsWithoutTls?.() ?? [];
+  return tlsRequirement(withTlsDefault({ before, after, isImported: false, hostsWithoutTls, warn: () => undefined }));
+}
+
 export const connectionPath = definePath('config/:name', {
   fields: connectionFields,
   help: { synopsis: 'Manages database connections.' },
@@ -392,6 +418,7 @@ export const connectionPath = definePath('config/:name', {
   update: {
     summary: 'Create or update a connection',
     response: returns.empty,
+    checkLogged: checkLoggedConnection,
     handler: (database: Database, fields, context) => writeConnection(database, fields, context),
   },
   delete: {

@@ -25,6 +25,7 @@ import {
   statementsOf,
 } from '@coffer/sdk';
 import type { DataOf, RequestContext } from '@coffer/sdk';
+import { checkLoggedStaticRole } from './logged-static-role.ts';
 import { passwordFault } from './checked-statements.ts';
 import { connectionForRole, connectionNamed, connections } from './connection.ts';
 import { rejectCredentialFault } from './credential-faults.ts';
@@ -126,6 +127,7 @@ export const staticRolePath = definePath('static-roles/:name', {
   update: {
     summary: 'Create or update a static role; creating it rotates the password',
     response: returns.empty,
+    checkLogged: checkLoggedStaticRole,
     handler: async (database: Database, fields, context): Promise<undefined> => {
       const { name } = fields;
       const { view, nowMs } = context;

@@ -95,6 +95,17 @@ export function withTlsDefault({ before, after, isImported, hostsWithoutTls, war
   return verified;
 }
 
+/** For a connection whose address is not known. */
+export const TLS_RULE =
+  `${RULE}, such as tls=false or sslmode=disable in its URL, keeps the address of an imported connection, or has its ` +
+  'host in database_hosts_without_tls';
+
+/** The rule and its ways out, if the connection works only where its server has a trusted certificate. */
+export function tlsRequirement(connection: Connection): string | undefined {
+  const applies = connection.verifiesTlsByDefault && !asksForTls(connection) && remoteHostsOf(connection).length > 0;
+  return applies ? `${RULE}: ${waysOut(connection)}` : undefined;
+}
+
 /** Adds the ways out to a failure to connect that the default may have caused. Other errors are returned unchanged. */
 export function withTlsRemedy(error: unknown, connection: Connection): unknown {
   if (!(error instanceof RequestError) || !connection.verifiesTlsByDefault) return error;

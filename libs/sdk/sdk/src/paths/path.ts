@@ -2,6 +2,7 @@ import type { MaybePromise } from '@coffer/kernel';
 import type { RequestContext } from '../context.ts';
 import type { DelegatedLogin, DelegationContext } from '../delegated-login.ts';
 import type { IssuedCredential } from './issued-credential.ts';
+import type { SystemView } from '../engine.ts';
 import type { Fields, FieldValues } from '../fields/field.ts';
 import type { Operation, Request } from '../request.ts';
 import type { Response } from '../response.ts';
@@ -19,6 +20,18 @@ export type Handler<E, F extends Fields> = (
   fields: FieldValues<F>,
   context: RequestContext,
 ) => MaybePromise<Response | undefined>;
+
+/** A request of Vault's audit log, which hashes most values. See `OperationDeclaration.checkLogged`. */
+export interface LoggedRequest {
+  /** All parameters, with a made-up text for each hidden value. It is only for checks of their names. */
+  readonly data: Request['data'];
+  /** The fields that were sent with a hidden value. The typed fields lack them. */
+  readonly hidden: ReadonlySet<string>;
+  /** Undefined if the mount exists only in the log. */
+  readonly view: ReadableView | undefined;
+  /** For the server's settings. A mount that exists only in the log has that of `sys/`. */
+  readonly system: SystemView;
+}
 
 /** One operation on a path. */
 export interface OperationDeclaration<E, F extends Fields> {
@@ -65,6 +78,12 @@ export interface OperationDeclaration<E, F extends Fields> {
   readonly resetsLimits?: readonly string[];
   /** Any unknown parameter is rejected: always, or if this boolean field is true. */
   readonly rejectsUnknown?: true | string;
+  /**
+   * For the evaluation of Vault's audit log, where the handler is stricter than Vault: it calls the handler's own
+   * checks, and so throws the same `RequestError`. It has no effects, and runs on any node. It returns what to check by
+   * hand, if the log cannot tell whether the client would be stopped. Ignored in an external plugin.
+   */
+  readonly checkLogged?: (fields: FieldValues<F>, request: LoggedRequest) => MaybePromise<string | undefined>;
   /** Statuses for OpenAPI, where `response` cannot describe them. It does not type the handler. */
   readonly responses?: Readonly<Record<number, { readonly description: string; readonly fields?: Fields }>>;
 }

@@ -18,7 +18,7 @@ import type { FoundIssuer, Issuer } from './issuers.ts';
 import { checkedListAlgorithm } from '../revocation/list-algorithm.ts';
 import { revocationTimes, serialTextOf } from '../pki.ts';
 import type { Pki } from '../pki.ts';
-import { NO_URLS, URL_LISTS, checkUrls, hasUrls, unfilledTemplates } from './urls.ts';
+import { NO_URLS, URL_LISTS, checkLoggedUrls, checkUrls, hasUrls, unfilledTemplates } from './urls.ts';
 import { urlFields } from './urls.path.ts';
 import { removeIssuer } from './authority.ts';
 import { rebuildLists } from '../revocation/crl.ts';
@@ -236,6 +236,7 @@ const issuerPath = definePath('issuer/:issuer_ref', {
   update: {
     summary: 'Replace the settings of an issuer',
     resetsLimits: ['usage'],
+    checkLogged: checkLoggedUrls,
     response: issuerResponse,
     handler: async (pki: Pki, { issuer_ref: reference, ...sent }, context) => {
       const { view } = context;
@@ -259,6 +260,7 @@ const issuerPath = definePath('issuer/:issuer_ref', {
   },
   patch: {
     summary: 'Patch the settings of an issuer',
+    checkLogged: checkLoggedUrls,
     response: issuerResponse,
     handler: async (pki: Pki, { issuer_ref: reference, ...sent }, context) => {
       const { view } = context;

@@ -1,6 +1,15 @@
 import { badRequest, definePath, field } from '@coffer/sdk';
 import type { Pki } from '../pki.ts';
-import { NO_URLS, checkUrls, clusterConfig, isUrl, unfilledTemplates, urlFault, urlsConfig } from './urls.ts';
+import {
+  NO_URLS,
+  checkLoggedUrls,
+  checkUrls,
+  clusterConfig,
+  isUrl,
+  unfilledTemplates,
+  urlFault,
+  urlsConfig,
+} from './urls.ts';
 import { clusterResponse, urlsResponse } from '../responses.ts';
 
 /** Also of issuers, which may have their own. */
@@ -27,6 +36,7 @@ export const urlsPath = definePath('config/urls', {
   update: {
     summary: 'Update the URLs',
     response: urlsResponse,
+    checkLogged: checkLoggedUrls,
     handler: async (_: Pki, sent, { view, warn }) => {
       const before = (await urlsConfig.get(view)) ?? NO_URLS;
       const given = Object.fromEntries(Object.entries(sent).filter(([, value]) => value !== undefined));

@@ -1,6 +1,6 @@
 import { parseUrl } from '@coffer/kernel';
 import { badRequest, requestBudget, singleton } from '@coffer/sdk';
-import type { ReadableView } from '@coffer/sdk';
+import type { LoggedRequest, ReadableView } from '@coffer/sdk';
 import { extensions } from '@coffer/x509';
 import type { FoundIssuer } from './issuers.ts';
 
@@ -56,6 +56,23 @@ export function checkUrls(urls: Urls): void {
       if (!isUrl(text)) problems.push(`${problem}: ${urlFault(text)}`);
     }
   if (problems.length > 0) throw badRequest(problems.join('; '));
+}
+
+/**
+ * `checkUrls` for a logged write. See `OperationDeclaration.checkLogged`.
+ *
+ * @param sent its lists that are not hidden
+ */
+export function checkLoggedUrls(
+  sent: Readonly<Record<(typeof URL_LISTS)[number], readonly string[] | undefined>>,
+  { hidden }: LoggedRequest,
+): string | undefined {
+  const lists = Object.fromEntries(URL_LISTS.map((name) => [name, sent[name] ?? []]));
+  // Vault, too, rejects a template that is not enabled.
+  checkUrls({ ...NO_URLS, ...lists, enable_templating: true });
+  const missing = URL_LISTS.filter((name) => hidden.has(name));
+  if (missing.length === 0) return undefined;
+  return `each URL needs a scheme, such as http://, and only ASCII: the log hides ${missing.join(', ')}`;
 }
 
 /** As they were written: templates are not filled. */
