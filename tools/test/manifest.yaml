@@ -965,6 +965,7 @@ tasks:
   vault/gcp-new-organization: { tier: rotating, seconds: 100, cores: 0.5, needs: [netns, vault] }
   vault/nomad: { tier: rotating, seconds: 10, needs: [freeradius, netns, nomad, slapd, vault] }
   vault/plugins: { tier: rotating, seconds: 75, needs: [go-plugins, netns, vault] }
+  vault/predicted-stops: { tier: rotating, seconds: 10, needs: [netns, postgresql, vault] }
   vault/reapplied-config: { tier: rotating, seconds: 38, needs: [moto, netns, postgresql, slapd, vault] }
   vault/run: { tier: rotating, seconds: 70, needs: [netns, postgresql, vault] }
   vault/second-run: { tier: rotating, seconds: 110, needs: [mariadb, netns, postgresql, slapd, vault] }
