@@ -231,6 +231,16 @@ describe('a listed lease', () => {
     server.call({ method, path: `team/${path}`, body, headers: CONFIRM });
   const dismiss = () => server.must({ method: 'DELETE', path: `${LEFTOVERS}/all` });
 
+  it('makes no restore incomplete that repeats the revocation of its token', async () => {
+    await server.write('auth/userpass/users/cid', { password: 'password', token_policies: 'app', token_type: 'batch' });
+    const { client_token: token, entity_id } = (await post('auth/userpass/login/cid', { password: 'password' })).auth;
+    const snapshot = await save();
+    await post('ssh/creds/otp', { ip: '127.0.0.1' }, token);
+    await restore(snapshot, EXACT);
+    expect((await send('POST', 'auth/token/revoke-batch', { entity_id })).status).toBe(400);
+    expect(await restore(snapshot)).toMatchObject({ complete: true, repeated: { 'revoked batch-tokens': 1 } });
+  });
+
   it('fails each revocation that covers it, until it is dismissed', async () => {
     const write = (path: string, body?: object, token?: string) => server.write(`team/${path}`, body, token);
     const issue = async (mount: string, token: string): Promise<string> =>
@@ -265,6 +275,11 @@ describe('a listed lease', () => {
       batchTokens: () => confirm('POST', 'auth/token/revoke-batch', { entity_id: login.entity_id }),
       ancestor: () => confirm('POST', 'auth/token/revoke-accessor', { accessor: login.accessor }),
       method: () => confirm('DELETE', 'sys/auth/userpass'),
+      tokenWithoutHeader: () => send('POST', 'team/auth/token/revoke', { token: child }),
+      batchWithoutHeader: () => send('POST', 'team/auth/token/revoke-batch', { entity_id: login.entity_id }),
+      accessorWithoutHeader: () => send('POST', 'team/auth/token/revoke-accessor', { accessor: login.accessor }),
+      tokenPrefixWithoutHeader: () => send('POST', 'team/sys/leases/revoke-prefix/auth/userpass'),
+      methodWithoutHeader: () => send('DELETE', 'team/sys/auth/userpass'),
       lostMount: () => send('DELETE', 'team/sys/mounts/lost'),
       remount: () => send('POST', 'team/sys/remount', { from: 'ssh', to: 'moved' }),
       mount: () => send('DELETE', 'team/sys/mounts/ssh'),

@@ -8,6 +8,7 @@ export type ErrorDetail =
   | { readonly type: 'wrong-password' }
   | { readonly type: 'cas-mismatch' }
   | { readonly type: 'temporary-access-denied' }
+  | { readonly type: 'lease-lost' }
   | { readonly type: 'restore-needs-force'; readonly is_ancestor: boolean }
   | {
       readonly type: 'restore-loses-secrets';

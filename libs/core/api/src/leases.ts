@@ -116,15 +116,16 @@ export interface RevokedTokens {
   };
 }
 
-/** For requests that ask for a confirmation: see `wantsConfirmation`. */
+/** Tells a request that revokes tokens what has become of their leases. */
 export interface LeaseConfirmation {
   /**
    * Calls `revoke`, and then waits until the leases of the tokens and of their descendants are revoked.
    *
-   * @throws RequestError `bad-request` that names the leases whose credentials may still be valid, also those that a
-   *   restore has lost and listed
+   * @param waits false if the request accepts that they are only queued: see `wantsConfirmation`
+   * @throws RequestError `bad-request` that names the leases whose credentials may still be valid. Those that a restore
+   *   has lost and listed always count, since no queue will end them
    */
-  confirmRevocation<T>(tokens: RevokedTokens, revoke: () => Promise<T>): Promise<T>;
+  confirmRevocation<T>(tokens: RevokedTokens, revoke: () => Promise<T>, waits?: boolean): Promise<T>;
   /** The salted IDs of the tokens that `revokePrefix` would end, without their children. */
   tokensOfPrefix(namespace: NamespaceRef, prefix: string): Promise<readonly string[]>;
 }

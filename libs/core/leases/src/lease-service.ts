@@ -425,11 +425,9 @@ export class LeaseService implements LeaseManager {
     await this.#revoker.revokeNow(name, options.force ?? false);
   }
 
-  confirmRevocation: LeaseConfirmation['confirmRevocation'] = async (tokens, revoke) => {
-    const result = await this.#confirmed.run(tokens, await this.#batchLeasesOf(tokens), revoke);
-    // The names in the other system may include a server, which the holder of a token must not learn.
-    const listed = (await this.listed.ofTokens(tokens)).map((each) => ({ ...each, details: {} }));
-    this.listed.reject(listed, 'the tokens are revoked, but ');
+  confirmRevocation: LeaseConfirmation['confirmRevocation'] = async (tokens, revoke, waits = true) => {
+    const result = await (waits ? this.#confirmed.run(tokens, await this.#batchLeasesOf(tokens), revoke) : revoke());
+    await this.listed.rejectOfTokens(tokens);
     return result;
   };
 

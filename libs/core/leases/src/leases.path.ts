@@ -86,12 +86,9 @@ const revoke = async (
   const { namespace } = request;
   const id = idOf(fields);
   const end = (): Promise<void> => leases.revoke(namespace, id, { sync: fields.sync });
-  if (fields.sync && wantsConfirmation(request))
-    await leases.confirmRevocation(
-      { namespace, subject: id, saltedIds: await leases.tokensOfLease(namespace, id) },
-      end,
-    );
-  else await end();
+  const waits = fields.sync && wantsConfirmation(request);
+  const saltedIds = waits ? await leases.tokensOfLease(namespace, id) : [];
+  await leases.confirmRevocation({ namespace, subject: id, saltedIds }, end, waits);
   leases.listed.reject(await leases.listed.withId(namespace, id));
   const warning = await leases.revocationWarning(namespace, id);
   return revoked(fields.sync, warning ? [warning] : [], warn);
@@ -113,10 +110,11 @@ const revokePrefix = async (
     if (!force) leases.listed.reject(listed, sync ? OTHERS_REVOKED : 'all other leases are queued, but ');
     return [...warnings, ...leases.listed.warningsOf(listed)];
   };
-  if (force || !sync || !wantsConfirmation(request)) return revoked(sync || force, await end(), warn);
-  const saltedIds = await leases.tokensOfPrefix(namespace, prefix);
+  if (force) return revoked(true, await end(), warn);
+  const waits = sync && wantsConfirmation(request);
+  const saltedIds = waits ? await leases.tokensOfPrefix(namespace, prefix) : [];
   const tokens = { namespace, subject: withoutEndSlashes(prefix), saltedIds };
-  return revoked(true, await leases.confirmRevocation(tokens, end), warn);
+  return revoked(sync, await leases.confirmRevocation(tokens, end, waits), warn);
 };
 
 const both = (name: string): readonly string[] => [name, `leases/${name}`];

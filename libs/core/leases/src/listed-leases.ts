@@ -11,7 +11,7 @@ import {
 } from '@coffer/core-records';
 import type { LostLease, ParsingReader, StoredLeftover } from '@coffer/core-records';
 import type { MaybePromise } from '@coffer/kernel';
-import { badRequest } from '@coffer/sdk';
+import { RequestError, badRequest } from '@coffer/sdk';
 import type { NamespaceRef } from '@coffer/sdk';
 import { asFolder, idKey, tokenLeaseId } from './records.ts';
 
@@ -47,9 +47,19 @@ function isOfStoredTokens(lease: LostLease, revoked: RevokedTokens, saltedIds: R
   });
 }
 
+const firstSegmentOf = (path: string): string => path.split('/', 1).join();
+
+/** What `isOfStoredTokens` may find a lease by. A prefix of tokens' leases is narrowed down by its first segment. */
+function namesOfTokens({ saltedTokenId, batchToken, tokens }: LostLease): ReadonlySet<string> {
+  const names = tokens.flatMap(({ saltedId, accessor, path }) => [saltedId, accessor, firstSegmentOf(path)]);
+  return new Set([saltedTokenId, batchToken?.saltedId ?? '', ...names].filter(Boolean));
+}
+
 /** Finds the listed leases that a revocation covers, and says what to do about them. */
 export class ListedLeases {
   readonly #deps: PauseSources & { readonly backend: ParsingReader };
+  /** The entries' IDs by `namesOfTokens`. Only a restore adds entries, and it starts new services. */
+  #entryIds: Promise<ReadonlyMap<string, readonly string[]>> | undefined;
 
   constructor(deps: PauseSources & { readonly backend: ParsingReader }) {
     this.#deps = deps;
@@ -72,12 +82,40 @@ export class ListedLeases {
     );
   }
 
-  /** Returns those that would have ended with the tokens. */
-  ofTokens(revoked: RevokedTokens): Promise<readonly ListedLease[]> {
+  /** @throws RequestError `bad-request` if any would have ended with the tokens */
+  async rejectOfTokens(revoked: RevokedTokens): Promise<void> {
+    const leases = await (revoked.batch
+      ? this.#matching(({ lease }) => !!lease && isOfBatchTokens(lease, revoked))
+      : this.#ofStoredTokens(revoked));
+    if (leases.length === 0) return;
+    // The names in the other system may include a server, which the holder of a token must not learn.
+    const warnings = this.warningsOf(leases.map((each) => ({ ...each, details: {} })));
+    const message = `the tokens are revoked, but ${warnings.join('; ')}`;
+    throw new RequestError('bad-request', message, { detail: { type: 'lease-lost' } });
+  }
+
+  /** It runs for every logout, so it reads only the entries that name one of the tokens. */
+  async #ofStoredTokens(revoked: RevokedTokens): Promise<readonly ListedLease[]> {
+    this.#entryIds ??= this.#readEntryIds().catch((error: unknown) => {
+      this.#entryIds = undefined;
+      throw error;
+    });
+    const entryIds = await this.#entryIds;
     const saltedIds = new Set(revoked.saltedIds);
-    return this.#matching(
-      ({ lease }) => !!lease && (isOfStoredTokens(lease, revoked, saltedIds) || isOfBatchTokens(lease, revoked)),
-    );
+    const names = [...saltedIds, firstSegmentOf(revoked.subject)];
+    const found: ListedLease[] = [];
+    for (const entryId of new Set(names.flatMap((name) => entryIds.get(name) ?? []))) {
+      const leftover = await readLeftover(this.#deps.backend, entryId);
+      if (leftover?.lease && isOfStoredTokens(leftover.lease, revoked, saltedIds)) found.push({ ...leftover, entryId });
+    }
+    return found;
+  }
+
+  async #readEntryIds(): Promise<ReadonlyMap<string, readonly string[]>> {
+    const entryIds = new Map<string, string[]>();
+    for await (const [entryId, { lease }] of storedLeftovers(this.#deps.backend))
+      for (const name of lease ? namesOfTokens(lease) : []) entryIds.getOrInsertComputed(name, () => []).push(entryId);
+    return entryIds;
   }
 
   async #matching(matches: (leftover: StoredLeftover) => MaybePromise<boolean>): Promise<readonly ListedLease[]> {

@@ -66,9 +66,8 @@ export const batchKeyPaths: readonly PathDeclaration<TokenService>[] = [
         };
         const { request } = context;
         // Also without an older key: an earlier request may have retired it, but failed to revoke a lease.
-        if (wantsConfirmation(request))
-          return { afterCommit: () => tokens.confirmBatchRevocation(request.namespace, [{}], finish) };
-        return revokeLeases ? { afterCommit: finish } : response;
+        const waits = wantsConfirmation(request);
+        return { afterCommit: () => tokens.confirmBatchRevocation(request.namespace, [{}], finish, waits) };
       },
     },
   }),

@@ -428,10 +428,11 @@ export class TokenService implements TokenStore, TokenLineage, TokenRenewer, Tok
     namespace: NamespaceRef,
     scopes: readonly BatchLeaseScope[],
     revokeLeases: () => Promise<T>,
+    waits: boolean,
   ): Promise<T> {
     const batch = { scopes, isRevoked: (token: BatchTokenFacts): MaybePromise<boolean> => this.isBatchRevoked(token) };
     const subject = JSON.stringify(scopes);
-    return this.#deps.leases().confirmRevocation({ namespace, subject, saltedIds: [], batch }, revokeLeases);
+    return this.#deps.leases().confirmRevocation({ namespace, subject, saltedIds: [], batch }, revokeLeases, waits);
   }
 
   async isEntityRevoked(entityId: string, issuedMs: number, tx?: Transaction): Promise<boolean> {

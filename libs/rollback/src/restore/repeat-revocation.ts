@@ -40,7 +40,7 @@ export async function repeatRevocation(
     const data: Record<string, unknown> = { ...object.repeat?.body, ...(isQueued && { sync: false }) };
     // An end time would miss the batch tokens that were issued while the clock was ahead.
     if (object.isOpenEnded) delete data.issued_before;
-    failure = await serveInternal(context, {
+    const error = await serveInternal(context, {
       id: random.uuid(),
       operation: request.method === 'DELETE' ? 'delete' : 'update',
       namespace,
@@ -54,6 +54,8 @@ export async function repeatRevocation(
       noForwarding: true,
       allowStale: false,
     });
+    // The tokens have ended, and the lease is reported as a leftover.
+    failure = error?.detail?.type === 'lease-lost' ? undefined : error;
   }
   if (failure === undefined || object.type !== 'token' || !object.saltedTokenId) return failure;
   // No request keeps a token's children without the token itself, or gets into a locked namespace.

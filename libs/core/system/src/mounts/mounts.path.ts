@@ -171,8 +171,9 @@ async function disable(
   const { namespace } = request;
   const remove = async (): Promise<undefined> =>
     void (await deps.mounts().disable(table, namespace, path, warn, force));
-  if (!wantsConfirmation(request)) return remove();
+  const waits = wantsConfirmation(request);
   if (table === 'secret') {
+    if (!waits) return remove();
     const entry = deps
       .mounts()
       .list(table, namespace)
@@ -182,8 +183,8 @@ async function disable(
     return;
   }
   const subject = `auth/${withEndSlash(path)}`;
-  const saltedIds = await deps.leases().tokensOfPrefix(namespace, subject);
-  return deps.leases().confirmRevocation({ namespace, subject, saltedIds }, remove);
+  const saltedIds = waits ? await deps.leases().tokensOfPrefix(namespace, subject) : [];
+  return deps.leases().confirmRevocation({ namespace, subject, saltedIds }, remove, waits);
 }
 
 const shown = (entry: MountEntry, { mounts, version }: MountPathDeps): DataOf<typeof mountResponse> =>

@@ -39,8 +39,7 @@ function withLeases(
   scopes: readonly BatchLeaseScope[],
   task: RunTask,
 ): RunTask {
-  if (!wantsConfirmation(request)) return task;
-  return () => deps.tokens().confirmBatchRevocation(request.namespace, scopes, task);
+  return () => deps.tokens().confirmBatchRevocation(request.namespace, scopes, task, wantsConfirmation(request));
 }
 
 async function revokeById(deps: TokenEngineDeps, sent: Sent, context: RequestContext): Promise<RunTask> {

@@ -39,8 +39,7 @@ function withLeases(
   tokens: Omit<RevokedTokens, 'namespace'>,
   revoke: () => Promise<void>,
 ): Promise<void> {
-  if (!wantsConfirmation(request)) return revoke();
-  return deps.leases().confirmRevocation({ ...tokens, namespace: request.namespace }, revoke);
+  return deps.leases().confirmRevocation({ ...tokens, namespace: request.namespace }, revoke, wantsConfirmation(request));
 }
 
 /** A token that has ended, or whose revocation is under way, is waited for. */
@@ -95,8 +94,7 @@ async function revokeSelf(
     return await revoke(deps, own, allowsBatch, context);
   } catch (cause) {
     // A failed handler runs again if its token has changed, and would then report only that the token is invalid.
-    if (wantsConfirmation(context.request) && cause instanceof RequestError && cause.code === 'bad-request')
-      return { afterCommit: () => Promise.reject(cause) };
+    if (cause instanceof RequestError && cause.code === 'bad-request') return { afterCommit: () => Promise.reject(cause) };
     // The next active node finishes it, and would refuse another try as that of a revoked token.
     const hasBegun = isLeadLost(cause) && !(await deps.tokens().lookup(new Secret(own)));
     throw hasBegun ? new RequestError('in-doubt', undefined, { cause }) : cause;
