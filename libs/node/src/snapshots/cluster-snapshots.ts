@@ -279,8 +279,9 @@ export class ClusterSnapshots implements NodeSnapshots {
     let compatibilityRecord: Uint8Array | undefined;
     let replacementMark: Uint8Array | undefined;
     const inspect = (page: readonly StateRecord[]): void => {
-      keys.collect(page);
-      for (const [key, value] of page) {
+      const ofCore = page.filter(([key]) => key.startsWith('core/'));
+      keys.collect(ofCore);
+      for (const [key, value] of ofCore) {
         if (isRecordKey(key)) replicationRecords.set(key, value);
         if (key === COMPATIBILITY_RECORD) compatibilityRecord ??= value;
         if (key === REPLACED_KEY) replacementMark ??= value;

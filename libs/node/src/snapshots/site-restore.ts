@@ -1,16 +1,15 @@
-import { BarrierError, SEAL_KEY_COPY_KEY, WRAP_KEYS_KEY, decodeSealConfig } from '@coffer/barrier';
+import { SEAL_KEY_COPY_KEY, WRAP_KEYS_KEY, decodeSealConfig } from '@coffer/barrier';
 import type { AesGcmBarrier, StoredKeys } from '@coffer/barrier';
 import type { StateRecord } from '@coffer/cluster';
 import { LEFTOVERS_PREFIX } from '@coffer/core-records';
 import { EMPTY } from '@coffer/core-scheduler';
 import { SHARE_BACKUP_KEYS, UNVERIFIED_SNAPSHOTS } from '@coffer/core-system';
 import type { RestoreResult } from '@coffer/core-system';
-import { equalInConstantTime, wipe } from '@coffer/kernel';
+import { equalInConstantTime, isCorrupt, wipe } from '@coffer/kernel';
 import { POSITION_KEY, SITE_KEY, isSiteLocal } from '@coffer/replication';
 import { carryOutRestore, comparisonFailure, previewRestore } from '@coffer/rollback';
 import type { ComparedSnapshot } from '@coffer/rollback';
 import { badRequest } from '@coffer/sdk';
-import { StorageError } from '@coffer/storage';
 import type { OptimisticTransactor, Reader } from '@coffer/storage';
 import type { ReplicationDeps } from '../replication/replication-deps.ts';
 import { REPLACED_KEY, siteRecords } from '../replication/site-records.ts';
@@ -138,8 +137,7 @@ async function carriedOver(
   try {
     return await barrier.get(key);
   } catch (error) {
-    const isDamaged = (error instanceof BarrierError || error instanceof StorageError) && error.code === 'corrupt';
-    if (!isDamaged) throw error;
+    if (!isCorrupt(error)) throw error;
     if (repeatRevocations) throw comparisonFailure(error, key);
     comparison.log.warn('an exact rollback does not carry over a damaged record', { key });
     return undefined;
