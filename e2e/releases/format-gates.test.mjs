@@ -21,8 +21,8 @@ const OLDER_MEMBER = /may not support .* upgrade or remove node-old/;
 const ROTATE = 'database/rotate-role/none';
 const NEW_FIELDS = [{ force: true }, { revoke_former: true }];
 
-async function start(t, settings = '') {
-  const site = await Site.start({ runtime: () => ({}), settings: `raw_storage_endpoint = true\n${settings}` });
+async function start(t, settings = '', nodes = 1) {
+  const site = await Site.start({ nodes, runtime: () => ({}), settings: `raw_storage_endpoint = true\n${settings}` });
   t.after(() => site.stop());
   return site;
 }
@@ -62,6 +62,21 @@ it('restores no snapshot that a member could not read', async (t) => {
   await addOlderMember(t, site, DATA_FORMAT - 1);
   for (const force of [false, true])
     assert.match((await restore(site.cluster, site.nodes[0], archive, { force })).text, OLDER_MEMBER);
+});
+
+it('forwards only an exact rollback to an older active node', async (t) => {
+  const site = await start(t, '', 2);
+  const members = await addOlderMember(t, site, DATA_FORMAT - 1);
+  const [active, [standby]] = [await site.leader(), await site.cluster.standbys()];
+  const archive = await save(site.cluster, active);
+  const restoreWith = (options) => restore(site.cluster, standby, archive, options);
+  members.set(active.id, DATA_FORMAT - 1);
+  for (const force of [false, true]) assert.match((await restoreWith({ force })).text, /active node .* would lose/);
+  assert.equal((await restoreWith({ token: 'invalid' })).status, 403);
+  assert.equal((await restoreWith({ query: '?repeat_revocations=false' })).status, 204);
+  await site.cluster.ready();
+  members.set(active.id, DATA_FORMAT);
+  assert.equal((await restoreWith({})).status, 204);
 });
 
 it('lets no older node join', async (t) => {

@@ -212,6 +212,15 @@ export class FormatKeeper {
     if (this.#isActive() && !this.#deps.isSecondary?.()) await this.#raiseTo(format);
   }
 
+  /** See `FormatGate.mayLeaderBeOlder`. */
+  async mayLeaderBeOlder(): Promise<boolean> {
+    const { ha, peers } = this.#deps;
+    await peers.refresh();
+    const state = ha.state();
+    if (state.role !== 'standby' || !state.leader) return false;
+    return (peers.members().get(state.leader.nodeId) ?? MIN_FORMAT) < DATA_FORMAT;
+  }
+
   #isActive(): boolean {
     return this.#activeSinceMs !== undefined && this.#deps.ha.state().role === 'active';
   }

@@ -110,6 +110,8 @@ export interface FormatGate {
   isSupported(format: number): boolean;
   /** @throws RequestError `bad-request`, which names the feature and the members that do not support its format */
   require(feature: string, format: number): Promise<void>;
+  /** On a standby: whether the active node may run the previous release. It asks that node. */
+  mayLeaderBeOlder(): Promise<boolean>;
 }
 
 /** What a node is, as far as serving a request is concerned. */

@@ -1,4 +1,5 @@
-import { RequestError } from '@coffer/sdk';
+import { RequestError, badRequest } from '@coffer/sdk';
+import type { Request } from '@coffer/sdk';
 import { requiredFormat } from '../required-format.ts';
 import type { RequiredFormat } from '../required-format.ts';
 import { isUnsealed, newRun } from '../run.ts';
@@ -8,6 +9,10 @@ import { preauthorize } from '../preauthorize.ts';
 import { locate } from './locate.stage.ts';
 
 const WRITES: ReadonlySet<string> = new Set(['create', 'update', 'patch', 'delete']);
+const RESTORE_PATH = /^sys\/storage\/raft\/snapshot(?:-force)?\/?$/;
+const OLDER_RESTORE =
+  'nothing was restored, because the active node may run the previous release, which would lose rotated credentials ' +
+  'and newer keys. Make an upgraded node active ("coffer operator step-down"), or use -repeat-revocations=false';
 
 /**
  * For an authorized request: rejects a write that an older member would drop or misread.
@@ -30,12 +35,24 @@ export async function requireDataFormatToForward(run: UnsealedRun, context: Stag
   if (!needsFormatCheck(run, context)) return;
   // Only new routes restrict a delete, and an older leader rejects those itself.
   if (run.request.operation === 'delete') return;
+  if (isKeepingRestore(run.request) && (await node.formats?.mayLeaderBeOlder())) {
+    await requireAuthorized(run, context);
+    throw badRequest(OLDER_RESTORE);
+  }
   const feature = featureOf(run.path ? run : await locateOnNewestState(run, context), context);
   if (!feature || node.formats?.isSupported(feature.format)) return;
-  const { token } = run.request;
-  if (!token) throw new RequestError('permission-denied');
-  await preauthorize(node, { ...run.request, token });
+  await requireAuthorized(run, context);
   await node.formats?.require(feature.name, feature.format);
+}
+
+/** Whether a write restores a snapshot, and is not the exact rollback. */
+const isKeepingRestore = ({ path, data }: Request): boolean =>
+  RESTORE_PATH.test(path) && data.repeat_revocations !== 'false';
+
+async function requireAuthorized({ request }: UnsealedRun, { node }: StageContext): Promise<void> {
+  const { token } = request;
+  if (!token) throw new RequestError('permission-denied');
+  await preauthorize(node, { ...request, token });
 }
 
 /** Whether it is a write while some member has an older data format. */
