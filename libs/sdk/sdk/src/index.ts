@@ -60,6 +60,7 @@ export * from './outbound/external-account.ts';
 export { FormerConfigs } from './outbound/former-configs.ts';
 export { DEFAULT_CONNECTION, revokeOnServer } from './outbound/lease-server.ts';
 export type { LeaseServer } from './outbound/lease-server.ts';
+export * from './outbound/acl-token-config.ts';
 export * from './outbound/kept-config.ts';
 export * from './outbound/lease-servers.ts';
 export * from './outbound/opened-addresses.ts';

@@ -1,6 +1,7 @@
 /* A restore rolls back what people wrote. A keeper carries over what must not go back, into the same atomic switch. */
 import { isDeepStrictEqual } from 'node:util';
 import type { MaybePromise } from '@coffer/kernel';
+import type { Collection } from './collection.ts';
 import type { Tasks } from './engine.ts';
 import type { ReadableView, StorageView } from './storage-view.ts';
 
@@ -74,4 +75,26 @@ export async function putMerged(record: DifferingRecord, merged: object): Promis
   if (await isSameAs(replaced)) await keepPresent(record);
   else surviving.putJson(key, merged);
   return true;
+}
+
+/**
+ * Returns the keeper of a login credential that is part of a record, such as a role's challenge. The record's other
+ * members are rolled back.
+ *
+ * @param type names it in the report
+ * @param credentialOf returns the members to keep; undefined if the two records stand for different users
+ */
+export function keepCredential<T extends object>(
+  type: string,
+  records: Pick<Collection<T>, 'get'>,
+  credentialOf: (present: T, saved: T) => Partial<T> | undefined,
+): RecordKeeper {
+  return async (record) => {
+    const { name, replaced, surviving } = record;
+    const present = await records.get(replaced, name);
+    const saved = await records.get(surviving, name);
+    const credential = present && saved && credentialOf(present, saved);
+    if (!credential) return undefined;
+    return (await putMerged(record, { ...saved, ...credential })) ? { type, name } : undefined;
+  };
 }

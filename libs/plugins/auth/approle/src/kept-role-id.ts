@@ -1,26 +1,23 @@
 /* A restore keeps a replaced role ID. */
-import { keepPresent, putMerged } from '@coffer/sdk';
-import type { DifferingRecord, KeptObject, KeptViews } from '@coffer/sdk';
+import { keepCredential, keepPresent } from '@coffer/sdk';
+import type { DifferingRecord, RecordKeeper } from '@coffer/sdk';
 import { roleIds, roles } from './role.ts';
 import type { Role } from './role.ts';
 
-/** Returns a role of the snapshot with its present role ID, unless it has been deleted since. */
-async function withPresentId({ replaced, surviving }: KeptViews, name: string): Promise<Role | undefined> {
-  const present = await roles.get(replaced, name);
-  const saved = await roles.get(surviving, name);
-  if (!present || saved?.secretIdSalt !== present.secretIdSalt) return undefined;
-  return { ...saved, roleId: present.roleId, hasReplacedRoleId: present.hasReplacedRoleId };
-}
+/** A role that was deleted and created again has another salt. */
+const isSameRole = (present: Role, saved: Role | undefined): boolean => present.secretIdSalt === saved?.secretIdSalt;
 
 /** The keeper of a role. */
-export async function keepRoleId(record: DifferingRecord): Promise<KeptObject | undefined> {
-  const merged = await withPresentId(record, record.name);
-  const isKept = merged !== undefined && (await putMerged(record, merged));
-  return isKept ? { type: 'role-id', name: record.name } : undefined;
-}
+export const keepRoleId: RecordKeeper = keepCredential('role-id', roles, (present, saved) => {
+  const { roleId, hasReplacedRoleId } = present;
+  return isSameRole(present, saved) ? { roleId, hasReplacedRoleId } : undefined;
+});
 
 /** The keeper of the index. A newer role does not take the ID of one that comes back. */
 export async function keepRoleIdOwner(record: DifferingRecord): Promise<void> {
-  const owner = await roleIds.get(record.replaced, record.name);
-  if (owner !== undefined && (await withPresentId(record, owner))) await keepPresent(record);
+  const { name, replaced, surviving } = record;
+  const owner = await roleIds.get(replaced, name);
+  if (owner === undefined) return;
+  const present = await roles.get(replaced, owner);
+  if (present && isSameRole(present, await roles.get(surviving, owner))) await keepPresent(record);
 }

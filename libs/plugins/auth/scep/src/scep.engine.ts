@@ -1,18 +1,13 @@
-import { lostAccessRecord, putMerged, roleGrants, settingsAt } from '@coffer/sdk';
-import type { AuthMethodType, DifferingRecord, JsonObject, KeptObject, MountContext, RecordKinds } from '@coffer/sdk';
+import { keepCredential, lostAccessRecord, roleGrants, settingsAt } from '@coffer/sdk';
+import type { AuthMethodType, JsonObject, MountContext, RecordKinds } from '@coffer/sdk';
 import { AuthMethod } from '@coffer/sdk-nest';
 import { loginPath } from './login.path.ts';
 import { rolePath, roles, rolesPath } from './roles.path.ts';
 
 /** A restore keeps a replaced challenge. A role that was deleted and created again has another salt. */
-async function keepChallenge(record: DifferingRecord): Promise<KeptObject | undefined> {
-  const { name, replaced, surviving } = record;
-  const present = await roles.get(replaced, name);
-  const saved = await roles.get(surviving, name);
-  if (!present || saved?.salt !== present.salt) return undefined;
-  const isKept = await putMerged(record, { ...saved, digest: present.digest });
-  return isKept ? { type: 'challenge', name } : undefined;
-}
+const keepChallenge = keepCredential('challenge', roles, ({ salt, digest }, saved) =>
+  salt === saved.salt ? { digest } : undefined,
+);
 
 /** Checks the challenges of SCEP requests. It has no user lockout: anybody could lock out all devices of a role. */
 @AuthMethod()

@@ -1,8 +1,15 @@
-import { CONFIGURATION, LEASE_SERVER_RECORDS, SHARED_SECRET_RECORDS, keepConfig, lostAccessRecord } from '@coffer/sdk';
+import {
+  CONFIGURATION,
+  LEASE_SERVER_RECORDS,
+  SHARED_SECRET_RECORDS,
+  aclTokenRecord,
+  lostAccessRecord,
+} from '@coffer/sdk';
 import type { EngineType, MountContext, RecordKinds } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
 import { accessPath, bootstrapping } from './access.path.ts';
-import { lostAccess, rootToken } from './access.ts';
+import { baseUrlOf } from './access.ts';
+import type { Access } from './access.ts';
 import { checkPath } from './check.path.ts';
 import { Consul } from './consul.ts';
 import { credsPath } from './creds.path.ts';
@@ -21,11 +28,7 @@ export class ConsulEngine implements EngineType<Consul> {
   readonly roles = [{ records: roles, folder: 'roles/', usedBy: /^creds\// }];
   readonly records: RecordKinds = {
     config: CONFIGURATION,
-    'config/access': {
-      keep: keepConfig({ credential: rootToken, hasLeases: true }),
-      describe: lostAccess,
-      exportedAt: ['config/access'],
-    },
+    'config/access': { ...aclTokenRecord<Access>(baseUrlOf), exportedAt: ['config/access'] },
     'role/': { describe: lostAccessRecord('role', 'roles/'), exportedAt: ['roles/'] },
     ...LEASE_SERVER_RECORDS,
     ...SHARED_SECRET_RECORDS,

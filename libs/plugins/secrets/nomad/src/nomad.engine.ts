@@ -1,8 +1,8 @@
-import { CONFIGURATION, LEASE_SERVER_RECORDS, keepConfig, lostAccessRecord } from '@coffer/sdk';
+import { CONFIGURATION, LEASE_SERVER_RECORDS, aclTokenRecord, lostAccessRecord } from '@coffer/sdk';
 import type { EngineType, MountContext, RecordKinds } from '@coffer/sdk';
 import { SecretsEngine } from '@coffer/sdk-nest';
 import { accessPath, bootstrapping } from './access.path.ts';
-import { lostAccess, rootToken } from './access.ts';
+import type { Access } from './access.ts';
 import { credsPath } from './creds.path.ts';
 import { leasePath } from './lease.path.ts';
 import { Nomad } from './nomad.ts';
@@ -20,11 +20,7 @@ export class NomadEngine implements EngineType<Nomad> {
   readonly roles = [{ records: roles, folder: 'role/', usedBy: /^creds\// }];
   readonly records: RecordKinds = {
     config: CONFIGURATION,
-    'config/access': {
-      keep: keepConfig({ credential: rootToken, hasLeases: true }),
-      describe: lostAccess,
-      exportedAt: ['config/access'],
-    },
+    'config/access': { ...aclTokenRecord<Access>(({ address }) => address), exportedAt: ['config/access'] },
     'role/': { describe: lostAccessRecord('role', 'role/'), exportedAt: ['role/'] },
     ...LEASE_SERVER_RECORDS,
   };
