@@ -68,7 +68,7 @@ it('repeats each revocation, keeps the other access, and brings data back', asyn
 
 it.each([
   ['sys/activity/last-use/id', true],
-  ['sys/token/cleanup/id', true],
+  [`sys/token/cleanup/${'1'.padStart(15, '0')}/id`, true],
   ['sys/policy/root/late', false],
 ])('reports complete after a write of %s during the restore: %s', async (key, complete) => {
   const snapshot = await save();

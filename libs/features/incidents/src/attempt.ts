@@ -11,6 +11,8 @@ export async function attempt<Status extends string>(
     return { status };
   } catch (error) {
     if (!(error instanceof RequestError)) throw error;
+    // The tokens have ended, and the lost lease has a row of its own.
+    if (error.detail?.type === 'lease-lost') return { status };
     return { status: 'failed', error: error.message || error.code };
   }
 }

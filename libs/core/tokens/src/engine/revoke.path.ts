@@ -39,7 +39,9 @@ function withLeases(
   tokens: Omit<RevokedTokens, 'namespace'>,
   revoke: () => Promise<void>,
 ): Promise<void> {
-  return deps.leases().confirmRevocation({ ...tokens, namespace: request.namespace }, revoke, wantsConfirmation(request));
+  return deps
+    .leases()
+    .confirmRevocation({ ...tokens, namespace: request.namespace }, revoke, wantsConfirmation(request));
 }
 
 /** A token that has ended, or whose revocation is under way, is waited for. */
@@ -94,7 +96,8 @@ async function revokeSelf(
     return await revoke(deps, own, allowsBatch, context);
   } catch (cause) {
     // A failed handler runs again if its token has changed, and would then report only that the token is invalid.
-    if (cause instanceof RequestError && cause.code === 'bad-request') return { afterCommit: () => Promise.reject(cause) };
+    if (cause instanceof RequestError && cause.code === 'bad-request')
+      return { afterCommit: () => Promise.reject(cause) };
     // The next active node finishes it, and would refuse another try as that of a revoked token.
     const hasBegun = isLeadLost(cause) && !(await deps.tokens().lookup(new Secret(own)));
     throw hasBegun ? new RequestError('in-doubt', undefined, { cause }) : cause;
