@@ -185,7 +185,9 @@ it.each([
 
 it('keeps nothing in an exact rollback, which a restore of a later snapshot undoes', async () => {
   await server.write('transit/keys/exact');
+  await addUser('exact');
   const older = await save();
+  await server.write('auth/userpass/users/exact/password', { password: 'replaced' });
   await server.write('transit/keys/exact/rotate');
   const ciphertext = await encrypt('exact');
   const newer = await save();
