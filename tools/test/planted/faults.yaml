@@ -1981,7 +1981,7 @@ restore-loses-key-versions:
   replace: 'saved'
   test:
     file: apps/server/src/restore-outside.spec.ts
-    name: 'keeps newer transit keys and versions'
+    name: 'keeps newer transit keys and versions, also in a later restore, and rolls their settings back'
 
 restore-prefers-an-exact-rollback:
   kind: fix
@@ -1990,7 +1990,7 @@ restore-prefers-an-exact-rollback:
   replace: 'true'
   test:
     file: apps/server/src/restore-outside.spec.ts
-    name: 'keeps nothing in an exact rollback'
+    name: 'keeps nothing in an exact rollback, which a restore of a later snapshot undoes'
 
 revoked-primary-counts-as-stranger:
   kind: restore
@@ -2017,7 +2017,7 @@ restore-loses-writes-after-exact-rollback:
   replace: 'false'
   test:
     file: apps/server/src/restore-outside.spec.ts
-    name: keeps what was written after an exact rollback
+    name: 'keeps what was written after an exact rollback, if a later snapshot is restored'
 
 deleted-ca-returns-without-force:
   kind: restore
@@ -2044,7 +2044,7 @@ restore-rolls-signing-keys-back:
   replace: 'true'
   test:
     file: apps/server/src/restore-outside.spec.ts
-    name: keeps the signing keys of OIDC and SPIFFE
+    name: 'keeps the signing keys of OIDC and SPIFFE, and the wrapping key of Transit'
 
 restore-forgets-a-newer-lease:
   kind: fix
@@ -2053,7 +2053,7 @@ restore-forgets-a-newer-lease:
   replace: ''
   test:
     file: apps/server/src/restore-outside.spec.ts
-    name: 'keeps a newer lease'
+    name: 'keeps a newer lease, which ends with its user although its token serves no request'
 
 restore-keeps-a-newer-token-valid:
   kind: fix
@@ -2062,7 +2062,7 @@ restore-keeps-a-newer-token-valid:
   replace: 'sources'
   test:
     file: apps/server/src/restore-outside.spec.ts
-    name: 'keeps a newer lease'
+    name: 'keeps a newer lease, which ends with its user although its token serves no request'
 
 listed-lease-counts-as-ended:
   kind: fix
@@ -2143,7 +2143,7 @@ restore-misses-a-concurrent-rotation:
   replace: 'false'
   test:
     file: apps/server/src/restore-outside.spec.ts
-    name: 'rejects the writes that it could not keep'
+    name: 'rejects the writes that it could not keep while it runs, and accepts them after it has failed'
 
 restore-serves-a-revoked-api-key:
   kind: fix
@@ -2152,7 +2152,7 @@ restore-serves-a-revoked-api-key:
   replace: 'true'
   test:
     file: apps/server/src/rotation/restores.spec.ts
-    name: "keeps the vendor's current key"
+    name: "keeps the vendor's current key, and rolls the rest of the secret back"
 
 restore-loses-an-intent:
   kind: fix
@@ -2170,7 +2170,7 @@ second-restore-drops-listed-keys:
   replace: 'false'
   test:
     file: apps/server/src/rotation/restores.spec.ts
-    name: 'lists the IDs that exact rollbacks have forgotten'
+    name: 'lists the IDs that exact rollbacks have forgotten, and their remedy ends with the recorded keys'
 
 bulk-records-displace-revocations:
   kind: fix
