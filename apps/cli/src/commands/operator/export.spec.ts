@@ -242,8 +242,11 @@ it('names the settings that Terraform would lose, and no default', async () => {
     'identity/mfa/method/phone: name',
     'identity/mfa/method/step-up: name',
     'sys/auth/tuned: config.max_lease_ttl, config.token_type',
+    'sys/quotas/lease-count/retail: inheritable',
+    'sys/quotas/rate-limit/retail: inheritable',
+    'sys/sync/destinations/gh/ci: connection_details.access_token',
   ]);
-  expect(out).toMatch(/Exported \d+ of \d+ objects to .*, 6 of them in part\./);
+  expect(out).toMatch(/Exported \d+ of \d+ objects to .*, 9 of them in part\./);
   expect(files(join(home, 'lost'))['database_static-roles_pair.import.tf']).toContain('settings: alternate_username\n');
 });
 

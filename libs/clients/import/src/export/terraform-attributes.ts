@@ -1,7 +1,7 @@
 /*
- * The attributes and blocks that each resource of Terraform's Vault provider 5.9 takes and reads back. The test of the
- * export compares them with the provider's schema. A connection's `verify_connection` is left out, because the provider
- * does not import it. Resources that the export writes in full need no entry.
+ * The attributes and blocks that each resource of Terraform's Vault provider 5.9 takes. The test of the export
+ * compares them with the provider's schema. Those that it takes but does not import are left out: `access_token`,
+ * `allow_gce_inference`, `inheritable` and `verify_connection`. Resources that the export writes in full need no entry.
  */
 
 const TOKEN = `
@@ -49,7 +49,7 @@ const NAMES: Readonly<Record<string, string>> = {
     credential_config credential_type db_name name rotation_period rotation_schedule rotation_statements
     rotation_window self_managed_password skip_import_rotation username`,
   gcp_auth_backend_role: `
-    add_group_aliases allow_gce_inference bound_instance_groups bound_labels bound_projects bound_regions
+    add_group_aliases bound_instance_groups bound_labels bound_projects bound_regions
     bound_service_accounts bound_zones max_jwt_exp role role_id type ${TOKEN}`,
   github_team: 'policies team',
   github_user: 'policies user',
@@ -119,15 +119,15 @@ const NAMES: Readonly<Record<string, string>> = {
   quota_config: `
     absolute_rate_limit_exempt_paths enable_rate_limit_audit_logging enable_rate_limit_response_headers
     rate_limit_exempt_paths`,
-  quota_lease_count: 'inheritable max_leases name path role',
-  quota_rate_limit: 'block_interval group_by inheritable interval name path rate role secondary_rate',
+  quota_lease_count: 'max_leases name path role',
+  quota_rate_limit: 'block_interval group_by interval name path rate role secondary_rate',
   rabbitmq_secret_backend_role: 'name tags vhost vhost_topic',
   raft_autopilot: `
     cleanup_dead_servers dead_server_last_contact_threshold disable_upgrade_migration last_contact_threshold
     max_trailing_logs min_quorum server_stabilization_time`,
   secrets_sync_config: 'disabled queue_capacity',
   secrets_sync_gh_destination: `
-    access_token allowed_ipv4_addresses allowed_ipv6_addresses allowed_ports app_name disable_strict_networking
+    allowed_ipv4_addresses allowed_ipv6_addresses allowed_ports app_name disable_strict_networking
     environment_name granularity installation_id name repository_name repository_owner secret_name_template
     secrets_location`,
   spiffe_auth_backend_role: `display_name name workload_id_patterns ${TOKEN}`,

@@ -61,6 +61,7 @@ const UNSET_BY_DEFAULT: readonly string[] = [
 ];
 /** The same for those with another default. */
 const DEFAULTS: Data = {
+  allow_gce_inference: true,
   callback_mode: 'client',
   deny_unchecked_renewals: true,
   issuer_ref: 'default',
@@ -80,7 +81,9 @@ const OLDER_TOKEN_NAMES = ['bound_cidrs', 'explicit_max_ttl', 'max_ttl', 'num_us
 
 const isUnset = (value: unknown): boolean => !value || (typeof value === 'object' && Object.keys(value).length === 0);
 
-function isDefault(kind: string, name: string, value: unknown): boolean {
+function isDefault({ kind, settings }: ExportedObject, name: string, value: unknown): boolean {
+  // Only a global quota is inheritable by default.
+  if (name === 'inheritable') return value === (settings.path === '');
   if (UNSET_BY_DEFAULT.includes(name)) return isUnset(value);
   return isDeepStrictEqual(value, DEFAULTS_BY_KIND[kind]?.[name] ?? DEFAULTS[name]);
 }
@@ -95,12 +98,13 @@ function attributesOf({ type, block, attributes }: Resource): readonly string[] 
 }
 
 /** The names of the settings that another cluster would lack if it were built from these resources. */
-export function lostSettings({ kind, settings }: ExportedObject, resources: readonly Resource[]): readonly string[] {
+export function lostSettings(object: ExportedObject, resources: readonly Resource[]): readonly string[] {
+  const { kind, settings } = object;
   const taken = new Set(resources.flatMap(attributesOf));
   const isKept = (name: string, value: unknown): boolean => {
     if (taken.has(name) || taken.has(RENAMED.get(name) ?? name) || IMPLIED[kind]?.includes(name)) return true;
     const isRepeated = OLDER_TOKEN_NAMES.includes(name) && isDeepStrictEqual(value, settings[`token_${name}`]);
-    return isRepeated || isDefault(kind, name, value);
+    return isRepeated || isDefault(object, name, value);
   };
   const lost = Object.entries(settings).flatMap(([name, value]) => {
     if (isKept(name, value)) return [];
