@@ -60,6 +60,7 @@ it.each([
   ['create auth/people/users/a', { password: A, token_policy: B }, /^rejected: .*did you mean token_policies/],
   ['update auth/token/create?ttl=1m', undefined, /^rejected: ttl must be sent in the top level of the body/],
   ['delete kv/data/a?dry_run=true', { dry_run: A }, /^rejected: dry_run is not supported.*: remove it$/],
+  ['update sys/mounts/a', { type: A, options: { max_versions: B } }, /^rejected: options: max_versions/],
   ['update sys/mounts/a/tune', { options: { max_versions: B } }, /^rejected: options: max_versions/],
   ['update db/config/a', { ...MYSQL, rotation_policy: A }, /^rejected: "rotation_policy" is not supported/],
   ['update auth/github-actions/role/a', { role_type: A, bound_audiences: B }, /^rejected: .*anyone with an account/],

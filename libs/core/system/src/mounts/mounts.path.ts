@@ -120,6 +120,11 @@ function mountPath(pattern: string, table: 'secret' | 'auth', deps: MountPathDep
       summary: `Enable the ${noun}`,
       effect: 'ordinary',
       response: returns.empty,
+      checkLogged: (_fields, { data }): undefined => {
+        const config = Object(data.config) as Readonly<Record<string, unknown>>;
+        unknownInLockout(config.user_lockout_config);
+        rejectProtectionsInOptions({ ...optionsOf(config), ...optionsOf(data) });
+      },
       handler: async (_: unknown, fields, context): Promise<undefined> => {
         const type = typeOf(fields.type, fields.plugin_name);
         const config = fields.config ?? {};
