@@ -89,6 +89,19 @@ it.each([
   expect(await textsOf(await open(), 'a', 'b', 'c', 'd')).toEqual(['one', 'b', 'c', 'd']);
 });
 
+it('notices that a restore and a large group have replaced its newest group', async () => {
+  const [writer, reader] = [await open(), await open()];
+  await writer.claim(1);
+  await writer.commit(groupOf(1, 0, 'a', 'one'));
+  const restore = api.backup();
+  await writer.commit(groupOf(1, 1, 'a', 'lost'));
+  expect(await textsOf(reader, 'a')).toEqual(['lost']);
+  restore();
+  await writer.claim(2);
+  await writer.commit(groupOf(2, 1, 'large', 'x'.repeat(writer.limits.bytesAtOnce * 2)));
+  expect(await textsOf(reader, 'a')).toEqual(['one']);
+});
+
 describe('a refusal of Kubernetes', () => {
   function clientOf(status: number, body: object | string): KubernetesClient {
     const response = { status, headers: {}, body: Buffer.from(JSON.stringify(body)) };

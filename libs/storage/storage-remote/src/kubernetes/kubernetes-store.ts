@@ -133,7 +133,8 @@ export class KubernetesStore implements RemoteStore {
   #isAhead({ sequence, parted, group }: ReadHead): boolean {
     const { last, sequence: known } = this.#mirror;
     if (sequence !== known) return sequence > known;
-    return parted !== undefined || last === '' || group.length === 0 || decodeGroup(group)?.fed.id === last;
+    if (parted) return parted.id === this.#head?.parted?.id;
+    return last === '' || group.length === 0 || decodeGroup(group)?.fed.id === last;
   }
 
   /** Adds the groups up to the head. @returns whether all are there, and follow those that are known */
