@@ -304,14 +304,26 @@ export class RecordStore implements RemoteStore {
     const [at, first] = this.#steps ? [] : await this.#records.peek([HEAD, feedEntry(after + 1)]);
     const head = at ? this.#note(at) : await this.#read();
     if (head.index <= after) return { head, groups: [] };
-    const groups = chain(after + 1, [first ?? (await this.#entry(after + 1))], head.index);
+    const entry = first ?? (await this.#entry(after + 1));
+    if (!entry) return { head, groups: await this.#groupAround(after + 1) };
+    const groups = chain(after + 1, [entry], head.index);
     const next = after + 1 + batchesOf(groups);
-    if (groups.length > 0 && next <= head.index) {
+    if (next <= head.index) {
       const ahead = Array.from({ length: Math.min(FEED_PAGE, head.index - next + 1) }, (_, way) => next + way);
       // An entry that this misses is the first of the next call.
       groups.push(...chain(next, await this.#records.peek(ahead.map(feedEntry)), head.index));
     }
     return { head, groups };
+  }
+
+  /** The group that has begun before an index and includes it, if any. An entry is named by its first batch. */
+  async #groupAround(index: number): Promise<FedGroup[]> {
+    const from = Math.max(1, index - this.limits.keysAtOnce);
+    if (from === index) return [];
+    const entries = await this.#records.peek(Array.from({ length: index - from }, (_, way) => feedEntry(from + way)));
+    const at = entries.findLastIndex((entry) => entry !== undefined);
+    const groups = chain(from + at, [entries[at]], index);
+    return from + at + batchesOf(groups) > index ? groups : [];
   }
 
   async #entry(first: number): Promise<FoundRecord | undefined> {

@@ -104,6 +104,17 @@ export function describeRemoteStore(database: DatabaseUnderTest): void {
       }
     });
 
+    it('finds a group in the feed by any of its batches, as a starting node does with the newest', async () => {
+      const store = await open('within/');
+      await store.claim(1);
+      const batches = Array.from({ length: store.limits.keysAtOnce }, () => ['a']);
+      const sent = [0, batches.length].map((after) => ({ ...groupOf(1, after, [['a', 'b']]), batches }));
+      for (const group of sent) await store.commit(group);
+      const idsAfter = async (after: number): Promise<string[]> => (await store.feed(after)).groups.map(({ id }) => id);
+      expect((await idsAfter(1))[0]).toBe(sent[0]?.id);
+      expect(await idsAfter(2 * batches.length - 1)).toEqual([sent[1]?.id]);
+    });
+
     it('forgets what the feed held long ago, and nothing later', async () => {
       const store = await open('trimmed/');
       await store.claim(1);
