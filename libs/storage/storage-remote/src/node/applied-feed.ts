@@ -39,6 +39,11 @@ export class AppliedFeed {
     return this.#index;
   }
 
+  /** The epoch whose history was announced. Within it, each index names one state. */
+  get epoch(): Epoch {
+    return this.#epoch;
+  }
+
   /** Whether the storage was older at some time than what this node had read of it already. */
   get wentBack(): boolean {
     return this.#wentBack;
@@ -67,14 +72,10 @@ export class AppliedFeed {
     this.#wake();
   }
 
-  /** Whether `checkHistory` must precede `follow` for this head. */
-  isNewEpoch({ epoch }: Head): boolean {
-    return epoch !== this.#epoch;
-  }
-
   /**
    * Reloads everything unless the store still has the newest group that was announced. Between two polls, a restore may
-   * have taken the index back, and other writes forward again. Those have a new epoch, so only that needs this check.
+   * have taken the index back, and other writes forward again. Those have a new epoch, so this must precede `follow`
+   * only for a head of another epoch.
    *
    * @param since as for `follow`
    * @throws what `readFeed` throws
@@ -85,7 +86,10 @@ export class AppliedFeed {
       const [stored] = (await readFeed(last.first - 1)).groups;
       if (stored === undefined) this.#skipGap(head.index);
       else if (stored.id !== last.id) this.#rollBack(since, head.index);
-    } else if (since > 0 && head.index > since) this.#skipGap(head.index);
+    } else if (since > 0 && head.index >= since) {
+      this.#log.info('the change feed cannot confirm the state of the former epoch; reloading all data');
+      this.#replace(head.index);
+    }
     this.#epoch = head.epoch;
   }
 

@@ -327,6 +327,51 @@ describe('a standby that does not poll for a while', () => {
     expect(standby.wentBack).toBe(true);
   });
 
+  it('notices a restore and new writes up to the same index, although it has reloaded last', async () => {
+    const { standby, told } = await openStandby();
+    for (const key of ['kept', 'lost']) await put(key);
+    const groups = database.groups.splice(0);
+    await standby.readBarrier();
+
+    database.head = { ...database.head, index: 1 };
+    database.groups = groups.slice(0, 1);
+    await clock.advance(2000);
+    await put('revoked');
+    told.length = 0;
+    await standby.readBarrier();
+    expect(told).toEqual([{ index: 2, keys: [], everything: true }]);
+  });
+
+  it('returns no value of a write that a restore removes while the read waits for the feed', async () => {
+    const standbyClock = new TrialClock();
+    const standby = await openNode('b', database, standbyClock);
+    await put('token');
+    const reading = standby.get('token');
+    // The database responds to the read, and to nothing after it.
+    database.refuseAway = () => {
+      database.refuseAway = FakeDatabase.prototype.refuseAway;
+      database.away = true;
+    };
+    await standbyClock.advance(0);
+
+    Object.assign(database, { away: false, head: { ...database.head, index: 0 }, groups: [], values: new Map() });
+    await clock.advance(2000);
+    await put('other');
+    await standby.readBarrier();
+    expect(await reading).toBeUndefined();
+  });
+
+  it('returns no value of an older state before it has announced the rollback', async () => {
+    const standbyClock = new TrialClock();
+    await put('token');
+    await put('revocation');
+    const standby = await openNode('b', database, standbyClock);
+    database.head = { ...database.head, index: 1 };
+    const wentBack = standby.get('token').then(() => standby.wentBack);
+    await standbyClock.advance(200);
+    expect(await wentBack).toBe(true);
+  });
+
   it('reloads nothing after a mere change of the active node', async () => {
     await put('a');
     const { standby, told } = await openStandby();

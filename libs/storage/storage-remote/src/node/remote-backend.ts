@@ -126,7 +126,7 @@ export class RemoteBackend implements Backend {
     });
     this.#pulls = new SharedRun(() => this.#pull());
     this.#probes = new SharedRun(async () => {
-      await this.#data.note('read', () => store.get(TRIAL_KEY));
+      await this.#readCurrent(() => store.get(TRIAL_KEY));
     });
     store.onHint(() => {
       // While its lease holds, only this node writes: it would read each of its own groups back.
@@ -213,13 +213,31 @@ export class RemoteBackend implements Backend {
 
   /** Reads until the store answers, and waits until this node knows of what was read. */
   async #read<T>(ask: () => Promise<Dated<T>>): Promise<T> {
-    const { value, index } = await this.#patiently(() => this.#data.note('read', ask));
-    if (index > this.#feed.index) {
-      // What this node wrote itself, its writer is about to tell.
-      if (this.#reign === undefined) this.#look();
-      await this.#feed.until(index, READ_MS_MAX);
+    for (;;) {
+      const { epoch } = this.#feed;
+      const { value, index } = await this.#patiently(() => this.#readCurrent(ask));
+      if (index > this.#feed.index) {
+        // What this node wrote itself, its writer is about to tell.
+        if (this.#reign === undefined) this.#look();
+        await this.#feed.until(index, READ_MS_MAX);
+      }
+      // After a restore, another epoch may have reached the same index with other writes.
+      if (epoch === this.#feed.epoch) return value;
     }
-    return value;
+  }
+
+  /**
+   * Rejects a state that is older than what this node has announced, since caches would keep its values for good.
+   * Either the next poll announces a rollback, or this connection leads to another server than that of the polls.
+   */
+  #readCurrent<T>(ask: () => Promise<Dated<T>>): Promise<Dated<T>> {
+    const announced = this.#feed.index;
+    return this.#data.note('read', async () => {
+      const found = await ask();
+      if (found.index >= announced) return found;
+      this.#poll();
+      throw new Unreachable('the database returned an outdated state: stop any former primary that still responds');
+    });
   }
 
   async #patiently<T>(ask: () => Promise<T>, signal?: AbortSignal): Promise<T> {
@@ -302,7 +320,7 @@ export class RemoteBackend implements Backend {
         // No index is used twice in an epoch: `checkHistory` relies on that.
         else if (news.head.index < since) this.ha.lost(reign, 'the storage was rolled back');
       }
-      if (this.#feed.isNewEpoch(news.head))
+      if (news.head.epoch !== this.#feed.epoch)
         await this.#feed.checkHistory(since, news.head, (after) => this.#ask(after));
       this.#feed.follow(since, news);
       if (this.#feed.index >= news.head.index) return;
@@ -324,13 +342,17 @@ export class RemoteBackend implements Backend {
 
   #look(): void {
     if (this.#closed) return;
-    this.#pulls.pass().catch((error: unknown) => {
-      if (!this.#closed) this.#parts.log.debug('failed to poll the storage for changes', { error });
-    });
+    this.#poll();
     if (this.#data.readsFail())
       this.#probes
         .pass()
         .catch((error: unknown) => this.#parts.log.debug('a storage health check read failed', { error }));
+  }
+
+  #poll(): void {
+    this.#pulls.pass().catch((error: unknown) => {
+      if (!this.#closed) this.#parts.log.debug('failed to poll the storage for changes', { error });
+    });
   }
 
   async #takeOver(epoch: Epoch): Promise<boolean> {

@@ -7,6 +7,7 @@ import { runPgbouncer, runPostgresql, runPostgresqlReplica } from '../../databas
 import type { RunningPgbouncer, RunningPostgresql } from '../../databases/index.ts';
 import { until } from '../../eventually.ts';
 import { openRelay } from './relay.fixture.ts';
+import { openRemoteNode } from './remote-node.fixture.ts';
 import { groupOf } from './remote-store.contract.ts';
 
 let server: RunningPostgresql;
@@ -266,4 +267,40 @@ describe('a PostgreSQL that refuses', () => {
     heldMs = 1000;
     expect(await readTwice()).toEqual(['fulfilled', 'fulfilled']);
   });
+});
+
+it('reads no outdated value through a connection that still leads to the former primary', async () => {
+  const former = await open(postgresqlStore, 'moved');
+  await former.claim(1);
+  await former.commit(groupOf(1, 0, [['token', 'valid']]));
+  await former.close();
+  const settings = { table: 'moved', lockTable: 'moved', createsTables: true, parallelMax: 4, idleMax: 1 };
+  const store = postgresqlStore({ ...settings, connectionUrl: server.url, connectRetries: 3 }, clock, silentLog);
+  const node = await openRemoteNode(store, undefined);
+  opened.push(node);
+  await node.get('token');
+
+  // As after a change in DNS, only new connections reach the copy.
+  await admin.query('CREATE SCHEMA promoted');
+  for (const table of ['moved', 'moved_head', 'moved_feed'])
+    await admin.query(`CREATE TABLE promoted.${table} (LIKE ${table} INCLUDING ALL);
+      INSERT INTO promoted.${table} TABLE ${table}`);
+  await admin.query('ALTER ROLE CURRENT_USER SET search_path = promoted');
+  const disconnect = (condition: string): Promise<unknown> =>
+    admin.query(`SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity
+      WHERE application_name = 'coffer' AND ${condition}`);
+  try {
+    await disconnect(`query NOT LIKE '%octet_length(value)%'`);
+    const promoted = await open(postgresqlStore, 'moved');
+    await promoted.commit(groupOf(1, 1, [['token', 'revoked']]));
+    await node.readBarrier();
+
+    const reading = node.get('token');
+    await Promise.race([reading, sleep(systemClock, 150)]);
+    await disconnect('true');
+    expect(Buffer.from((await reading) ?? []).toString()).toBe('revoked');
+    expect(node.wentBack).toBe(false);
+  } finally {
+    await admin.query('ALTER ROLE CURRENT_USER RESET search_path');
+  }
 });
