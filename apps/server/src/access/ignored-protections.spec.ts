@@ -310,6 +310,67 @@ describe('a limit that already holds', () => {
   });
 });
 
+describe('a login with a lifetime', () => {
+  const logIn = (user: string, more: object): Promise<Reply> =>
+    send(`POST auth/timed/login/${user}`, { password: 'p', ...more });
+  beforeAll(async () => {
+    await server.write('sys/auth/timed', { type: 'userpass' });
+    await server.write('auth/timed/users/hourly', { password: 'p', token_ttl: '1h', token_max_ttl: '2h' });
+    await server.write('auth/timed/users/periodic', { password: 'p', token_period: '1h', token_max_ttl: '2h' });
+    await server.write('auth/timed/users/far', { password: 'p', token_bound_cidrs: '10.0.0.0/8' });
+  });
+
+  it.each<[string, object, number]>([
+    ['hourly', { ttl: '1h' }, 200],
+    ['hourly', { ttl: '24h', max_ttl: '2h' }, 200],
+    ['periodic', { ttl: '1h' }, 200],
+    ['hourly', { ttl: '59m' }, 400],
+    ['hourly', { ttl: '1h', max_ttl: '1h' }, 400],
+    ['hourly', { ttl: '1h', num_uses: 1 }, 400],
+    ['periodic', { max_ttl: '2h' }, 400],
+  ])('of %s with %j gets %i', async (user, limits, status) => {
+    const reply = await logIn(user, limits);
+    expect([reply.status, reply.text]).toEqual([
+      status,
+      expect.stringMatching(/ignored these.*ttl|nothing was changed/),
+    ]);
+  });
+
+  it('tells nothing about a user to a client that may not log in', async () => {
+    for (const [user, password] of Object.entries({ hourly: 'wrong', nobody: 'p', far: 'p' })) {
+      const plain = await logIn(user, { password });
+      expect(await logIn(user, { password, ttl: '1m' })).toMatchObject({ status: plain.status, text: plain.text });
+    }
+  });
+
+  it('leaves no token and spends no secret ID when it is rejected', async () => {
+    await server.write('auth/approle/role/once', { role_id: 'once', secret_id_num_uses: 1, token_ttl: '1h' });
+    const { secret_id } = (await server.write('auth/approle/role/once/secret-id')).data;
+    const before = await state();
+    expect(await errorsOf('POST auth/approle/login', { role_id: 'once', secret_id, ttl: '1m' })).toEqual([
+      expect.stringContaining('set token_ttl in auth/approle/role/ROLE_NAME'),
+    ]);
+    expect(await state()).toEqual(before);
+    await expectSuccess('POST auth/approle/login', { role_id: 'once', secret_id, ttl: '1h' });
+  });
+});
+
+describe('a misspelt setting with the text 0', () => {
+  it('only warns where the object has that value anyway', async () => {
+    for (const zero of ['0', '0s']) {
+      const reply = await expectSuccess('POST auth/approle/role/zero', { token_ttl: '0', token_max_tll: zero });
+      expect(warningsOf(reply)).toContain('token_max_tll');
+    }
+  });
+
+  it('is rejected where it would change the object', async () => {
+    await server.write('auth/approle/role/capped', { token_max_ttl: '1h' });
+    expect(await errorsOf('POST auth/approle/role/capped', { token_ttl: '0', token_max_tll: '0' })).toEqual([
+      expect.stringContaining('did you mean token_max_ttl?'),
+    ]);
+  });
+});
+
 describe('a write to an object that would ignore what it asks for', () => {
   const CARL = 'POST auth/userpass/users/carl';
   const login = async (password: string) => (await send('POST auth/userpass/login/carl', { password })).status;

@@ -6,6 +6,7 @@ import { codesOfHeader } from '@coffer/core-mfa';
 import { stillServes } from '@coffer/core-mounts';
 import type { Answered } from '../outcome.ts';
 import type { ServingRun } from '../run.ts';
+import { rejectIgnoredLifetimes } from '../stages/ignored-limits.ts';
 import { limitFoundRole } from '../stages/rate-limit.stage.ts';
 import { reauthorize } from '../stages/reauthorize.ts';
 import { refuseLeaseOfLastUse } from '../stages/use.stage.ts';
@@ -63,6 +64,7 @@ async function logIn(
       ...(role === undefined ? {} : { role }),
     },
   );
+  await rejectIgnoredLifetimes(run, transaction, login.parameters);
   // Before the commit, which others of the name need not wait for.
   run.loginAttempt?.succeeded();
   services.usage.recorder.loggedIn(mount, login);

@@ -2,9 +2,10 @@ import type { Detail } from '../details.ts';
 import { RequestError } from '../errors.ts';
 import type { JsonObject } from '../request.ts';
 
-/** What a mount has stored, as far as it limits a request. */
+/** What a mount has stored, as far as it limits a request. For a login, the TTLs are those of its token. */
 export interface MountLimits {
   readonly defaultTtlSeconds: number;
+  /** 0 for a token that can be renewed without end. */
   readonly maxTtlSeconds: number;
   /** The data that a read returns, of a path below the mount. Undefined if there is no such object. */
   read(relativePath: string): Promise<JsonObject | undefined>;

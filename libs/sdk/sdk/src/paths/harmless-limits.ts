@@ -1,4 +1,6 @@
 /* Whether the limit that an ignored parameter asks for holds without it. */
+import { field as declare } from '../fields/field.ts';
+import type { Field } from '../fields/field.ts';
 import { isSameValue, typedValue } from '../fields/ignored-parameter.ts';
 import type { IgnoredParameter, KnownField } from '../fields/ignored-parameter.ts';
 import { sameLimits, subjectOf } from '../fields/limit-subject.ts';
@@ -10,6 +12,8 @@ import { isSharedMount, settableFields, writesObject } from './routed-request.ts
 import type { RoutedRequest } from './routed-request.ts';
 
 type Check = NonNullable<ParameterFault['isHarmless']>;
+
+const LIFETIME = declare.duration('A lifetime of the token of a login.');
 
 /** Whether the field, with this value, limits as the parameter asks: it has the same value, or a shorter lifetime. */
 function satisfies({ declared, subject }: Limit, value: unknown, asked: IgnoredParameter): boolean {
@@ -39,6 +43,7 @@ export function harmlessCheck(
   parameter: IgnoredParameter,
   known: readonly KnownField[],
 ): Check | undefined {
+  if (request.path.login) return loginCheck(parameter);
   const fields = settableFields(known);
   const own = sameLimits(parameter.name, fields);
   // The request's own field may override the value of a role.
@@ -46,6 +51,31 @@ export function harmlessCheck(
   const ttlField = own.find(({ name, declared }) => name.endsWith('ttl') && declared.kind === 'duration');
   const hasMountTtls = writesObject(request) && !isSharedMount(request.mount) && !asksForPeriod(fields);
   return ttlField && hasMountTtls ? mountTtlCheck(request, parameter, ttlField) : undefined;
+}
+
+/**
+ * The check whether a misspelt setting asks for the 0 that the object has anyway, as `token_max_tll=0` does.
+ * Undefined for any other value.
+ */
+export function unchangedSettingCheck(
+  request: RoutedRequest,
+  name: string,
+  declared: Field<unknown>,
+  value: unknown,
+): Check | undefined {
+  if (typedValue(declared, value) !== 0 || !isZeroValue(declared.default)) return undefined;
+  return async (mount) => {
+    const stored = await mount.read(filledPattern(request, request.path.pattern));
+    return stored === undefined || typedValue(declared, stored[name]) === 0;
+  };
+}
+
+function loginCheck(parameter: IgnoredParameter): Check | undefined {
+  const limit = { name: parameter.name, declared: LIFETIME, subject: subjectOf(parameter.name) };
+  const subject = limit.subject.join();
+  if (subject !== 'ttl' && subject !== 'max,ttl') return undefined;
+  return (token) =>
+    Promise.resolve(satisfies(limit, subject === 'ttl' ? token.defaultTtlSeconds : token.maxTtlSeconds, parameter));
 }
 
 function limitingObjectCheck(request: RoutedRequest, parameter: IgnoredParameter): Check | undefined {

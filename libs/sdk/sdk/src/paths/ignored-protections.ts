@@ -20,7 +20,7 @@ import { asksForProtection, protectionOf } from '../fields/protections.ts';
 import { isBlank, isZeroValue } from '../fields/zero-value.ts';
 import type { Request } from '../request.ts';
 import { fieldNamed, isBodyOperation } from './field-use.ts';
-import { harmlessCheck, holdsByRequest } from './harmless-limits.ts';
+import { harmlessCheck, holdsByRequest, unchangedSettingCheck } from './harmless-limits.ts';
 import { limitRemedy, selectionRemedy } from './limit-remedy.ts';
 import type { PathDeclaration } from './path.ts';
 import {
@@ -272,14 +272,18 @@ function lostSettings(request: RoutedRequest): readonly ParameterFault[] {
   const settings = Object.entries(path.fields).filter(
     ([name, field]) => isUsed(request, field) && !Object.hasOwn(captures, name),
   );
-  const omitted = settings.map(([name]) => name).filter((name) => !Object.hasOwn(data, name));
+  const omitted = settings.filter(([name]) => !Object.hasOwn(data, name));
   const hasKnown = Object.keys(data).some((name) => fieldNamed(path.fields, name) && !Object.hasOwn(captures, name));
   return lost.flatMap((name) => {
     const meant = omitted.find(
-      (setting) => setting.length >= DISTINCT_LENGTH_MIN && isTypoOf(normalizedName(name), normalizedName(setting)),
+      ([setting]) => setting.length >= DISTINCT_LENGTH_MIN && isTypoOf(normalizedName(name), normalizedName(setting)),
     );
     // Clients send zero values for what the user left out.
-    if (meant !== undefined && !isZeroValue(data[name])) return [misspelt(name, meant)];
+    if (meant !== undefined && !isZeroValue(data[name])) {
+      const [setting, declared] = meant;
+      const isHarmless = unchangedSettingCheck(request, setting, declared, data[name]);
+      return [{ ...misspelt(name, setting), ...(isHarmless && { isHarmless }) }];
+    }
     if (hasKnown || settings.length === 0) return [];
     const message = `unknown parameter ${shown(name)}: the write has no known parameter. Correct it, or send none`;
     return [{ field: shown(name), remedy: 'correct it, or send no parameter', message }];
