@@ -1032,8 +1032,8 @@ write-drops-bound-issuer:
 misspelt-setting-succeeds:
   kind: fix
   file: libs/sdk/sdk/src/paths/ignored-protections.ts
-  find: 'if (meant !== undefined && !isZeroValue(data[name])) return'
-  replace: 'if (false) return'
+  find: 'if (meant !== undefined && !isZeroValue(data[name])) {'
+  replace: 'if (false) {'
   test:
     file: apps/server/src/access/ignored-protections.spec.ts
     name: 'is rejected: POST auth/userpass/users/carl with {"pasword":"new","token_ttl":"1h"}'

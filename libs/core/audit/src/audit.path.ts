@@ -6,6 +6,13 @@ import type { AuditService } from './audit-service.ts';
 import { devicesResponse, hashResponse } from './responses.ts';
 import type { deviceShape } from './responses.ts';
 
+const FILE_RULES =
+  'unless it is stdout or discard, the file of an audit device needs an absolute path outside the directories of ' +
+  "Coffer's program and configuration, and the name of a log, such as /var/log/coffer/audit.log";
+
+const namesFile = (options: unknown): boolean =>
+  typeof options === 'object' && options !== null && ('file_path' in options || 'path' in options);
+
 function describe({ path, type, description, local, options }: AuditDeviceRecord): Infer<typeof deviceShape> {
   return { path, type, description, local, options };
 }
@@ -47,6 +54,7 @@ export const auditPaths: readonly PathDeclaration<AuditService>[] = [
     update: {
       summary: 'Enable a device',
       response: returns.empty,
+      checkLogged: (_fields, { data }) => (namesFile(data.options) ? FILE_RULES : undefined),
       handler: async (
         audit: AuditService,
         { path, type, description, options, local },

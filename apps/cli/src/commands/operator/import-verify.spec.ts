@@ -76,6 +76,7 @@ it.each([
   ['update auth/approle/role/a', { token_ttl: A, enabled: B }, /^unknown: enabled .*values that the log may hide/],
   ['delete auth/approle/role/a', undefined, /^unknown: Coffer ends the role's tokens/],
   ['update own/config', { a: A }, /^unknown: .*does not have this path/],
+  ['update auth/approle/login', { role_id: A, ttl: B }, /^unknown: ttl .*limit of the login's role/],
 ])('judges %s (case %#)', async (line, data, expected) => {
   expect((await evaluate(entry(line, data))).reasons).toEqual([expect.stringMatching(expected)]);
 });
@@ -123,6 +124,13 @@ it('counts each distinct request with its clients, and exits with 3 for a stop a
   ]);
   expect((await evaluate(entry('delete auth/approle/role/a'))).code).toBe(4);
   expect((await evaluate(entry('update auth/approle/role/a', { token_ttl: A }))).code).toBe(0);
+});
+
+it('names the rules for the file of an audit device, except for the device that wrote the log', async () => {
+  const response = entry('update sys/audit/file', { type: A, options: { file_path: B } });
+  const { reasons } = await evaluate({ ...response, type: 'request' }, response);
+  expect(reasons).toEqual([expect.stringMatching(/^unknown: .*absolute path/)]);
+  expect((await evaluate(response)).reasons).toEqual([]);
 });
 
 it('sends no hash and no secret, prints no control character, and changes nothing', async () => {

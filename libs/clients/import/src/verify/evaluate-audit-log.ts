@@ -30,6 +30,10 @@ async function* entriesOf(log: AsyncIterable<Uint8Array>, findings: AuditFinding
   }
 }
 
+/** A device's log begins with the response that enabled it. Every log has one, so its options are not checked. */
+const withoutOwnDevice = (response: AuditEntry): AuditEntry =>
+  response.path.startsWith('sys/audit/') ? { ...response, data: {} } : response;
+
 /** One entry for each request, also where the log has only its request or only its response. */
 async function* requestsOf(log: AsyncIterable<Uint8Array>, findings: AuditFindings): AsyncGenerator<AuditEntry> {
   const pending = new Map<string, AuditEntry>();
@@ -39,7 +43,8 @@ async function* requestsOf(log: AsyncIterable<Uint8Array>, findings: AuditFindin
     const earlier = pending.get(entry.id);
     pending.delete(entry.id);
     const { isUnsupported, hasFailed, hasUnlimitedToken } = entry;
-    if (entry.isResponse) yield earlier ? { ...earlier, isUnsupported, hasFailed, hasUnlimitedToken } : entry;
+    if (entry.isResponse)
+      yield earlier ? { ...earlier, isUnsupported, hasFailed, hasUnlimitedToken } : withoutOwnDevice(entry);
     else {
       if (earlier) yield earlier;
       pending.set(entry.id, entry);

@@ -110,6 +110,11 @@ function firstOfEachField(faults: readonly ParameterFault[]): readonly Parameter
   return [...byField.values()].flatMap((same) => same.slice(0, 1));
 }
 
+function limitingObjectsOf({ path, mount }: Trial): string | undefined {
+  if (path.login) return "the login's role or user";
+  return path.limitedBy?.map((pattern) => mount.prefix + pattern).join(' or ');
+}
+
 async function verdictOf(trial: Trial): Promise<ParameterVerdict> {
   const { path, mount, data, query } = trial;
   const usual = await outcomeWith(trial, NUMBERS);
@@ -121,7 +126,7 @@ async function verdictOf(trial: Trial): Promise<ParameterVerdict> {
   const unknown = usual.doubt === undefined ? [] : [usual.doubt];
   for (const { field, message, isHarmless } of firstOfEachField([...usual.faults, ...falling, ...turnedOff])) {
     const isAgreed = withSetValues.every((faults) => faults.some((fault) => fault.message === message));
-    const limiting = isHarmless && path.limitedBy?.map((pattern) => mount.prefix + pattern).join(' or ');
+    const limiting = isHarmless && limitingObjectsOf(trial);
     if (!isAgreed) unknown.push(`${message} (with some of the values that the log may hide)`);
     else if (limiting) unknown.push(`${message} (unless it repeats the limit of ${limiting})`);
     else rejected.push(isHarmless || hasHiddenMember([data, query], field) ? message + UNLESS_HARMLESS : message);

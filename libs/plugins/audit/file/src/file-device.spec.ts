@@ -72,6 +72,10 @@ describe('parseFileOptions', () => {
     expect(parseFileOptions({ file_path: '/a', mode: '0' }).mode).toBe(0);
   });
 
+  it('says which absolute path a relative one stands for', () => {
+    expect(() => parseFileOptions({ file_path: './audit.log' })).toThrow(`"${process.cwd()}/audit.log"`);
+  });
+
   it.each([{}, { file_path: '' }, { file_path: 'audit.log' }, { file_path: '../audit.log' }, { file_path: './x' }])(
     'refuses the path of %j',
     (options) => {

@@ -2,7 +2,7 @@ import { constants } from 'node:fs';
 import type { Stats } from 'node:fs';
 import { lstat, open, realpath, statfs } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
-import { dirname, isAbsolute } from 'node:path';
+import { dirname, isAbsolute, resolve } from 'node:path';
 import { sandboxHint } from '@coffer/kernel';
 import { RequestError, badRequest, invalidField } from '@coffer/sdk';
 import type { AuditDevice, AuditDeviceContext } from '@coffer/sdk';
@@ -49,7 +49,10 @@ export function parseFileOptions(options: Readonly<Record<string, string>>): Fil
   const path = specialPathOf(given) ?? given;
   if (path === '') throw badRequest('file_path is required');
   if (!isSpecialPath(path) && !isAbsolute(path))
-    throw badRequest('file_path must be an absolute path, "stdout", "stderr" or "discard"');
+    throw badRequest(
+      'file_path must be an absolute path, "stdout", "stderr" or "discard": a relative one would move the log ' +
+        `whenever a node starts in another directory. On this node it stands for "${resolve(path)}"`,
+    );
   const { mode: text } = options;
   const rotation = parseRotation(options);
   if (!text) return { path, mode: 0o600, ...rotation };
