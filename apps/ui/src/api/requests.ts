@@ -126,7 +126,7 @@ export interface Requests {
     limit?: number;
   };
   'GET {database}/config/{name}': { database: string; name: string };
-  'GET {database}/creds/{name}': { database: string; name: string };
+  'GET {database}/creds/{name}': { database: string; name: string; ttl?: string | number };
   'GET {database}/roles/{name}': { database: string; name: string };
   'GET {database}/static-creds/{name}': { database: string; name: string };
   'GET {database}/static-roles/{name}': { database: string; name: string };
@@ -444,6 +444,7 @@ export interface Requests {
     accept?: string;
     items?: readonly unknown[];
     plugins?: readonly string[];
+    dry_run?: boolean;
   };
   'POST sys/incidents/report': {
     token?: string;

@@ -193,7 +193,7 @@ export interface Responses {
   'POST sys/import-job/snapshot': EmptyResult | undefined;
   'POST sys/import-job/verify': EmptyResult | undefined;
   'POST sys/import-job/verify-audit-log': EmptyResult | undefined;
-  'POST sys/import-left-behind/{source}': EmptyResult | undefined;
+  'POST sys/import-left-behind/{source}': SysWriteImportLeftBehindBySourceResult | undefined;
   'POST sys/incidents/report': SysWriteIncidentsReportResult;
   'POST sys/incidents/respond': SysWriteIncidentsReportResult;
   'POST sys/init': SysWriteInitResult;
@@ -1753,7 +1753,7 @@ type SysReadHealthResult = {
 };
 
 type SysReadImportCheckResult = Envelope & {
-  readonly data: { readonly problems: readonly string[] };
+  readonly data: { readonly problems: readonly string[]; readonly plugin_fails?: boolean };
   readonly auth: null;
 };
 
@@ -2958,6 +2958,20 @@ type SysWriteImportCutOverResult = Envelope & {
       readonly source: string;
     }[];
   };
+  readonly auth: null;
+};
+
+type SysWriteImportLeftBehindBySourceResult = Envelope & {
+  readonly data: {
+    readonly left_behind: readonly {
+      readonly source: string;
+      readonly component: string;
+      readonly what: string;
+      readonly count: number;
+      readonly why: string;
+      readonly remedy: string;
+    }[];
+  } | null;
   readonly auth: null;
 };
 
