@@ -1,4 +1,4 @@
-import { badRequest, definePath, field, requestedTtlField, withRequestedTtl } from '@coffer/sdk';
+import { badRequest, definePath, field, requestedExpiryMs, requestedTtlField, withRequestedTtl } from '@coffer/sdk';
 import type { RequestContext, ResponseOf } from '@coffer/sdk';
 import { passwordStatements, removalStatements } from './checked-statements.ts';
 import { connectionForRole, driverTypeOf } from './connection.ts';
@@ -34,7 +34,7 @@ export const credsPath = definePath('creds/:name', {
       const connection = await connectionForRole(context.view, role.dbName, name);
       rejectCredentialFault(connection, role);
       const sharing = { name, role, isShared: role.isSharedPerEntity };
-      const make = (own: RequestContext) => makeCreds(database, connection, name, role, own);
+      const make = (own: RequestContext) => makeCreds(database, connection, { name, role, ttl }, own);
       return withRequestedTtl(await sharedUser.answer(database, sharing, context, make), ttl, context);
     },
   },
@@ -43,12 +43,11 @@ export const credsPath = definePath('creds/:name', {
 async function makeCreds(
   database: Database,
   connection: Connection,
-  name: string,
-  role: Role,
+  { name, role, ttl }: { readonly name: string; readonly role: Role; readonly ttl: number | undefined },
   context: RequestContext,
 ): Promise<ResponseOf<typeof credsResponse>> {
   const terms = { ttlSeconds: role.defaultTtlSeconds, maxTtlSeconds: role.maxTtlSeconds };
-  const { expiresMs } = context.leaseTerms(terms);
+  const expiresMs = requestedExpiryMs(terms, ttl, context);
   const make = connection.external ? makeExternalUser : makeUser;
   const { user, credential } = await make(database, connection, name, role, withGrace(expiresMs), context);
   await tell(database, context.view, 'creds-create', 'creds', name);

@@ -53,6 +53,20 @@ describe('the database engine', () => {
     expect([...(await engine.stored()).keys()]).toEqual(['config/pg', 'fallback-credentials/pg', 'role/app']);
   });
 
+  it('lets a user expire with the ttl of its read, unless others share it', async () => {
+    const engine = await world.open();
+    const nowSeconds = Math.floor(engine.clock.nowMs() / 1000);
+    async function lifetimes(): Promise<readonly unknown[]> {
+      const response = await engine.read('creds/app', { ttl: '5m' }, { caller: { entityId: 'shop' } });
+      const name = String(response?.data?.username);
+      const [row] = await world.run(`SELECT rolvaliduntil AS end FROM pg_roles WHERE rolname = '${name}'`);
+      return [response?.secret?.ttlSeconds, Math.floor(Number(row?.end) / 1000) - nowSeconds];
+    }
+    expect(await lifetimes()).toEqual([300, 305]);
+    await engine.update('roles/app', { share_per_entity: true });
+    expect(await lifetimes()).toEqual([300, 4 * 3600 + 5]);
+  });
+
   it('makes one user for one answer, though the handler runs again', async () => {
     const engine = await world.open({ conflicts: true });
     await engine.update('roles/once', { db_name: 'pg', creation_statements: CREATE });

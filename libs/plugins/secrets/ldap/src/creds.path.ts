@@ -1,4 +1,4 @@
-import { definePath, field, requestedTtlField, withRequestedTtl } from '@coffer/sdk';
+import { definePath, field, requestedExpiryMs, requestedTtlField, withRequestedTtl } from '@coffer/sdk';
 import type { RequestContext, Response } from '@coffer/sdk';
 import { configOf, newPassword } from './config.ts';
 import { accountSecret, create, leasedAccounts, makingAccount, sharedAccount } from './dynamic-account.ts';
@@ -22,14 +22,18 @@ export const credsPath = definePath('creds/:name+', {
       const role = await roles.get(context.view, name);
       if (!role) return undefined;
       const sharing = { name, role, isShared: role.isSharedPerEntity };
-      const response = await sharedAccount.answer(ldap, sharing, context, (own) => makeAccount(ldap, name, role, own));
-      return withRequestedTtl(response, ttl, context);
+      const make = (own: RequestContext) => makeAccount(ldap, { name, role, ttl }, own);
+      return withRequestedTtl(await sharedAccount.answer(ldap, sharing, context, make), ttl, context);
     },
   },
 });
 
-async function makeAccount(ldap: Ldap, name: string, role: Role, context: RequestContext): Promise<Response> {
-  const { nowMs, caller, outside, leaseTerms } = context;
+async function makeAccount(
+  ldap: Ldap,
+  { name, role, ttl }: { readonly name: string; readonly role: Role; readonly ttl: number | undefined },
+  context: RequestContext,
+): Promise<Response> {
+  const { nowMs, caller, outside } = context;
   const terms = { ttlSeconds: role.defaultTtlSeconds, maxTtlSeconds: role.maxTtlSeconds };
   const made = await outside(makingAccount, async (begin, signal) => {
     const { mount } = ldap;
@@ -38,7 +42,7 @@ async function makeAccount(ldap: Ldap, name: string, role: Role, context: Reques
     const config = await configOf(mount.view);
     const password = await newPassword(mount, config);
     const secrets = { Username: username, Password: password };
-    const parts = ldifParts({ ...names, ...secrets }, nowMs, leaseTerms(terms).expiresMs);
+    const parts = ldifParts({ ...names, ...secrets }, nowMs, requestedExpiryMs(terms, ttl, context));
     const { changes } = ldifFrom('creation_ldif', role.creationLdif, parts, mount);
     const deletion = ldifFrom('deletion_ldif', role.deletionLdif, parts, mount).text;
     const rollback =

@@ -144,6 +144,19 @@ describe('accounts that are made', () => {
     expect(await membersOf()).not.toContain(dn(username));
   });
 
+  it('expire with the ttl of their read', async () => {
+    const engine = await open();
+    await engine.update('role/temp', TEMP);
+    const response = await engine.read('creds/temp', { ttl: '5m' });
+    const search = { base: dn(response?.data?.username), filter: '(cn=*)', isBaseOnly: true };
+    const description = await asked(SLAPD_ADMIN.dn, SLAPD_ADMIN.password, async (directory) =>
+      (await directory.search({ ...search, attributes: ['description'] }))[0]?.values('description'),
+    );
+    await engine.revoke(response);
+    const end = new Date(engine.clock.nowMs() + 300_000).toISOString().slice(0, 19);
+    expect(description).toEqual([`until ${end}Z`]);
+  });
+
   it('leave nothing behind where the directory refuses half of it', async () => {
     const engine = await open();
     const creation = CREATION.replace('cn=team', 'cn=nobody');
