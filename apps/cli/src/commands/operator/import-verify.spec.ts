@@ -26,6 +26,8 @@ const MOUNTS = Object.entries({
   'db/': 'database',
   'kv/': 'kv',
   'pki/': 'pki',
+  'consul/': 'consul',
+  'ssh/': 'ssh',
   'own/': 'own-plugin',
   'sys/': 'system',
 });
@@ -75,6 +77,11 @@ it.each([
   ['update auth/ci/role/a', { bound_subject: 'a', bound_issuer: A }, /^unknown: .*limit of auth\/ci\/config/],
   ['update auth/approle/role/a', { token_ttl: A, enabled: B }, /^unknown: enabled .*values that the log may hide/],
   ['delete auth/approle/role/a', undefined, /^unknown: Coffer ends the role's tokens/],
+  ['update consul/config/access', { address: 'consul:8500', token: A }, /^rejected: .*plaintext: set scheme/],
+  ['update consul/config/access', { address: A, token: B }, /^unknown: .*scheme.*hides address/],
+  ['update ssh/roles/a', { key_type: 'ca', cidr_list: '10.0.0.0/8' }, /^rejected: cidr_list .*source-address/],
+  ['update ssh/roles/a', { key_type: A, allow_user_certificates: A, cidr_list: B }, /^unknown: .*hides cidr_list/],
+  ['update ssh/roles/a', { key_type: A, cidr_list: B, ttl: A }, /^unknown: .*otp.*hides ttl$/],
   ['update own/config', { a: A }, /^unknown: .*does not have this path/],
   ['update auth/approle/login', { role_id: A, ttl: B }, /^unknown: ttl .*limit of the login's role/],
 ])('judges %s (case %#)', async (line, data, expected) => {
@@ -145,6 +152,17 @@ it('sends no hash and no secret, prints no control character, and changes nothin
   expect([code, out.includes('\u001b')]).toEqual([3, false]);
   expect(out).toMatch(/rejected by Coffer:[^]*auth\/approle\/role\/new +1 +setup from 10\.0\.0\.7 +.*token_num_uses/);
   expect(await server.read('auth/approle/role/new')).toBe(404);
+});
+
+it('judges by stored objects only for a caller that may read them', async () => {
+  await server.write('sys/mounts/db', { type: 'database' });
+  const connection_url = '{{username}}:{{password}}@tcp(inner.invalid:3306)/?tls=false';
+  await server.write('db/config/shop', { ...MYSQL, username: 'owner', connection_url, verify_connection: false });
+  const log = logOf([entry('update db/static-roles/a', { db_name: 'shop', username: 'owner' })]);
+  const sudo = 'path "sys/import-evaluate" { capabilities = ["update", "sudo"] }';
+  const codeWith = async (policy: string) =>
+    (await coffer(`operator import verify -audit-log=${log}`, await server.callerWith(policy))).code;
+  expect([await codeWith(sudo), await codeWith(`${sudo}\npath "db/*" { capabilities = ["read"] }`)]).toEqual([4, 3]);
 });
 
 it('needs sudo', async () => {

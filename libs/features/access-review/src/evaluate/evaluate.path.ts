@@ -1,4 +1,5 @@
 import { isIP } from 'node:net';
+import { coreContext } from '@coffer/core-authorizer';
 import { askedPaths } from '@coffer/core-policies/analysis';
 import { loopShare } from '@coffer/kernel';
 import { badRequest, definePath, field, invalidField } from '@coffer/sdk';
@@ -79,7 +80,7 @@ export const evaluatePaths: readonly PathDeclaration<Evaluator>[] = [
     update: {
       summary: 'Evaluate recorded requests',
       runs: 'any',
-      handler: async (evaluator: Evaluator, fields): Promise<Response> => {
+      handler: async (evaluator: Evaluator, fields, context): Promise<Response> => {
         const requests = fields.requests.map(requestOf);
         if (requests.length === 0) throw invalidField('requests', 'expected at least one request');
         askedPaths(
@@ -88,7 +89,7 @@ export const evaluatePaths: readonly PathDeclaration<Evaluator>[] = [
         );
         const results: Evaluation[] = [];
         for (const request of requests) {
-          results.push(await evaluator.evaluate(request));
+          results.push(await evaluator.evaluate(request, coreContext(context)));
           await loopShare();
         }
         return { data: { results } };

@@ -12,7 +12,8 @@ import type {
   StepUpMfa,
   TokenEntry,
 } from '@coffer/core-api';
-import { isGrant, tokenLike } from '@coffer/core-authorizer';
+import { isGrant, permits, tokenLike } from '@coffer/core-authorizer';
+import type { Requester } from '@coffer/core-authorizer';
 import { TRACE, capabilityOf } from '@coffer/core-policies/analysis';
 import type { TracedAccess, TracedDecision } from '@coffer/core-policies/analysis';
 import { ReadOnlyMountView } from '@coffer/core-records';
@@ -85,22 +86,31 @@ export class Evaluator {
     this.#deps = deps;
   }
 
-  async evaluate(request: RecordedRequest): Promise<Evaluation> {
+  async evaluate(request: RecordedRequest, caller: Requester): Promise<Evaluation> {
     const { namespaces, mounts, router } = this.#deps;
     const { namespace, path: sent } = await namespaces.resolve('', request.path);
     if (namespace.id !== ROOT_NAMESPACE.id) await mounts.awaken(namespace);
     const { path, operation } = canonical({ namespace, path: sent, operation: request.operation }, router);
     const route = router.route(namespace, path);
-    const verdict = await this.#authorize(request, { namespace, path: route?.spelledPath ?? path, operation }, route);
-    const parameters = request.check && (await this.#check(request.check, operation, route));
+    const target = { namespace, path: route?.spelledPath ?? path, operation };
+    const verdict = await this.#authorize(request, target, route);
+    const parameters = request.check && (await this.#check(request.check, target, route, caller));
     return { ...verdict, route: routeStatus(route, operation), ...(parameters && { parameters }) };
   }
 
-  async #check(check: ParameterCheck, operation: Operation, route: Route | undefined): Promise<ParameterVerdict> {
+  async #check(
+    check: ParameterCheck,
+    target: Target,
+    route: Route | undefined,
+    caller: Requester,
+  ): Promise<ParameterVerdict> {
     const { data, query, mount } = check;
-    const routes = route ? liveRoutes(route) : mount ? await loggedRoutes(this.#deps, mount) : [];
+    const found = route ? liveRoutes(route) : mount ? await loggedRoutes(this.#deps, mount) : [];
+    // A verdict tells about stored objects, such as the host and the user of a connection.
+    const mayRead = permits(caller, { ...target, operation: 'read' });
+    const routes = mayRead ? found : found.map((one) => ({ ...one, storagePrefix: undefined }));
     const viewOf = (prefix: string): ReadOnlyMountView => new ReadOnlyMountView(this.#deps.barrier, prefix);
-    const verdict = await checkParameters({ operation, data, query }, routes, viewOf);
+    const verdict = await checkParameters({ operation: target.operation, data, query }, routes, viewOf);
     return verdict ?? { route: '', rejected: [], unknown: [UNKNOWN_ROUTE], hidden: [] };
   }
 

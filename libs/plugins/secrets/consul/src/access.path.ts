@@ -1,5 +1,6 @@
 import { isUrl, needsVerifiedTls } from '@coffer/kernel';
 import { badRequest, defineIntent, definePath, field, invalidField, returns } from '@coffer/sdk';
+import type { FieldValues, JsonObject, LoggedRequest } from '@coffer/sdk';
 import { NOT_CONFIGURED, access, baseUrlOf } from './access.ts';
 import type { Access } from './access.ts';
 import { ConsulApi } from './consul-api.ts';
@@ -39,6 +40,7 @@ export const accessPath = definePath('config/access', {
   update: {
     summary: 'Replace the configuration',
     response: returns.empty,
+    checkLogged: checkLoggedAccess,
     handler: async (consul: Consul, sent, context): Promise<undefined> => {
       const { view, outside, warn, request } = context;
       const { address, scheme, token = '', ca_cert: caCert, client_cert: clientCert, client_key: clientKey } = sent;
@@ -48,8 +50,7 @@ export const accessPath = definePath('config/access', {
       if (!/^https?:\/\/[^/?#@\s]+$/.test(url) || !isUrl(url))
         throw invalidField('address', 'expected host and port of Consul, such as 127.0.0.1:8500');
       const before = await access.get(view);
-      const statesScheme = Boolean(request.data['scheme']) || address.includes('://');
-      if (!statesScheme) rejectUnstatedPlaintext(url, before);
+      if (!statesScheme(request.data, address)) rejectUnstatedPlaintext(url, before);
       if ((clientCert === '') !== (clientKey === ''))
         warn('client_cert and client_key have no effect without each other');
       const config: Access = { address, scheme, token, caCert, clientCert, clientKey };
@@ -59,6 +60,23 @@ export const accessPath = definePath('config/access', {
     },
   },
 });
+
+function statesScheme(data: JsonObject, address: string): boolean {
+  return Boolean(data['scheme']) || address.includes('://');
+}
+
+/** Whether a logged write leaves the scheme of another host open. See `OperationDeclaration.checkLogged`. */
+async function checkLoggedAccess(
+  sent: FieldValues<typeof fields>,
+  { data, hidden, view }: LoggedRequest,
+): Promise<string | undefined> {
+  if (statesScheme(data, sent.address)) return undefined;
+  if (hidden.has('address'))
+    return 'another host needs a scheme, in that field or in its address: the log hides address';
+  const url = baseUrlOf(sent);
+  if (isUrl(url)) rejectUnstatedPlaintext(url, view && (await access.get(view)));
+  return undefined;
+}
 
 /** A stored configuration may be written again as it is. @throws RequestError */
 function rejectUnstatedPlaintext(url: string, before: Access | undefined): void {

@@ -11,6 +11,7 @@ import {
 } from '@coffer/sdk';
 import type { FieldValues } from '@coffer/sdk';
 import { caFields, checkBlocks, checkedCaRole, checkedOtpRole, otpFields, rejectIgnoredLimits, roles } from './role.ts';
+import { checkLoggedRole } from './logged-role.ts';
 import { openRoles } from './open-roles.path.ts';
 import type { Ssh } from './ssh.ts';
 
@@ -72,6 +73,7 @@ export const rolePath = definePath('roles/:role', {
       'allowed_user_key_lengths',
     ],
     response: returns.empty,
+    checkLogged: checkLoggedRole,
     handler: async (ssh: Ssh, { role: name, key_type: type, ...sent }, { view, warn, request }): Promise<undefined> => {
       const { cidr_list, exclude_cidr_list, port, allowed_user_key_lengths: lengths } = sent;
       const ca = Object.fromEntries(
