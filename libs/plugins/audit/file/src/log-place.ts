@@ -22,7 +22,7 @@ const SETTINGS_FOLDER = /^\.|\.d$/i;
 const LOG_FOLDER = /audit|logs?$/i;
 const SHARED_DISK =
   "the audit file is in the server's data directory: if it fills the disk, the node stops storing data. " +
-  'Rotate and remove old files, or use another disk';
+  'Rotate and remove old files, and save them before you empty the directory, or use another disk';
 
 /**
  * Where the lines of a device go: a path without links, whose folder may be missing. Who may enable a device names a
