@@ -302,6 +302,21 @@ describe('a limit that already holds', () => {
     expect(await errorsOf(line, body)).toEqual([expect.stringMatching(`^${name} is not supported`)]);
   });
 
+  it('is not one that only resembles it', async () => {
+    await server.write('auth/approle/role/hourly', { token_max_ttl: '1h', secret_id_num_uses: 1 });
+    await server.write('sys/mounts/brief-ldap', { type: 'ldap', config: { default_lease_ttl: '1h' } });
+    const periodic = { token_period: '1h', token_max_ttl: '24h' };
+    const errors = [
+      await errorsOf('POST auth/approle/role/hourly/secret-id', { max_ttl: '1h' }),
+      await errorsOf('POST auth/approle/role/hourly/secret-id', { ttl: '30m', token_ttl: '1h' }),
+      await errorsOf('POST auth/approle/role/periodic', { ...periodic, explicit_max_ttl: '24h' }),
+      await errorsOf('POST brief-ldap/library/a', { service_account_names: 'a', default_ttl: '1h' }),
+    ];
+    const names = ['max_ttl', 'token_ttl', 'explicit_max_ttl', 'default_ttl'];
+    expect(errors).toEqual(names.map((name) => [expect.stringContaining(name)]));
+    await expectSuccess('POST auth/approle/role/hourly/secret-id', { secret_id_num_uses: 1, token_max_ttl: '1h' });
+  });
+
   it('does not let a token that may only create a role replace one', async () => {
     await server.write('sys/policies/acl/creator', { policy: 'path "auth/ci/role/*" { capabilities = ["create"] }' });
     const { client_token: token } = (await server.write('auth/token/create', { policies: 'creator' })).auth;
@@ -436,6 +451,23 @@ describe('harmless input of public scripts', () => {
   it("finds a namespace's token that ends with a newline", async () => {
     const { client_token: token, accessor } = (await server.write('team/auth/token/create', { policies: 'a' })).auth;
     expect((await server.write('auth/token/lookup', { token: `${token}\n` })).data.accessor).toBe(accessor);
+  });
+
+  it('revokes a token by the file that its ID came from', async () => {
+    await server.write('auth/token/create', { id: 'from-file\n', policies: 'a' });
+    const lookUp = async () => (await send('GET auth/token/lookup-self', undefined, 'from-file')).status;
+    expect(await lookUp()).toBe(200);
+    await server.write('auth/token/revoke', { token: 'from-file\n' });
+    expect(await lookUp()).toBe(403);
+  });
+
+  it('audits the hash of the token that it uses', async () => {
+    const headers = { 'x-vault-wrap-ttl': '1m' };
+    const { token } = (await server.must({ path: 'kv-v1/app', headers })).wrap_info;
+    const unwrap = { method: 'POST', path: 'sys/wrapping/unwrap', body: { token: `${token}\n` } };
+    await server.must({ ...unwrap, headers: { 'x-test-label': 'unwrap' } });
+    const { hash } = (await server.write('sys/audit-hash/file', { input: token })).data;
+    expect(server.audited('unwrap')).toMatchObject(Array(2).fill({ request: { data: { token: hash } } }));
   });
 
   it('leaves the newline of a password', async () => {

@@ -54,6 +54,12 @@ const type: EngineType<null> = {
       read: { summary: 'Read', handler: (_: null, data): Response => ({ data }) },
       update: { summary: 'Write', handler: (_: null, data): Response => ({ data }) },
     }),
+    definePath('role', {
+      fields: { ttl: field.duration('Has a default of its own.', { unsetTtlSeconds: 60 }) },
+      help: { synopsis: 'Takes a TTL.' },
+      read: { summary: 'Read', handler: (): undefined => undefined },
+      update: { summary: 'Write', handler: (_: null, data): Response => ({ data }) },
+    }),
     definePath('word/:name', {
       fields: { name: field.name('A word.', { word: true }) },
       help: { synopsis: 'Takes words.' },
@@ -157,6 +163,10 @@ const PROBES: Readonly<Record<keyof FieldOptions<unknown>, () => Promise<void>>>
   async oneLine() {
     const sent = { api_token: 'a\r\n', secret: 'b\n' };
     expect((await node.ask('POST', 'probe/fields', sent)).body.data).toMatchObject({ api_token: 'a', secret: 'b\n' });
+  },
+  async unsetTtlSeconds() {
+    const statusOf = async (ttl: string) => (await node.ask('POST', `probe/role?ttl=${ttl}`, {})).status;
+    expect([await statusOf('59s'), await statusOf('1m')]).toEqual([400, 200]);
   },
   async knownOptions() {
     expect((await node.ask('POST', 'probe/fields', { max_age: 5 })).body.errors).toEqual([

@@ -1,6 +1,6 @@
 import { AssertionFailure, Secret, onceForEach } from '@coffer/kernel';
 import type { Log } from '@coffer/kernel';
-import { RequestError } from '@coffer/sdk';
+import { RequestError, withoutFinalNewline } from '@coffer/sdk';
 import type { EngineType, ErrorCode, PathDeclaration, Request } from '@coffer/sdk';
 import type { AuditEvent, AuditedNames, IndirectAccess } from '@coffer/core-api';
 import { isWithin } from '@coffer/core-router';
@@ -30,14 +30,27 @@ const loginFieldsOf = onceForEach(({ paths }: EngineType): readonly string[] =>
   paths.flatMap(({ issues }) => (typeof issues === 'object' ? (issues.loginField ?? []) : [])),
 );
 
-/** A login ignores whitespace around an issued secret, so that must not give it another HMAC in the log. */
-function withTrimmedSecrets(request: Request, type: EngineType): Request {
+const oneLineFieldsOf = onceForEach(({ fields }: PathDeclaration<unknown>): readonly string[] =>
+  Object.entries(fields).flatMap(([name, { oneLine, aliases = [] }]) => (oneLine ? [name, ...aliases] : [])),
+);
+
+function withTrimmed(request: Request, names: readonly string[], trim: (text: string) => string): Request {
   let { data } = request;
-  for (const name of loginFieldsOf(type)) {
+  for (const name of names) {
     const sent = data[name];
-    if (typeof sent === 'string' && sent !== sent.trim()) data = { ...data, [name]: sent.trim() };
+    if (typeof sent === 'string' && sent !== trim(sent)) data = { ...data, [name]: trim(sent) };
   }
   return data === request.data ? request : { ...request, data };
+}
+
+/**
+ * Handlers ignore the final newline of a token, a key or an ID, and a login ignores whitespace around an issued secret.
+ * Neither must give the value another HMAC in the log, or a search for it would miss the request.
+ */
+function auditedRequest({ request, path, route }: AuditedRun): Request {
+  if (!path || !route) return request;
+  const audited = withTrimmed(request, oneLineFieldsOf(path), withoutFinalNewline);
+  return path.login ? withTrimmed(audited, loginFieldsOf(route.mount.type), (text) => text.trim()) : audited;
 }
 
 const NO_FIELDS: AuditedNames = { declared: [], arbitrary: false };
@@ -55,7 +68,7 @@ function eventOf(run: AuditedRun, atMs: number, answered?: Answered, error?: Req
   const { path, route } = run;
   const tuning = route?.mount.entry.tuning;
   return {
-    request: path?.login && route ? withTrimmedSecrets(run.request, route.mount.type) : run.request,
+    request: auditedRequest(run),
     operation: run.operation,
     mount: route?.mount.entry,
     isBuiltIn: route?.mount.builtIn !== undefined,

@@ -37,7 +37,7 @@ import { policiesForToken } from './token-policies.ts';
 const durationText = { spelling: 'duration', asWritten: true } as const;
 
 const createFields = {
-  id: field.string('Custom token ID. Requires a root token or sudo.', { default: '', secret: true }),
+  id: field.string('Custom token ID. Requires a root token or sudo.', { default: '', secret: true, oneLine: true }),
   policies: field.strings('Policies to attach to the token. Default: the policies of the calling token.', {
     default: [],
     spelling: 'policy-name',

@@ -1,4 +1,5 @@
 /* Whether the limit that an ignored parameter asks for holds without it. */
+import { wordsOfName } from '@coffer/kernel';
 import { field as declare } from '../fields/field.ts';
 import type { Field } from '../fields/field.ts';
 import { isSameValue, typedValue } from '../fields/ignored-parameter.ts';
@@ -29,11 +30,33 @@ function satisfies({ declared, subject }: Limit, value: unknown, asked: IgnoredP
 const asksForPeriod = (fields: readonly KnownField[]): boolean =>
   fields.some(({ subject, declared, sent }) => subject.join() === 'period' && !isZeroValue(typedValue(declared, sent)));
 
+/**
+ * Those of the limits that can stand in for the one of this name. Words that usually add nothing matter in two cases:
+ * only an explicit maximum ends a periodic token, and a limit of tokens is none of a secret ID that logs in.
+ */
+function equivalentLimits<L extends Limit>(
+  { mount, path }: RoutedRequest,
+  name: string,
+  limits: readonly L[],
+): readonly L[] {
+  const has = (text: string, word: string): boolean => wordsOfName(text).includes(word);
+  const issuesLoginCredential = mount.prefix.startsWith('auth/') && path.issues !== undefined;
+  return sameLimits(name, limits)
+    .filter((limit) => !has(name, 'explicit') || has(limit.name, 'explicit'))
+    .filter((limit) => !issuesLoginCredential || has(name, 'token') === has(limit.name, 'token'));
+}
+
 /** Whether another field of the request gives the limit, as `audience=vault` does for `bound_audiences=vault`. */
-export function holdsByRequest(parameter: IgnoredParameter, known: readonly KnownField[]): boolean {
+export function holdsByRequest(
+  request: RoutedRequest,
+  parameter: IgnoredParameter,
+  known: readonly KnownField[],
+): boolean {
   const sent = settableFields(known).filter((field) => field.sent !== undefined);
   const isTtl = subjectOf(parameter.name).join() === 'ttl' && !asksForPeriod(sent);
-  const limits = [...sameLimits(parameter.name, sent), ...(isTtl ? sameLimits('max_ttl', sent) : [])];
+  const limits = [parameter.name, ...(isTtl ? ['max_ttl'] : [])].flatMap((name) =>
+    equivalentLimits(request, name, sent),
+  );
   return limits.some((limit) => satisfies(limit, limit.sent, parameter));
 }
 
@@ -80,7 +103,7 @@ function loginCheck(parameter: IgnoredParameter): Check | undefined {
 
 function limitingObjectCheck(request: RoutedRequest, parameter: IgnoredParameter): Check | undefined {
   const objects = limitingObjects(request)
-    .map(({ relativePath, limits }) => ({ relativePath, limits: sameLimits(parameter.name, limits) }))
+    .map(({ relativePath, limits }) => ({ relativePath, limits: equivalentLimits(request, parameter.name, limits) }))
     .filter(({ limits }) => limits.length > 0);
   if (objects.length === 0) return undefined;
   return async (mount) => {
@@ -104,6 +127,7 @@ function mountTtlCheck(request: RoutedRequest, parameter: IgnoredParameter, fiel
     // Some writes keep an omitted field, and others reset it, so the limit must hold either way.
     const own = typedValue(field.declared, field.sent ?? stored?.[field.name]);
     const holdsWithOwn = isZeroValue(own) || satisfies(field, own, parameter);
-    return subject === 'ttl' && holdsWithOwn && satisfies(field, mount.defaultTtlSeconds, parameter);
+    const unsetTtlSeconds = field.declared.unsetTtlSeconds ?? mount.defaultTtlSeconds;
+    return subject === 'ttl' && holdsWithOwn && satisfies(field, unsetTtlSeconds, parameter);
   };
 }

@@ -143,7 +143,7 @@ function unlessHarmless(
   fields: readonly KnownField[],
   fault: ParameterFault,
 ): readonly ParameterFault[] {
-  if (holdsByRequest(parameter, fields)) return [];
+  if (holdsByRequest(request, parameter, fields)) return [];
   const isHarmless = harmlessCheck(request, parameter, fields);
   return [isHarmless ? { ...fault, isHarmless } : fault];
 }
