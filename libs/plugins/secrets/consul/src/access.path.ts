@@ -73,7 +73,7 @@ async function checkLoggedAccess(
   if (statesScheme(data, sent.address)) return undefined;
   if (hidden.has('address'))
     return 'another host needs a scheme, in that field or in its address: the log hides address';
-  const url = baseUrlOf(sent);
+  const url = baseUrlOf({ address: sent.address, scheme: 'http' });
   if (isUrl(url)) rejectUnstatedPlaintext(url, view && (await access.get(view)));
   return undefined;
 }
