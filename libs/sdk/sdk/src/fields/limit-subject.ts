@@ -37,16 +37,15 @@ export interface Limit {
 
 /** Those of the limits that restrict what this name does. Deprecated names count only if there is no other. */
 export function sameLimits<L extends Limit>(name: string, limits: readonly L[]): readonly L[] {
-  const subject = subjectOf(name).join();
-  const isSame = (limit: L): boolean => subject !== '' && limit.subject.join() === subject && restricts(limit);
+  const subject = subjectOf(name);
+  const isSame = (limit: L): boolean =>
+    limit.subject.length === subject.length && isPart(subject, limit.subject) && restricts(limit);
   return withoutDeprecated(limits.filter((limit) => limit.name === name || isSame(limit)));
 }
 
 /** Those of the limits whose subject is a part of this name's, or the reverse, as `secret_id_ttl` for `ttl`. */
 export function similarLimits<L extends Limit>(name: string, limits: readonly L[]): readonly L[] {
   const subject = subjectOf(name);
-  const isPart = (part: readonly string[], whole: readonly string[]): boolean =>
-    part.length > 0 && part.every((word) => whole.includes(word));
   const isSimilar = (other: readonly string[]): boolean =>
     NEGATIONS.every((word) => subject.includes(word) === other.includes(word)) &&
     (isPart(subject, other) || isPart(other, subject));
@@ -59,6 +58,9 @@ export function limitsOfKind<L extends Limit>(name: string, limits: readonly L[]
   if (kind !== 'bound' && kind !== 'allowed') return [];
   return withoutDeprecated(limits.filter((limit) => limit.name.startsWith(`${kind}_`)));
 }
+
+const isPart = (part: readonly string[], whole: readonly string[]): boolean =>
+  part.length > 0 && part.every((word) => whole.includes(word));
 
 const restricts = ({ name, declared }: Limit): boolean => protectionOf(name, declared) !== 'none';
 

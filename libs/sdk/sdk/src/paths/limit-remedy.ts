@@ -1,4 +1,5 @@
 /* The way to a limit that an operation does not have. */
+import { onceForEach } from '@coffer/kernel';
 import { NO_SUCH_LIMIT, alternatives, fieldsToUse } from '../fields/ignored-parameter.ts';
 import type { KnownField } from '../fields/ignored-parameter.ts';
 import { limitsOfKind, sameLimits, similarLimits, subjectOf } from '../fields/limit-subject.ts';
@@ -11,6 +12,11 @@ import type { RoutedRequest } from './routed-request.ts';
 /** A remedy with more paths is no longer read. */
 const PATHS_SHOWN_MAX = 3;
 
+/** Each of up to 200 parameters of a request asks for them. */
+const storedLimits = onceForEach((request: RoutedRequest): readonly PlacedLimit[] =>
+  limitsElsewhere(request).filter(({ path }) => writesObject({ path, operation: 'update' })),
+);
+
 /** Names the field or path that gives the protection of this name. The nearest and most exact one wins. */
 export function limitRemedy(request: RoutedRequest, name: string, known: readonly KnownField[]): string {
   const own = settableFields(known);
@@ -19,7 +25,7 @@ export function limitRemedy(request: RoutedRequest, name: string, known: readonl
   // The dry run of another operation says nothing about this one.
   if (protectionOf(name) === 'safety-option') return NO_SUCH_LIMIT;
   const limiting = limitingObjects(request).flatMap(({ limits }) => limits);
-  const stored = limitsElsewhere(request).filter(({ path }) => writesObject({ path, operation: 'update' }));
+  const stored = storedLimits(request);
   return (
     pathsToWrite(request, sameLimits(name, limiting)) ??
     tuningRemedy(request, name) ??

@@ -1,4 +1,5 @@
 /* The limits that the other paths of a request's mount declare. */
+import { onceForEach } from '@coffer/kernel';
 import { subjectOf } from '../fields/limit-subject.ts';
 import type { Limit } from '../fields/limit-subject.ts';
 import type { PathDeclaration } from './path.ts';
@@ -29,30 +30,33 @@ function limitsOf(path: PathDeclaration): readonly PlacedLimit[] {
 const firstSegment = ({ pattern }: PathDeclaration): string | undefined => pattern.split('/', 1)[0];
 
 /** The fields of the mount's other paths. Those of an import are not for people. */
-export function limitsElsewhere({ mount, path }: RoutedRequest): readonly PlacedLimit[] {
+export const limitsElsewhere = onceForEach(({ mount, path }: RoutedRequest): readonly PlacedLimit[] => {
   const isRelated = (other: PathDeclaration): boolean =>
     !isSharedMount(mount) || firstSegment(other) === firstSegment(path);
   return mount.paths
     .filter((other) => other.pattern !== path.pattern && isRelated(other))
     .filter((other) => !other.hidden && !other.pattern.split('/').includes('import'))
     .flatMap(limitsOf);
-}
+});
 
 /** A pattern with the parts of the request's path in place of its parameters. */
 export const filledPattern = ({ captures }: RoutedRequest, pattern: string): string =>
   pattern.replace(PARAMETER, (_, name: string) => captures[name] ?? '');
 
+interface LimitingObject {
+  readonly relativePath: string;
+  readonly limits: readonly PlacedLimit[];
+}
+
 /** The objects that the path declares in `limitedBy`, each with its path below the mount. */
-export function limitingObjects(
-  request: RoutedRequest,
-): readonly { readonly relativePath: string; readonly limits: readonly PlacedLimit[] }[] {
+export const limitingObjects = onceForEach((request: RoutedRequest): readonly LimitingObject[] => {
   const { mount, path } = request;
   const shapeOf = (pattern: string): string => pattern.replace(PARAMETER, ':');
   return (path.limitedBy ?? []).map((pattern) => ({
     relativePath: filledPattern(request, pattern),
     limits: mount.paths.filter((other) => shapeOf(other.pattern) === shapeOf(pattern)).flatMap(limitsOf),
   }));
-}
+});
 
 /** A path for messages, such as `auth/token/roles/ROLE_NAME`. */
 export const shownPath = ({ mount }: RoutedRequest, { pattern }: PathDeclaration): string =>
