@@ -30,7 +30,6 @@ import { ENDED, UNKNOWN, VALID, idOf } from '../ledger.mjs';
 import { hasExpired } from '../model/expiry.mjs';
 import { endLeases, endTokens, leasesOf } from '../model/tokens.mjs';
 import { ensure } from '../violation.mjs';
-import { outsideNames } from './rollback.mjs';
 
 /** Repeating these could grant access or destroy data, so the report only names them. */
 const BY_HAND = [
@@ -195,11 +194,11 @@ async function lostPasswords(tenant) {
  * Call it after the promotion, and before the runbooks replace the passwords.
  *
  * @param {World} world
- * @param {Set<string>} names in other systems, from before the cut of the link
+ * @param {Set<string>} names that the lost site created in other systems after the cut of the link
  * @returns {Promise<LostWrite[]>}
  */
 export async function lostCredentials(world, names) {
-  const lost = [...(await outsideNames(world)).difference(names)].map((name) => ({
+  const lost = [...names].map((name) => ({
     kind: 'credential',
     name,
     isNamedBy: (object) => mentions(object, [name]) || object.type === 'unfinished-operation',

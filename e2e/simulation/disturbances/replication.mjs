@@ -49,9 +49,10 @@ async function disaster(world, { 'lost-site': fate }) {
   const endCut = world.replica ? undefined : await cutLink(world);
   const { site, ledger, replica, restores } = world;
   const { site_id: id } = await site.status();
+  let lostNames;
   await keepingLeftovers(world, async () => {
     await kill(world, site.nodes);
-    await loseNamesSince(world, replica.names);
+    lostNames = await loseNamesSince(world, replica.names);
     world.backup = replica.backup;
     world.ledger = ledger.rolledBackTo(replica.ledger, (now, before) => {
       const { afterDisaster = () => before } = world.kinds[now.kind];
@@ -67,7 +68,7 @@ async function disaster(world, { 'lost-site': fate }) {
   if (fate === 'revoked') await revokeSite();
   else {
     const ledgers = { lost: ledger, shared: replica.ledger, promoted: world.ledger.copy() };
-    world.loss = { site, revokeSite, ledgers, restores, credentials: await lostCredentials(world, replica.names) };
+    world.loss = { site, revokeSite, ledgers, restores, credentials: await lostCredentials(world, lostNames) };
   }
   await recover(world);
 }

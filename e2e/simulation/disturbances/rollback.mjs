@@ -24,9 +24,12 @@ export async function outsideNames({ database, tenants }) {
  *
  * @param {World} world
  * @param {Set<string>} before
+ * @returns {Promise<Set<string>>} those names
  */
 export async function loseNamesSince(world, before) {
-  for (const name of (await outsideNames(world)).difference(before)) world.lostNames.add(name);
+  const names = (await outsideNames(world)).difference(before);
+  for (const name of names) world.lostNames.add(name);
+  return names;
 }
 
 /** Runs an action on a site with a copy of the data. Nothing that this site says is judged. @param {World} world */
