@@ -106,6 +106,12 @@ it('finds no fault in valid requests, in copies, and in what Vault has not serve
   expect(hashed[0]?.fields.toSorted()).toEqual(['bind_secret_id', 'secret_id_num_uses', 'token_ttl']);
 });
 
+it.each(['table', 'json'])('says in the format %s what it has not checked, although it passes', async (format) => {
+  const log = logOf([entry('update auth/approle/role/a', { bind_secret_id: true })]);
+  const { code, out } = await coffer(`operator import verify -format=${format} -audit-log=${log}`);
+  expect([code, out]).toEqual([0, expect.stringContaining("Not all of the engines' own checks of values were run")]);
+});
+
 it('knows the hashes of empty values from the creation of a token, or from a query', async () => {
   const role = entry('update auth/approle/role/a', { token_ttl: hash('1h'), max_uses: A, allowed_teams: B });
   const creation = (auth: object): object =>

@@ -33,7 +33,13 @@ export interface ParameterEvaluation {
   readonly unlisted: Readonly<Record<ParameterFinding['kind'], number>>;
   /** The first `LISTED_MAX`. */
   readonly hashed_values: readonly Readonly<HashedValues>[];
+  /** What no count above covers. */
+  readonly not_checked: string;
 }
+
+const NOT_CHECKED =
+  "Not all of the engines' own checks of values were run, so a request with no fault found may still stop. " +
+  'Rehearse your set-up scripts on Coffer.';
 
 /** So that one client with many paths leaves room for the faults of others. */
 const PATHS_MAX = 100;
@@ -92,6 +98,7 @@ export class ParameterFindings {
       findings: [...byCount(this.#findings.rejected), ...byCount(this.#findings.unknown)],
       unlisted: this.#unlisted,
       hashed_values: byCount(this.#hashed),
+      not_checked: NOT_CHECKED,
     };
   }
 }

@@ -113,7 +113,7 @@ function parameterTables({ requests, findings, unlisted, hashed_values: hashed }
     return table(PARAMETER_TITLES[kind], columns, rows, rows.length + unlisted[kind]);
   });
   return [
-    ...table('Parameters', ['No fault', 'Only names checked', 'Rejected', 'Unknown'], [counts]),
+    ...table('Parameters', ['No fault found', 'Only names checked', 'Rejected', 'Unknown'], [counts]),
     ...faults,
     ...table(
       'Values that were not checked, because the log hashes them',
@@ -138,6 +138,7 @@ export function auditReport({
     ...(isEmpty
       ? [['The log has no request to evaluate. It must be in the JSON format, plain or compressed with gzip.']]
       : []),
+    ...(isEmpty ? [] : [[parameters.not_checked]]),
     ...(otherLines > 0 ? [[`Lines without an audit entry were skipped: ${String(otherLines)}.`]] : []),
     ...(unlisted > 0 ? [[`${String(unlisted)} more requests differ or were not evaluated, and are not listed.`]] : []),
   ];
