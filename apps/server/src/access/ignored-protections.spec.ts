@@ -325,6 +325,66 @@ describe('a limit that already holds', () => {
   });
 });
 
+describe('a limit that only seems to hold', () => {
+  const FAR = '2099-01-01T00:00:00Z';
+  const NETWORK = '10.0.0.0/8';
+  const ANY = { allow_any_name: true, key_type: 'ec' };
+  const NAME = { common_name: 'a.test' };
+  const DAILY = { token_period: '24h', token_ttl: '1h', token_max_ttl: '48h' };
+  const IMPERSONATED = { service_account_email: 'a@b.invalid', token_scopes: 'a' };
+  const ACCOUNT = { allowed_kubernetes_namespaces: 'a', service_account_name: 'a' };
+  beforeAll(async () => {
+    for (const type of ['gcp', 'kubernetes'])
+      await server.write(`sys/mounts/short-${type}`, { type, config: { default_lease_ttl: '10m' } });
+    await server.write('sys/auth/short', { type: 'userpass', config: { default_lease_ttl: '10m' } });
+    await server.write('sys/auth/daily', { type: 'radius' });
+    await server.write('auth/daily/config', { host: '127.0.0.1', secret: 's', ...DAILY });
+    await server.write('auth/approle/role/daily', DAILY);
+    await server.write('pki/roles/hourly', {
+      ...ANY,
+      max_ttl: '1h',
+      ext_key_usage: 'ClientAuth',
+      not_after_bound: 'permit',
+    });
+    await server.write('pki/roles/dated', { ...ANY, max_ttl: '1h', not_after: new Date(Date.now() + 864e5) });
+    await server.write('pki/roles/server', { ...ANY, ttl: '1h', server_flag: false, ext_key_usage: 'ServerAuth' });
+  });
+
+  it.each<[string, string, object]>([
+    // A period or a date overrides the TTLs.
+    ['token_ttl', 'auth/daily/users/a', { policies: 'a', token_ttl: '1h' }],
+    ['token_max_ttl', 'auth/approle/role/daily/secret-id', { token_max_ttl: '48h' }],
+    ['max_ttl', 'pki/issue/dated', { ...NAME, max_ttl: '1h' }],
+    ['max_ttl', 'pki/issue/hourly', { ...NAME, max_ttl: '1h', not_after: new Date(Date.now() + 864e5) }],
+    ['maximum_ttl', 'pki/roles/a', { ...ANY, maximum_ttl: '768h', not_after: FAR }],
+    // A role's flags and its list of usages add up.
+    ['ext_key_usage', 'pki/issue/hourly', { ...NAME, ext_key_usage: 'ClientAuth' }],
+    ['server_flag', 'pki/issue/server', { ...NAME, server_flag: false }],
+    // The mount's TTLs do not apply.
+    ['max_lease_ttl', 'pki/roles/b', { ...ANY, max_lease_ttl: '768h', max_ttl: '8760h' }],
+    ['max_lease_ttl', 'pki/config/acme', { enabled: false, max_lease_ttl: '768h' }],
+    ['lifetime', 'short-gcp/impersonated-account/a', { ...IMPERSONATED, lifetime: '10m' }],
+    ['default_ttl', 'auth/short/users/a', { password: 'p', default_ttl: '10m', ttl: '8h' }],
+    // The other field restricts something else, or nothing.
+    ['bound_cidrs', 'auth/approle/role/a', { bound_cidrs: NETWORK, secret_id_bound_cidrs: NETWORK }],
+    [
+      'allowed_audiences',
+      'short-kubernetes/roles/a',
+      { ...ACCOUNT, allowed_audiences: 'a', token_default_audiences: 'a' },
+    ],
+    // A new object does not have 0.
+    ['max_tll', 'ldap/library/a', { service_account_names: 'a', max_tll: '0' }],
+  ])('is rejected: %s for %s', async (name, path, body) => {
+    expect(await errorsOf(`POST ${path}`, body)).toEqual([expect.stringMatching(`${name}\\b.*nothing was changed`)]);
+  });
+
+  it('holds through a maximum that caps a stored period', async () => {
+    await server.write('auth/token/roles/daily', { token_period: '24h', allowed_policies: 'a' });
+    await expectSuccess('POST auth/token/roles/daily', { default_ttl: '1h', token_max_ttl: '1h' });
+    expect((await server.write('auth/token/create/daily')).auth).toMatchObject({ lease_duration: 3600 });
+  });
+});
+
 describe('a login with a lifetime', () => {
   const logIn = (user: string, more: object): Promise<Reply> =>
     send(`POST auth/timed/login/${user}`, { password: 'p', ...more });
@@ -468,6 +528,19 @@ describe('harmless input of public scripts', () => {
     await server.must({ ...unwrap, headers: { 'x-test-label': 'unwrap' } });
     const { hash } = (await server.write('sys/audit-hash/file', { input: token })).data;
     expect(server.audited('unwrap')).toMatchObject(Array(2).fill({ request: { data: { token: hash } } }));
+  });
+
+  it('applies parameter rules and lockouts to an ID without its newline', async () => {
+    const rule = 'capabilities = ["update"]\n denied_parameters = { role_id = ["taken"] }';
+    await server.write('sys/policies/acl/ids', { policy: `path "auth/approle/role/ids/role-id" { ${rule} }` });
+    await server.write('auth/approle/role/ids', { role_id: 'locked' });
+    const { client_token: token } = (await server.write('auth/token/create', { policies: 'ids' })).auth;
+    expect((await send('POST auth/approle/role/ids/role-id', { role_id: 'taken\n' }, token)).status).toBe(403);
+    await server.write('sys/auth/approle/tune', { user_lockout_config: { lockout_threshold: '2' } });
+    const { secret_id } = (await server.write('auth/approle/role/ids/secret-id')).data;
+    for (const role_id of ['locked\n', 'locked\r\n'])
+      await send('POST auth/approle/login', { role_id, secret_id: 'a' });
+    expect((await send('POST auth/approle/login', { role_id: 'locked', secret_id })).status).toBe(403);
   });
 
   it('leaves the newline of a password', async () => {

@@ -55,7 +55,11 @@ const type: EngineType<null> = {
       update: { summary: 'Write', handler: (_: null, data): Response => ({ data }) },
     }),
     definePath('role', {
-      fields: { ttl: field.duration('Has a default of its own.', { unsetTtlSeconds: 60 }) },
+      fields: {
+        ttl: field.duration('A TTL.', { defaultsToMount: true, overriddenBy: ['period'] }),
+        max_ttl: field.duration('Has a default of its own.'),
+        period: field.duration('Overrides the TTL.'),
+      },
       help: { synopsis: 'Takes a TTL.' },
       read: { summary: 'Read', handler: (): undefined => undefined },
       update: { summary: 'Write', handler: (_: null, data): Response => ({ data }) },
@@ -164,9 +168,15 @@ const PROBES: Readonly<Record<keyof FieldOptions<unknown>, () => Promise<void>>>
     const sent = { api_token: 'a\r\n', secret: 'b\n' };
     expect((await node.ask('POST', 'probe/fields', sent)).body.data).toMatchObject({ api_token: 'a', secret: 'b\n' });
   },
-  async unsetTtlSeconds() {
-    const statusOf = async (ttl: string) => (await node.ask('POST', `probe/role?ttl=${ttl}`, {})).status;
-    expect([await statusOf('59s'), await statusOf('1m')]).toEqual([400, 200]);
+  async defaultsToMount() {
+    const statusOf = async (query: string) => (await node.ask('POST', `probe/role?${query}`, {})).status;
+    expect([await statusOf('ttl=768h'), await statusOf('ttl=1s'), await statusOf('max_ttl=768h')]).toEqual([
+      200, 400, 400,
+    ]);
+  },
+  async overriddenBy() {
+    const statusOf = async (period: number) => (await node.ask('POST', 'probe/role?ttl=768h', { period })).status;
+    expect([await statusOf(0), await statusOf(60)]).toEqual([200, 400]);
   },
   async knownOptions() {
     expect((await node.ask('POST', 'probe/fields', { max_age: 5 })).body.errors).toEqual([

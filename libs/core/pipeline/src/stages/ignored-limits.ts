@@ -15,6 +15,8 @@ import { comparedReader, rehearseRead } from '../serve/rehearsed-read.ts';
  */
 export async function rejectIgnoredLimits(run: CallerRun, faults: readonly ParameterFault[]): Promise<void> {
   assert(isRouted(run), 'a request with ignored limits has valid fields');
+  // The server cannot read an external plugin's objects, so it would take each of them for a new one.
+  if (run.route.mount.entry.external) throw protectionError(faults);
   if (!run.path.login)
     await run.services.transactor.run((transaction) => rejectHarmful(faults, mountLimits(run, transaction)));
   else if (faults.some(({ isHarmless }) => !isHarmless)) throw protectionError(faults);

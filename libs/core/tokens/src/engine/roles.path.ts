@@ -56,7 +56,10 @@ const roleFields = {
     deprecated: true,
     newerName: 'token_bound_cidrs',
   }),
-  token_ttl: field.duration('TTL of tokens that are created or renewed without one.'),
+  token_ttl: field.duration('TTL of tokens that are created or renewed without one.', {
+    defaultsToMount: true,
+    overriddenBy: ['token_period', 'period'],
+  }),
   token_max_ttl: tokenFields.token_max_ttl,
   // Terraform sends these, too. Vault drops them.
   token_policies: field.commaStrings('Has no effect.', { noEffect: 'use allowed_policies' }),

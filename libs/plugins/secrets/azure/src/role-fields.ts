@@ -18,8 +18,8 @@ export const roleFields = {
   permanently_delete: field.bool('Also removes deleted applications from the recycle bin.', { default: false }),
   sign_in_audience: field.string(`Accounts that may sign in to new applications: ${AUDIENCES.join(', ')}.`),
   tags: field.commaStrings('Tags of new applications.'),
-  ttl: field.duration("Default TTL of leases; 0 for the mount's."),
-  max_ttl: field.duration("Maximum TTL of leases; 0 for the mount's."),
+  ttl: field.duration("Default TTL of leases; 0 for the mount's.", { defaultsToMount: true }),
+  max_ttl: field.duration("Maximum TTL of leases; 0 for the mount's.", { defaultsToMount: true }),
   explicit_max_ttl: field.duration(
     'Time after which Azure itself rejects a secret; 0 for the maximum TTL of its lease.',
   ),

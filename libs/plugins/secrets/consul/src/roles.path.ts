@@ -38,8 +38,11 @@ const fields = {
   local: field.bool('Create tokens that are local to the datacenter.', { default: false }),
   consul_namespace: field.string('Namespace of the tokens; Consul Enterprise only.', { default: '' }),
   partition: field.string('Partition of the tokens; Consul Enterprise only.', { default: '' }),
-  ttl: field.duration("Default lease TTL. Default: the mount's default TTL.", { aliases: ['lease'] }),
-  max_ttl: field.duration("Maximum lease TTL. Default: the mount's maximum TTL."),
+  ttl: field.duration("Default lease TTL. Default: the mount's default TTL.", {
+    defaultsToMount: true,
+    aliases: ['lease'],
+  }),
+  max_ttl: field.duration("Maximum lease TTL. Default: the mount's maximum TTL.", { defaultsToMount: true }),
   ...sharingFields,
 };
 

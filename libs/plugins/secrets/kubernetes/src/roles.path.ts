@@ -17,8 +17,8 @@ const roleFields = {
   allowed_kubernetes_namespace_selector: field.string(
     'Label selector for additional namespaces, as {"matchLabels": {"team": "web"}} in JSON or YAML.',
   ),
-  token_default_ttl: field.duration("Default lease TTL. Default: the mount's default TTL."),
-  token_max_ttl: field.duration("Maximum lease TTL. Default: the mount's maximum TTL."),
+  token_default_ttl: field.duration("Default lease TTL. Default: the mount's default TTL.", { defaultsToMount: true }),
+  token_max_ttl: field.duration("Maximum lease TTL. Default: the mount's maximum TTL.", { defaultsToMount: true }),
   token_default_audiences: field.commaStrings('Default audiences of tokens.'),
   service_account_name: field.string('Existing service account to generate tokens for.'),
   kubernetes_role_name: field.string('Existing Role or ClusterRole to bind to a new service account for each token.'),

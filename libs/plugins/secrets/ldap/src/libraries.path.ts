@@ -15,7 +15,7 @@ export const librariesPath = listPath('library', libraries, 'Lists the libraries
 const fields = {
   name: field.lowerCaseString('Name of the library.', { default: '' }),
   service_account_names: field.commaStrings('Accounts to check out, by their values of userattr.'),
-  ttl: field.duration('Default check-out TTL. Default: 24h.', { unsetTtlSeconds: DAY_SECONDS }),
+  ttl: field.duration('Default check-out TTL. Default: 24h.'),
   max_ttl: field.duration('Maximum check-out TTL, including renewals. Default: 24h.'),
   disable_check_in_enforcement: field.bool('Allow clients other than the borrower to check an account in.'),
   ...pageFields,

@@ -24,8 +24,8 @@ const fields = {
   deletion_ldif: field.string('LDIF template that deletes the account.', LDIF),
   rollback_ldif: field.string('LDIF template that rolls back a failed creation. Default: deletion_ldif.', LDIF),
   username_template: field.string('Template for generated usernames, with {{.DisplayName}} and {{.RoleName}}.'),
-  default_ttl: field.duration("Default lease TTL. Default: the mount's default TTL."),
-  max_ttl: field.duration("Maximum lease TTL. Default: the mount's maximum TTL."),
+  default_ttl: field.duration("Default lease TTL. Default: the mount's default TTL.", { defaultsToMount: true }),
+  max_ttl: field.duration("Maximum lease TTL. Default: the mount's maximum TTL.", { defaultsToMount: true }),
   ...sharingFields,
   ...pageFields,
 };

@@ -14,8 +14,8 @@ export const leaseTermsOf = async (view: ReadableView): Promise<LeaseTerms> =>
   (await terms.get(view)) ?? { ttlSeconds: 0, maxTtlSeconds: 0 };
 
 const fields = {
-  ttl: field.duration("Default lease TTL. Default: the mount's default TTL."),
-  max_ttl: field.duration("Maximum lease TTL. Default: the mount's maximum TTL."),
+  ttl: field.duration("Default lease TTL. Default: the mount's default TTL.", { defaultsToMount: true }),
+  max_ttl: field.duration("Maximum lease TTL. Default: the mount's maximum TTL.", { defaultsToMount: true }),
 };
 
 async function storedSettings(view: ReadableView) {

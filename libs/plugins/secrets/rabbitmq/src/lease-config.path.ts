@@ -6,8 +6,8 @@ import type { Rabbitmq } from './rabbitmq.ts';
 export const leaseConfig = singleton<{ readonly ttlSeconds: number; readonly maxTtlSeconds: number }>('config/lease');
 
 const fields = {
-  ttl: field.duration('Default lease TTL.', { default: 0 }),
-  max_ttl: field.duration('Maximum lease TTL.', { default: 0 }),
+  ttl: field.duration('Default lease TTL.', { defaultsToMount: true, default: 0 }),
+  max_ttl: field.duration('Maximum lease TTL.', { defaultsToMount: true, default: 0 }),
 };
 
 async function storedSettings(view: ReadableView) {

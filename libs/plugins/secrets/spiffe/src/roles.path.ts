@@ -22,7 +22,7 @@ export const rolePath = definePath('role/:name', {
       spelling: 'policy-text',
       asWritten: true,
     }),
-    ttl: field.duration('TTL of JWT-SVIDs. Default: 5m.', { unsetTtlSeconds: TTL_SECONDS }),
+    ttl: field.duration('TTL of JWT-SVIDs. Default: 5m.'),
     use_jti_claim: field.bool('Add a unique ID (jti claim) to each JWT-SVID.'),
   },
   help: { synopsis: 'Manages roles, which define the SPIFFE ID and claims that callers get.' },

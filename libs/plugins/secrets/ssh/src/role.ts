@@ -27,8 +27,11 @@ export const caFields = {
   allow_empty_principals: field.bool('Allow certificates without principals, which are valid for any user or host.', {
     default: false,
   }),
-  ttl: field.duration("Default TTL of certificates; 0 for the mount's default.", { default: 0 }),
-  max_ttl: field.duration("Maximum TTL of certificates; 0 for the mount's maximum.", { default: 0 }),
+  ttl: field.duration("Default TTL of certificates; 0 for the mount's default.", { defaultsToMount: true, default: 0 }),
+  max_ttl: field.duration("Maximum TTL of certificates; 0 for the mount's maximum.", {
+    defaultsToMount: true,
+    default: 0,
+  }),
   not_before_duration: field.duration('How far to backdate the start of validity.', { default: 30 }),
   allowed_critical_options: field.string(
     'Critical options that requests may set or override. If empty, they may add any, and override none.',

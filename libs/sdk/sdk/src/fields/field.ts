@@ -146,8 +146,10 @@ export interface FieldOptions<D> {
    * names of tokens, keys and IDs. Never declare it for a password, whose newline may be meant.
    */
   readonly oneLine?: boolean;
-  /** Of a stored TTL: what applies while it is unset, where that is not the mount's default TTL. */
-  readonly unsetTtlSeconds?: number;
+  /** Of a stored default or maximum TTL: the mount's applies while it is unset or 0. */
+  readonly defaultsToMount?: boolean;
+  /** Of a limit: the fields with which it may not hold, as a period renews a token beyond its maximum TTL. */
+  readonly overriddenBy?: readonly string[];
   /** How many texts a list may have; 10,000 if left out. */
   readonly itemsMax?: number;
   /** Of a time: an empty text stands for 0, which is no time. Otherwise it is rejected. */

@@ -35,6 +35,8 @@ export const tokenFields = {
   token_max_ttl: field.duration(
     'Maximum lifetime of issued tokens, including renewals. Defaults to the maximum TTL of the mount.',
     {
+      defaultsToMount: true,
+      overriddenBy: ['token_period', 'period'],
       display: { name: "Generated Token's Maximum TTL", group: 'Tokens' },
     },
   ),
@@ -59,6 +61,8 @@ export const tokenFields = {
     display: { name: 'Strictly Bind IP', group: 'Tokens' },
   }),
   token_ttl: field.duration('Initial TTL of issued tokens. Defaults to the default TTL of the mount.', {
+    defaultsToMount: true,
+    overriddenBy: ['token_period', 'period'],
     display: { name: "Generated Token's Initial TTL", group: 'Tokens' },
   }),
   token_type: field.string("Type of issued tokens: 'service', 'batch' or 'default'.", {

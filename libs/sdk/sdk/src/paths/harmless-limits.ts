@@ -8,8 +8,9 @@ import { sameLimits, subjectOf } from '../fields/limit-subject.ts';
 import type { Limit } from '../fields/limit-subject.ts';
 import type { ParameterFault } from '../fields/parameter-error.ts';
 import { isBlank, isZeroValue } from '../fields/zero-value.ts';
+import type { JsonObject } from '../request.ts';
 import { filledPattern, limitingObjects } from './mount-limits.ts';
-import { isSharedMount, settableFields, writesObject } from './routed-request.ts';
+import { settableFields, writesObject } from './routed-request.ts';
 import type { RoutedRequest } from './routed-request.ts';
 
 type Check = NonNullable<ParameterFault['isHarmless']>;
@@ -26,13 +27,17 @@ function satisfies({ declared, subject }: Limit, value: unknown, asked: IgnoredP
   return actual > 0 && actual <= wanted;
 }
 
-/** A periodic token has neither the default nor the maximum TTL. */
-const asksForPeriod = (fields: readonly KnownField[]): boolean =>
-  fields.some(({ subject, declared, sent }) => subject.join() === 'period' && !isZeroValue(typedValue(declared, sent)));
+/** Whether the request, or the stored object of the limit, sets a field with which the limit may not hold. */
+function isOverridden({ declared }: Limit, fields: readonly KnownField[], stored?: JsonObject): boolean {
+  const isSent = (name: string): boolean =>
+    fields.some((field) => field.name === name && !isZeroValue(typedValue(field.declared, field.sent)));
+  return (declared.overriddenBy ?? []).some((name) => isSent(name) || !isZeroValue(stored?.[name]));
+}
 
 /**
- * Those of the limits that can stand in for the one of this name. Words that usually add nothing matter in two cases:
- * only an explicit maximum ends a periodic token, and a limit of tokens is none of a secret ID that logs in.
+ * Those of the limits that can stand in for the one of this name. Words that usually add nothing matter here: only an
+ * explicit maximum ends a periodic token, a limit of tokens is none of a secret ID that logs in, and a default
+ * restricts no client. A deprecated name may not say what its field restricts.
  */
 function equivalentLimits<L extends Limit>(
   { mount, path }: RoutedRequest,
@@ -41,9 +46,12 @@ function equivalentLimits<L extends Limit>(
 ): readonly L[] {
   const has = (text: string, word: string): boolean => wordsOfName(text).includes(word);
   const issuesLoginCredential = mount.prefix.startsWith('auth/') && path.issues !== undefined;
+  const asksForDefault = has(name, 'default') || subjectOf(name).join() === 'ttl';
   return sameLimits(name, limits)
     .filter((limit) => !has(name, 'explicit') || has(limit.name, 'explicit'))
-    .filter((limit) => !issuesLoginCredential || has(name, 'token') === has(limit.name, 'token'));
+    .filter((limit) => !issuesLoginCredential || has(name, 'token') === has(limit.name, 'token'))
+    .filter((limit) => asksForDefault || !has(limit.name, 'default'))
+    .filter((limit) => subjectOf(limit.declared.newerName ?? limit.name).join() === limit.subject.join());
 }
 
 /** Whether another field of the request gives the limit, as `audience=vault` does for `bound_audiences=vault`. */
@@ -53,11 +61,11 @@ export function holdsByRequest(
   known: readonly KnownField[],
 ): boolean {
   const sent = settableFields(known).filter((field) => field.sent !== undefined);
-  const isTtl = subjectOf(parameter.name).join() === 'ttl' && !asksForPeriod(sent);
+  const isTtl = subjectOf(parameter.name).join() === 'ttl';
   const limits = [parameter.name, ...(isTtl ? ['max_ttl'] : [])].flatMap((name) =>
     equivalentLimits(request, name, sent),
   );
-  return limits.some((limit) => satisfies(limit, limit.sent, parameter));
+  return limits.some((limit) => satisfies(limit, limit.sent, parameter) && !isOverridden(limit, sent));
 }
 
 /** The check whether the mount gives the limit. Undefined if nothing that the mount stores could. */
@@ -68,12 +76,10 @@ export function harmlessCheck(
 ): Check | undefined {
   if (request.path.login) return loginCheck(parameter);
   const fields = settableFields(known);
-  const own = sameLimits(parameter.name, fields);
   // The request's own field may override the value of a role.
-  if (own.length === 0) return limitingObjectCheck(request, parameter);
-  const ttlField = own.find(({ name, declared }) => name.endsWith('ttl') && declared.kind === 'duration');
-  const hasMountTtls = writesObject(request) && !isSharedMount(request.mount) && !asksForPeriod(fields);
-  return ttlField && hasMountTtls ? mountTtlCheck(request, parameter, ttlField) : undefined;
+  if (sameLimits(parameter.name, fields).length === 0) return limitingObjectCheck(request, parameter, fields);
+  const ttlField = equivalentLimits(request, parameter.name, fields).find(({ declared }) => declared.defaultsToMount);
+  return ttlField && writesObject(request) ? mountTtlCheck(request, parameter, ttlField, fields) : undefined;
 }
 
 /**
@@ -89,7 +95,9 @@ export function unchangedSettingCheck(
   if (typedValue(declared, value) !== 0 || !isZeroValue(declared.default)) return undefined;
   return async (mount) => {
     const stored = await mount.read(filledPattern(request, request.path.pattern));
-    return stored === undefined || typedValue(declared, stored[name]) === 0;
+    if (stored) return typedValue(declared, stored[name]) === 0;
+    // Without a declared default, the handler may give a new object any value.
+    return declared.default === 0 || declared.defaultsToMount === true;
   };
 }
 
@@ -101,7 +109,11 @@ function loginCheck(parameter: IgnoredParameter): Check | undefined {
     Promise.resolve(satisfies(limit, subject === 'ttl' ? token.defaultTtlSeconds : token.maxTtlSeconds, parameter));
 }
 
-function limitingObjectCheck(request: RoutedRequest, parameter: IgnoredParameter): Check | undefined {
+function limitingObjectCheck(
+  request: RoutedRequest,
+  parameter: IgnoredParameter,
+  fields: readonly KnownField[],
+): Check | undefined {
   const objects = limitingObjects(request)
     .map(({ relativePath, limits }) => ({ relativePath, limits: equivalentLimits(request, parameter.name, limits) }))
     .filter(({ limits }) => limits.length > 0);
@@ -109,25 +121,31 @@ function limitingObjectCheck(request: RoutedRequest, parameter: IgnoredParameter
   return async (mount) => {
     for (const { relativePath, limits } of objects) {
       const stored = await mount.read(relativePath);
-      if (limits.some((limit) => satisfies(limit, stored?.[limit.name], parameter))) return true;
+      const inEffect = limits.filter((limit) => !isOverridden(limit, fields, stored));
+      if (inEffect.some((limit) => satisfies(limit, stored?.[limit.name], parameter))) return true;
     }
     return false;
   };
 }
 
-/** A role without a TTL has the mount's, and none exceeds the mount's maximum. */
-function mountTtlCheck(request: RoutedRequest, parameter: IgnoredParameter, field: KnownField): Check | undefined {
+/** A role without a TTL has the mount's. One of its own may exceed even the mount's maximum, as in PKI. */
+function mountTtlCheck(
+  request: RoutedRequest,
+  parameter: IgnoredParameter,
+  field: KnownField,
+  fields: readonly KnownField[],
+): Check {
   const subject = field.subject.join();
-  if (subject !== 'ttl' && subject !== 'max,ttl') return undefined;
   const ownPath = filledPattern(request, request.path.pattern);
+  const ownFields = fields.filter((other) => other.subject.join() === subject);
   return async (mount) => {
     const stored = await mount.read(ownPath);
-    if (!isZeroValue(stored?.token_period)) return false;
-    if (satisfies(field, mount.maxTtlSeconds, parameter)) return true;
     // Some writes keep an omitted field, and others reset it, so the limit must hold either way.
-    const own = typedValue(field.declared, field.sent ?? stored?.[field.name]);
-    const holdsWithOwn = isZeroValue(own) || satisfies(field, own, parameter);
-    const unsetTtlSeconds = field.declared.unsetTtlSeconds ?? mount.defaultTtlSeconds;
-    return subject === 'ttl' && holdsWithOwn && satisfies(field, unsetTtlSeconds, parameter);
+    const holdsWithOwn = ownFields.every((own) => {
+      const value = typedValue(own.declared, own.sent ?? stored?.[own.name]);
+      return isZeroValue(value) || satisfies(own, value, parameter);
+    });
+    const mountSeconds = subject === 'ttl' ? mount.defaultTtlSeconds : mount.maxTtlSeconds;
+    return holdsWithOwn && !isOverridden(field, fields, stored) && satisfies(field, mountSeconds, parameter);
   };
 }

@@ -11,12 +11,23 @@ import { AFTER_BOUNDS, BEFORE_BOUNDS, timeOf } from './validity.ts';
 
 const none: readonly string[] = [];
 const CN_VALIDATIONS: readonly string[] = ['email', 'hostname'];
+/** A certificate has the extended key usages of all of these fields together. */
+const USAGE_LISTS: readonly string[] = ['ext_key_usage', 'ext_key_usage_oids'];
+const USAGE_FLAGS: readonly string[] = ['server_flag', 'client_flag', 'code_signing_flag', 'email_protection_flag'];
 
 /** What a role lets its callers have. They are stored and shown under these names. */
 export const roleFields = {
   issuer_ref: field.string('Issuer ID, issuer name, or "default".', { default: 'default' }),
-  ttl: field.duration("Default TTL of certificates; 0 for the mount's default.", { default: 0 }),
-  max_ttl: field.duration("Maximum TTL of certificates; 0 for the mount's maximum.", { default: 0 }),
+  ttl: field.duration("Default TTL of certificates; 0 for the mount's default.", {
+    defaultsToMount: true,
+    overriddenBy: ['not_after'],
+    default: 0,
+  }),
+  max_ttl: field.duration("Maximum TTL of certificates; 0 for the mount's maximum.", {
+    defaultsToMount: true,
+    overriddenBy: ['not_after'],
+    default: 0,
+  }),
   allow_localhost: field.bool('Allow localhost as a name.', { default: true }),
   allowed_domains: field.commaStrings('Domains for which the role issues certificates.', {
     default: none,
@@ -50,10 +61,16 @@ export const roleFields = {
   allow_globs_in_identity_templates: field.bool('Treat * in the value of an identity template as a glob.', {
     default: false,
   }),
-  server_flag: field.bool('Add the ServerAuth extended key usage.', { default: true }),
-  client_flag: field.bool('Add the ClientAuth extended key usage.', { default: true }),
-  code_signing_flag: field.bool('Add the CodeSigning extended key usage.', { default: false }),
-  email_protection_flag: field.bool('Add the EmailProtection extended key usage.', { default: false }),
+  server_flag: field.bool('Add the ServerAuth extended key usage.', { overriddenBy: USAGE_LISTS, default: true }),
+  client_flag: field.bool('Add the ClientAuth extended key usage.', { overriddenBy: USAGE_LISTS, default: true }),
+  code_signing_flag: field.bool('Add the CodeSigning extended key usage.', {
+    overriddenBy: USAGE_LISTS,
+    default: false,
+  }),
+  email_protection_flag: field.bool('Add the EmailProtection extended key usage.', {
+    overriddenBy: USAGE_LISTS,
+    default: false,
+  }),
   key_type: field.string('Key type: rsa, ec, ed25519, ml-dsa, or any to accept every type in a CSR.', {
     default: 'rsa',
   }),
@@ -68,12 +85,14 @@ export const roleFields = {
     default: ['DigitalSignature', 'KeyAgreement', 'KeyEncipherment'],
   }),
   ext_key_usage: field.commaStrings('Extended key usages, by name.', {
+    overriddenBy: [...USAGE_FLAGS, 'ext_key_usage_oids'],
     default: none,
     spelling: 'folded',
     asWritten: true,
     sameValues: SAME_EXTENDED_USAGES,
   }),
   ext_key_usage_oids: field.commaStrings('Extended key usages, by OID.', {
+    overriddenBy: [...USAGE_FLAGS, 'ext_key_usage'],
     default: none,
     alsoLimitedBy: 'ext_key_usage',
     opaque: true,
