@@ -1596,6 +1596,24 @@ longer-ttl-counts-as-limit:
     file: apps/server/src/access/ignored-protections.spec.ts
     name: 'is not a stricter one: POST brief/roles/c with {"db_name":"db","creation_statements":"SELECT 1","ttl":"30m"}'
 
+token-limit-excuses-secret-id:
+  kind: access
+  file: libs/sdk/sdk/src/paths/harmless-limits.ts
+  find: "mount.prefix.startsWith('auth/') && path.issues !== undefined"
+  replace: 'false'
+  test:
+    file: apps/server/src/access/ignored-protections.spec.ts
+    name: is not one that only resembles it
+
+overridden-limit-counts:
+  kind: access
+  file: libs/sdk/sdk/src/paths/harmless-limits.ts
+  find: 'isSent(name) || !isZeroValue(stored?.[name])'
+  replace: 'isSent(name)'
+  test:
+    file: apps/server/src/access/ignored-protections.spec.ts
+    name: 'is rejected: token_ttl for auth/daily/users/a'
+
 ignored-limit-always-excused:
   kind: access
   file: libs/core/pipeline/src/stages/ignored-limits.ts
