@@ -140,7 +140,7 @@ export function describeSharedStorage(name, start, { keeps = true } = {}) {
         const some = acknowledged.slice(at, at + 50);
         const found = await Promise.all(some.map((path, index) => read(cluster.nodes[index % 3], path)));
         assert.deepEqual(
-          found.map(({ body }) => body.data?.path),
+          found.map(({ status, body }) => body.data?.path ?? `${status} ${body.errors}`),
           some,
         );
       }
