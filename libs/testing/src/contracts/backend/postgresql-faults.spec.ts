@@ -102,8 +102,10 @@ describe.each([
     await store.claim(1);
     const mark = await lock.write(RELEASED, undefined);
     await requireReplica('missing');
-    isFast = true;
     const group = groupOf(1, 0, [['a', 'one']]);
+    // A shortened timeout could cancel the write before it has reached the server's log.
+    await expect(store.commit(group)).rejects.toMatchObject(UNREACHABLE);
+    isFast = true;
     for (let retry = 0; retry < 3; retry++) {
       await Promise.all([
         expect(store.commit(group)).rejects.toMatchObject(UNREACHABLE),
