@@ -17,7 +17,8 @@ import { actOn, loseNamesSince, outsideNames, recover } from './rollback.mjs';
 export async function saveSnapshot(world) {
   const { site } = world;
   const archive = await eventually('a snapshot is saved', async () => save(site.cluster, await site.leader()));
-  world.backup = { archive, ledger: world.ledger.copy(), wasRestored: false };
+  const { mode } = await eventually('the replication status is read', () => site.status());
+  world.backup = { archive, ledger: world.ledger.copy(), wasRestored: false, isReplicated: mode !== 'disabled' };
 }
 
 /** Follows the error of a restore that would lose newer keys: it disables their mounts. @param {World} world */
@@ -36,8 +37,11 @@ async function send(world, site, options) {
 
 /** Forces a restore that was rejected, and checks that the rejection had a reason. @param {World} world */
 async function force(world, site, options, rejection) {
-  // The backup is always from the present history. Only an earlier restore can hide that from another site.
-  ensure(rejection.detail.is_ancestor || world.backup.wasRestored, 'available', 'restore', rejection.text);
+  // The backup is always from the present history. Another site cannot tell that if it was restored before, or if it
+  // is from before replication was enabled.
+  const { wasRestored, isReplicated } = world.backup;
+  const mayBeUnknown = wasRestored || (!isReplicated && (await site.status()).mode !== 'disabled');
+  ensure(rejection.detail.is_ancestor || mayBeUnknown, 'available', 'restore', rejection.text);
   const response = await send(world, site, { ...options, force: true });
   const isComplete = response.status === 200 && JSON.parse(response.text).data.complete;
   ensure(!isComplete, 'available', 'restore', `it is complete if it is forced, but was rejected: ${rejection.text}`);
