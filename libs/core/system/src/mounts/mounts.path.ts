@@ -93,6 +93,13 @@ export function mountPaths(table: 'secret' | 'auth', deps: MountPathDeps): reado
   ];
 }
 
+/** @throws RequestError for a protection that a new mount would ignore */
+function checkLoggedMount(data: Readonly<Record<string, unknown>>): undefined {
+  const config = Object(data.config) as Readonly<Record<string, unknown>>;
+  unknownInLockout(config.user_lockout_config);
+  rejectProtectionsInOptions({ ...optionsOf(config), ...optionsOf(data) });
+}
+
 function mountPath(pattern: string, table: 'secret' | 'auth', deps: MountPathDeps): PathDeclaration<unknown> {
   const noun = NOUNS[table];
   return defineCorePath(pattern, {
@@ -120,11 +127,7 @@ function mountPath(pattern: string, table: 'secret' | 'auth', deps: MountPathDep
       summary: `Enable the ${noun}`,
       effect: 'ordinary',
       response: returns.empty,
-      checkLogged: (_fields, { data }): undefined => {
-        const config = Object(data.config) as Readonly<Record<string, unknown>>;
-        unknownInLockout(config.user_lockout_config);
-        rejectProtectionsInOptions({ ...optionsOf(config), ...optionsOf(data) });
-      },
+      checkLogged: (_fields, { data }) => checkLoggedMount(data),
       handler: async (_: unknown, fields, context): Promise<undefined> => {
         const type = typeOf(fields.type, fields.plugin_name);
         const config = fields.config ?? {};
