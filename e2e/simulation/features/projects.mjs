@@ -34,12 +34,15 @@ async function addMember(tenant, person, role) {
   recordMember(tenant, person, role);
 }
 
+const isUnended = ({ status }) => status !== ENDED;
+
 /** The command has confirmed the end of each lease that lost its right. @param {Tenant} tenant @param {Person} person */
 function recordRemoval(tenant, person, role) {
   const members = tenant.all('member', { person: person.name, ...(role !== 'all' && { role }) });
   for (const member of members) tenant.update(member, { status: ENDED });
-  if (!rolesOf(tenant, person).includes('on-call'))
-    endTokens(tenant, tenant.all('token', { person: person.name, isTemporary: true }), { isReported: true });
+  // A restore may have ended a token and kept its leases. Of those, the command finds only the project's.
+  const temporary = tenant.all('token', { person: person.name, isTemporary: true }).filter(isUnended);
+  if (!rolesOf(tenant, person).includes('on-call')) endTokens(tenant, temporary, { isReported: true });
   const hasLostRight = ({ path, token: name }) => {
     const token = tenant.get('token', name);
     return token?.person === person.name && path !== 'database/creds/app' && !tokenMay(tenant, token, 'read', path);
