@@ -227,7 +227,10 @@ function testImport(storage) {
     assert.match(result.stdout, /^empty\/ \(ldap\) +mount/m);
     const mounts = await data('sys/mounts');
     assert.deepEqual([mounts['kv1/'].type, mounts['ldap/'].type], ['generic', 'openldap']);
-    for (const [path, ignored] of Object.entries(EQUAL)) await assertEqualAt(path, ignored);
+    // Only AWS can tell whether that role hands out the mount's own user, and a rehearsal may not ask.
+    const waiting = 'aws/static-creds/mailer';
+    await assert.rejects(data(waiting), /condition: import-hold/);
+    for (const [path, ignored] of Object.entries(EQUAL)) if (path !== waiting) await assertEqualAt(path, ignored);
   });
 
   if (storage === 'consul')
