@@ -42,6 +42,8 @@ async function bundled(entry) {
     bundle: true,
     write: false,
     platform: 'node',
+    // The CommonJS builds of some packages, such as jsonc-parser, load files that a bundle lacks.
+    mainFields: ['module', 'main'],
     format: 'iife',
     target: 'node26',
     conditions: ['@coffer/source'],

@@ -29,6 +29,8 @@ export async function alteredCore(alterations: readonly Alteration[]): Promise<C
     write: false,
     format: 'esm',
     platform: 'node',
+    // The CommonJS builds of some packages, such as jsonc-parser, load files that a bundle lacks.
+    mainFields: ['module', 'main'],
     conditions: ['@coffer/source'],
     logLevel: 'silent',
     plugins: [
