@@ -74,7 +74,8 @@ it('reports damage in data without checksums, and keeps it from the backups', as
   assert.match(JSON.parse(verified.stdout).failed_keys.join(), /^[^,]*metadata\/valid$/);
 
   // The damaged data cannot show all that it has revoked.
-  assert.equal((await cli(site, 'restore', earlier)).code, 3);
+  assert.match((await cli(site, 'restore', earlier)).stderr, /nothing was restored, .* add -force/);
+  assert.equal((await cli(site, 'restore', '-force', earlier)).code, 3);
   await checkEnds(cluster, 'verified');
   await cluster.must('GET', 'kv-v2/data/valid');
 });
