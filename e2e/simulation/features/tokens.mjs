@@ -59,7 +59,8 @@ export const tokens = {
         if (!isSuccess(response)) return REJECTED;
         const parent = isOrphan ? undefined : creator.name;
         const links = { person: creator.person, creator: creator.name, parent, isOrphan };
-        const rights = { policies: creator.policies, ttlSecondsMax: CHILD_TTL_SECONDS };
+        const staysRestricted = isOrphan && creator.hasEntity && tenant.get('person', creator.person).isRestricted;
+        const rights = { policies: creator.policies, staysRestricted, ttlSecondsMax: CHILD_TTL_SECONDS };
         recordToken(tenant, response.body.auth, { ...links, ...rights });
       },
     },

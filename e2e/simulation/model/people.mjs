@@ -55,7 +55,11 @@ const allows = (rules, operation, path) =>
 export function tokenMay(tenant, token, operation, path) {
   const ofEntity = token.hasEntity ? rulesOfEntity(tenant, tenant.get('person', token.person)) : [];
   const own = token.isTemporary ? PROJECT_ROLES.reader : rulesOf(tenant, token.policies);
-  return allows([...own, ...ofEntity], operation, path);
+  const kept = rulesOf(tenant, token.staysRestricted ? ['no-database'] : []);
+  // An orphan has no entity, but can do no more than its creator.
+  const creator = token.creator && !token.isTemporary ? tenant.get('token', token.creator) : undefined;
+  if (creator && !tokenMay(tenant, creator, operation, path)) return false;
+  return allows([...own, ...kept, ...ofEntity], operation, path);
 }
 
 /** Whether a new login could do it. @param {Tenant} tenant @param {Person} person */

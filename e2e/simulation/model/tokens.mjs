@@ -15,6 +15,7 @@
  * @property {boolean} hasEntity
  * @property {boolean} isBatch
  * @property {boolean} [isOrphan] created as one
+ * @property {boolean} [staysRestricted] an orphan whose creator's entity had the policy `no-database` at the time
  * @property {boolean} [isTemporary] for on-call access
  * @property {import('./expiry.mjs').Expiry} expiry
  */
